@@ -49,8 +49,8 @@ static const struct {
                   "allocnodes nodes|nnodes|numnodes|nodenum|nodecount reqnodes "
                   "nodesalloc nodesreq nodesrequested requestednodes numhosts|nhosts|hostcount" },
     [F_PRIORITY] = { "priority", MST_UNITS_NONE, "priority|prio priorityclass|priorityclassname" },
-    [F_TEAM] = { "team", MST_UNITS_NONE,
-                 "team account tenant project vc namespace queue group user|username iduser" },
+    [F_TEAM] = { "team", MST_UNITS_NONE, "team account tenant project vc namespace queue group" },
+    [F_USER] = { "user", MST_UNITS_NONE, "user username iduser" },
     [F_MODEL] = { "GPU model", MST_UNITS_NONE,
                   "gpumodel|gputype|gpuproduct|gpuspec acceleratortype|acceleratormodel" },
     [F_ID] = { "job name", MST_UNITS_NONE, "jobid jobidraw id job idjob name jobname" },
@@ -237,7 +237,7 @@ static void check_renames(struct mst_trace_reader *r, const struct mst_trace_opt
         if (!split_rename(options->renames[i], &name, &title) ||
             (!mst_str_is(name, "ignore") && field_of(name, &source) == FIELDS))
             problem = "expected NAME=TITLE, with a NAME such as submit, duration_min, pods, gpus, "
-                      "cpu, memory_gib, priority, team or ignore";
+                      "cpu, memory_gib, priority, team, user or ignore";
         else if (name_site_tres(r, name, title) || models)
             problem = NULL;
         else
@@ -357,6 +357,12 @@ static void settle(struct mst_trace_reader *r)
     /* Slurm's priority orders its queue. As a pod's priority it would make every job preempt. */
     if (r->notation.slurm && s[F_PRIORITY].rank)
         s[F_PRIORITY].present = false;
+    if (!r->other_team.present)
+        r->other_team = s[F_USER];
+    if (!s[F_TEAM].present && s[F_USER].rank) { /* Without teams, each user is one. */
+        s[F_TEAM] = s[F_USER];
+        s[F_USER].present = false;
+    }
     s[F_NODES].present &= !s[F_PODS].present;
     s[F_END].present &= s[F_START].present && (!s[F_DURATION].present || r->notation.slurm);
     for (uint32_t field = F_ELIGIBLE; field <= F_END; field++)

@@ -343,7 +343,7 @@ static void make_pod(struct mst_job_maker *maker, const struct mst_submission *s
     }
     if (!known) {
         struct mst_object *pod = MST_NEW(&maker->arena, struct mst_object);
-        write_pod(maker, &(struct mst_submission){ job, 0, &maker->arena }, 0, pod);
+        write_pod(maker, &(struct mst_submission){ .job = job, .arena = &maker->arena }, 0, pod);
         mst_map_set(&maker->templates, key, known = (uintptr_t)pod);
     }
     *out = *(const struct mst_object *)(uintptr_t)known;
@@ -352,10 +352,37 @@ static void make_pod(struct mst_job_maker *maker, const struct mst_submission *s
         mst_arena_printf(submission->arena, "job-%llu-0", (unsigned long long)submission->serial);
 }
 
+/* A user's number serves as the label, since the name may be no valid value. */
+static void add_user(struct mst_job_maker *maker, const struct mst_submission *submission,
+                     struct mst_meta *meta)
+{
+    const struct mst_str user =
+        mst_arena_printf(submission->arena, "user-%u", submission->job->user);
+    mst_assert(!meta->labels.n);
+    meta->labels.v = MST_NEW(submission->arena, struct mst_label);
+    meta->labels.v[meta->labels.n++] =
+        (struct mst_label){ submission->user_key, mst_sym_of(maker->scenario->syms, user) };
+}
+
+/* These pods have no workload that could tell their age. */
+static void add_age(const struct mst_submission *submission, mst_conditions *conditions)
+{
+    mst_assert(!conditions->n);
+    conditions->v = MST_NEW(submission->arena, struct mst_condition);
+    conditions->v[conditions->n++] =
+        (struct mst_condition){ .type = MST_STR(MST_COND_AGE),
+                                .status = MST_STR("True"),
+                                .last_transition = { .set = true, .unix_s = submission->first_s } };
+}
+
 void mst_job_pod(struct mst_job_maker *maker, const struct mst_submission *submission,
                  uint32_t index, struct mst_object *out)
 {
     make_pod(maker, submission, index, out);
+    if (submission->job->user && submission->user_key != MST_SYM_NONE)
+        add_user(maker, submission, &out->u.meta);
+    if (submission->first_s)
+        add_age(submission, &out->u.pod.status.conditions);
     if (submission->job->amounts[MST_TRACE_GPUS] > maker->movable_gpus)
         return;
     struct mst_meta *meta = &out->u.meta;

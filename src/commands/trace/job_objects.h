@@ -61,6 +61,8 @@ struct mst_submission {
     const struct mst_trace_job *job;
     uint64_t serial; /* makes its names unique */
     struct mst_arena *arena;
+    int64_t first_s;  /* The job was first submitted then; 0: this is that submission. */
+    mst_sym user_key; /* of the label; MST_SYM_NONE without team queues */
 };
 
 /* Admitted objects, in the submission's or the maker's arena. Pods differ by at most one GPU. */

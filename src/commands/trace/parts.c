@@ -11,7 +11,7 @@
 
 #define TITLES                                                                                     \
     "job,namespace,queue,submit_s,recorded_wait,duration,pods,total_gpus,total_cpu_m,"             \
-    "total_memory_b,gpu_model,priority,time_limit"
+    "total_memory_b,gpu_model,priority,time_limit,user"
 #define GROUP_KEYS                                                                                 \
     "pod-group.scheduling.sigs.k8s.io/name|pod-group.scheduling.sigs.k8s.io|pod-group-name|"       \
     "scheduling.x-k8s.io/pod-group|scheduling.k8s.io/group-name|kueue.x-k8s.io/pod-group-name|"    \
@@ -64,6 +64,8 @@ void mst_parts_labels(struct mst_parts *all, struct mst_part *part, const struct
             part->group = mst_parts_text(all, value);
         if (key_in(key, MST_LABEL_QUEUE "|kueue.x-k8s.io/queue-name"))
             part->queue = mst_parts_text(all, value);
+        if (key_in(key, MST_LABEL_USER))
+            part->user = mst_parts_text(all, value);
         if (key_in(key, mst_model_labels))
             part->model = mst_parts_text(all, value);
         if (key_in(key, "jobset.sigs.k8s.io/jobset-name")) {
@@ -176,6 +178,7 @@ static void emit(struct mst_parts *all, struct mst_str workload, const struct jo
         sum->model,
         mst_str_has_prefix(sum->priority, "system-") ? MST_STR("1000000000") : sum->priority,
         MST_SCRATCH(all, "%u", sum->limit_s),
+        sum->user.n ? sum->user : sum->ns,
     };
     r->csv.cells.n = 0;
     for (const struct mst_str *cell = cells; cell < cells + MST_COUNT(cells); cell++)

@@ -26,7 +26,7 @@ struct mst_sightings {
 /* Pods that were created, bound and ended together. Texts come from mst_parts_text. */
 struct mst_part {
     mst_part_kind kind;
-    struct mst_str ns, name, owner_kind, owner, group, queue, model, priority;
+    struct mst_str ns, name, owner_kind, owner, group, queue, user, model, priority;
     int64_t created_s, started_s, ended_s; /* Unix times; 0: unknown */
     double amounts[MST_TRACE_RESOURCES];   /* of all its pods, as in mst_trace_job */
     uint32_t pods, limit_s, line;

@@ -7,6 +7,7 @@
 
 #include "base/sort.h"
 #include "cluster/movable.h"
+#include "config/queue_args.h"
 #include "sim/apiserver.h"
 #include "trace/compactness.h"
 
@@ -42,6 +43,7 @@ struct playback {
     struct mst_run run;
     uint32_t next; /* job of the trace */
     uint64_t serial;
+    mst_sym user_key;                  /* see mst_submission */
     MST_VEC(struct active_job *) jobs; /* by tag */
     MST_VEC(int64_t) due_ns; /* by tag; apart from the jobs, because the heap reads it often */
     MST_VEC(uint32_t) unused;
@@ -275,8 +277,11 @@ static void submit(struct playback *p, uint32_t tag)
     struct active_job *job = p->jobs.v[tag];
     struct mst_job_maker *maker = p->options->maker;
     struct mst_apiserver *server = &p->run.server;
-    const struct mst_submission submission = { &p->trace->jobs.v[job->index], ++p->serial,
-                                               &job->arena };
+    struct mst_submission submission = { &p->trace->jobs.v[job->index], ++p->serial, &job->arena,
+                                         .user_key = p->user_key };
+    if (job->state != JOB_UNUSED)
+        submission.first_s =
+            (p->run.clock.start_ns + submission.job->submit_ms * MST_NS_PER_MS) / MST_NS_PER_S;
     const bool gang = mst_job_is_gang(maker, submission.job);
     struct mst_object object;
     uint32_t group = 0;
@@ -567,6 +572,10 @@ mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_o
     if (rc)
         return rc;
     choose_levels(&p);
+    const struct mst_queue_args queues = mst_config_queues(run_options.config);
+    p.user_key = MST_SYM_NONE;
+    if (queues.source != MST_TEAMS_OFF)
+        p.user_key = mst_sym_of(p.run.server.syms, mst_user_label(&queues));
     p.run.server.feed = (struct mst_feed){ next, step, notify, &p };
     p.due = (struct mst_heap){ .before = due_before, .ctx = &p };
     p.waits_ms = mst_calloc(p.trace->jobs.n, sizeof(*p.waits_ms));

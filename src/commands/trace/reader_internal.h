@@ -30,6 +30,7 @@ typedef enum {
     F_NODES,
     F_PRIORITY,
     F_TEAM,
+    F_USER,
     F_MODEL,
     F_ID,
     F_ALLOC_TRES,

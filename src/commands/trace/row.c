@@ -422,6 +422,8 @@ void mst_trace_row_read(struct mst_trace_reader *r)
         !row.job.amounts[MST_TRACE_MEMORY])
         assume(&row, "the job requests nothing");
     row.job.team = intern(&row, &trace->teams, F_TEAM, cell(&row, F_TEAM));
+    if (cell(&row, F_USER).n)
+        row.job.user = 1 + intern(&row, &trace->users, F_USER, cell(&row, F_USER));
     read_model(&row);
     row.job.id = (uint32_t)trace->ids.n;
     mst_buf_str(&trace->ids, mst_trace_text(r, id));

@@ -28,6 +28,7 @@ struct mst_trace_job {
     int32_t priority;
     uint32_t priority_class; /* index into `classes` + 1; 0: `priority` counts */
     uint32_t team;           /* index into `teams` */
+    uint32_t user;           /* index into `users` + 1; 0: none */
     uint32_t model;          /* index into `models` + 1; 0: any GPU */
     uint32_t line;
     uint32_t id; /* see mst_trace_job_id */
@@ -70,7 +71,7 @@ typedef enum {
 /* Zero-initialised is valid and empty. */
 struct mst_trace {
     MST_VEC(struct mst_trace_job) jobs;
-    struct mst_trace_names teams, classes, models; /* jobs without a team have the team "" */
+    struct mst_trace_names teams, users, classes, models; /* jobs without a team have the team "" */
     MST_VEC(struct mst_trace_remark) remarks;
     MST_VEC(struct mst_trace_column) columns;
     struct mst_str gpu_resource; /* if a column is titled like "amd.com/gpu" */

@@ -52,6 +52,7 @@ static const struct marker {
     { MST_ANN_RELEASE_AFTER, ANNOTATION | OF_GANG },
     { MST_ANN_MAX_RUNTIME, ANNOTATION },
     { MUSTER "queue", LABEL | ON_POD },
+    { MUSTER "user", LABEL | ON_POD },
     { MST_LABEL_ADOPT, LABEL | ON_POD },
     { MST_ANN_MOVABLE, ANNOTATION | ON_POD },
     { KUEUE "queue-name", LABEL | ON_WORKLOAD },

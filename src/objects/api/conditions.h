@@ -6,6 +6,7 @@
 
 #include "api/types.h"
 
+#define MST_COND_AGE "scheduling.muster/Age"
 #define MST_COND_HEALTHY "scheduling.muster/Healthy"
 #define MST_COND_PLACEHOLDERS "scheduling.muster/Placeholders"
 #define MST_COND_RESERVED "scheduling.muster/Reserved"

@@ -62,6 +62,11 @@ static inline bool mst_kind_is_owner(mst_kind kind)
 {
     return mst_kind_info(kind)->fetch == MST_FETCH_OWNER;
 }
+/* Returns whether the scheduler watches the kind, and knows its objects as owners of pods. */
+static inline bool mst_kind_is_workload(mst_kind kind)
+{
+    return mst_kind_is_owner(kind) || kind == MST_KIND_STATEFUL_SET || kind == MST_KIND_REPLICA_SET;
+}
 /* Most objects of these kinds are no gangs, and inputs from before muster read them lack them. */
 static inline bool mst_kind_is_optional_owner(mst_kind kind)
 {

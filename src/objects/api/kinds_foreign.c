@@ -117,7 +117,7 @@ SELECT(job, INLINE(mst_schema_meta, "metadata"), INLINE(replicated_spec, "spec")
 SELECT(replicated_job, KEEP("name"), KEEP("replicas"), KEEP("dependsOn"), INLINE(job, "template"));
 SELECT(job_set_spec, KEEP("suspend"), KEEP("startupPolicy"),
        INLINE(replicated_job, "replicatedJobs"));
-SELECT(job_condition, KEEP("type"), KEEP("status"));
+SELECT(job_condition, KEEP("type"), KEEP("status"), KEEP("lastTransitionTime"));
 SELECT(job_counts, KEEP("name"), KEEP("succeeded"));
 SELECT(job_set_status, INLINE(job_condition, "conditions"), KEEP("restarts"),
        INLINE(job_counts, "replicatedJobsStatus"));

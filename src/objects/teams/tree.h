@@ -16,6 +16,7 @@
 
 /* On a group, a pod or a namespace. */
 #define MST_LABEL_QUEUE "scheduling.muster/queue"
+#define MST_LABEL_USER "scheduling.muster/user"
 /* On a foreign Queue: who may submit to it. */
 #define MST_ANN_NAMESPACES "scheduling.muster/namespaces"
 /* These annotations are the maxRuntime and the maxRunningJobs of such a Queue. */

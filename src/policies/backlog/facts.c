@@ -6,10 +6,9 @@
 #include "base/time_text.h"
 
 static const char *const LABELS[MST_FACTS] = {
-    [MST_FACT_NODES] = "[nodes ",
-    [MST_FACT_PASSABLE] = "[teammates may pass until ",
-    [MST_FACT_ROOM] = "[room ",
-    [MST_FACT_PAUSE] = "[no room before ",
+    [MST_FACT_NODES] = "[nodes ",   [MST_FACT_PASSABLE] = "[teammates may pass until ",
+    [MST_FACT_ROOM] = "[room ",     [MST_FACT_PAUSE] = "[no room before ",
+    [MST_FACT_TURN] = "[first in ",
 };
 
 struct mst_str mst_message_after(struct mst_str message, const char *label)
@@ -135,16 +134,18 @@ void mst_reserved_write(struct mst_engine *engine, struct mst_ref job, struct ms
     mst_reserved_set_condition(engine, job, next);
 }
 
-void mst_reserved_set_room(struct mst_engine *engine, struct mst_ref job, struct mst_str room,
-                           struct mst_str pause)
+void mst_reserved_set_room(struct mst_engine *engine, struct mst_ref job,
+                           const struct mst_str facts[MST_FACTS])
 {
     const struct mst_cond *old = mst_reserved_condition(&engine->cluster, job);
     if (!old)
         return;
     struct mst_reserved_message m = mst_reserved_message_read(old->message);
-    if (mst_str_eq(m.facts[MST_FACT_ROOM], room) && mst_str_eq(m.facts[MST_FACT_PAUSE], pause))
-        return;
-    m.facts[MST_FACT_ROOM] = room;
-    m.facts[MST_FACT_PAUSE] = pause;
-    mst_reserved_write(engine, job, mst_reserved_reason(old), &m);
+    bool same = true;
+    for (int fact = MST_FACT_ROOM; fact <= MST_FACT_TURN; fact++) {
+        same &= mst_str_eq(m.facts[fact], facts[fact]);
+        m.facts[fact] = facts[fact];
+    }
+    if (!same)
+        mst_reserved_write(engine, job, mst_reserved_reason(old), &m);
 }

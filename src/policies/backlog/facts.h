@@ -24,8 +24,9 @@
 typedef enum {
     MST_FACT_NODES,    /* Owner: reservation_nodes.c. */
     MST_FACT_PASSABLE, /* Owner: reservation_status.c. */
-    MST_FACT_ROOM,     /* Owner: share/room_facts.c, as of the next. */
+    MST_FACT_ROOM,     /* Owner: share/room_facts.c, as of the next two. */
     MST_FACT_PAUSE,
+    MST_FACT_TURN,
     MST_FACTS,
 } mst_fact;
 
@@ -50,9 +51,9 @@ void mst_reserved_write(struct mst_engine *engine, struct mst_ref job, struct ms
                         const struct mst_reserved_message *m);
 /* Returns the reason as it was given to mst_reserved_write; Ended if there is no condition. */
 struct mst_str mst_reserved_reason(const struct mst_cond *cond);
-/* Replaces the two facts about room, and writes the condition if they differ. */
-void mst_reserved_set_room(struct mst_engine *engine, struct mst_ref job, struct mst_str room,
-                           struct mst_str pause);
+/* Replaces the facts about room and turn, and writes the condition if they differ. */
+void mst_reserved_set_room(struct mst_engine *engine, struct mst_ref job,
+                           const struct mst_str facts[MST_FACTS]);
 
 /* Returns the rest of the message after the label, or an absent span. */
 struct mst_str mst_message_after(struct mst_str message, const char *label);

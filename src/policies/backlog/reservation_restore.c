@@ -45,7 +45,7 @@ static void restore_reservation(struct mst_engine *engine, const struct mst_popp
         return;
     struct mst_waiter *w = mst_waiter_of(engine, popped->entity,
                                          &engine->frameworks[c->pods.v[popped->pods[0]].profile]);
-    const int64_t max_ns = now_ns + 2 * w->args->horizon_ns;
+    const int64_t max_ns = now_ns + 2 * mst_patience_max(w->args);
     w->round.plan_ns = mst_message_time(cond->message, MST_SAYS_NOT_BEFORE, max_ns);
     w->reservation.paused_ns = w->round.plan_ns;
     w->reservation.lapsed = w->round.plan_ns != 0;

@@ -40,7 +40,7 @@ static struct mst_waiter *usual_loser(struct mst_engine *engine, struct mst_wait
         for (uint32_t k = 0; k <= b->holders.n; k++)
             share += ns[k] == ns[i];
         if (share > most ||
-            (share == most && mst_queue_before(engine->queue, loser->entity, rival->entity))) {
+            (share == most && mst_backlog_before(engine, loser->entity, rival->entity))) {
             most = share;
             loser = rival;
         }
@@ -68,7 +68,7 @@ static struct mst_waiter *twin_for(const struct mst_engine *engine, struct mst_w
     struct mst_waiter *last = NULL;
     MST_EACH_ITEM (holder, engine->backlog->holders)
         if ((*holder)->ns == loser->ns && mst_reservation_has_twin(engine, *holder) &&
-            (!last || mst_queue_before(engine->queue, last->entity, (*holder)->entity)))
+            (!last || mst_backlog_before(engine, last->entity, (*holder)->entity)))
             last = *holder;
     return last ? last : loser;
 }

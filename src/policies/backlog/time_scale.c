@@ -49,13 +49,10 @@ static uint32_t robust_percentile(struct sample *all, uint32_t count)
     return lead > 0 ? found.bucket : MST_MIN(found.bucket, 2 * percentile_of(all, count).bucket);
 }
 
-int64_t mst_time_scale(struct mst_engine *engine)
+int64_t mst_time_scale_now(const struct mst_engine *engine)
 {
     const struct mst_cluster *c = &engine->cluster;
-    struct mst_backlog *b = engine->backlog;
     const int64_t now_ns = mst_backlog_now(engine);
-    if (now_ns < b->scale_due_ns)
-        return b->scale_ns;
     MST_VEC(struct sample) all = { 0 };
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
@@ -69,8 +66,17 @@ int64_t mst_time_scale(struct mst_engine *engine)
                                       (uint32_t)MST_MIN(age_ns / BUCKET_NS, (int64_t)BUCKETS - 1),
                                       mst_entity_slot(mst_pod_entity(c, pod)), p->ns });
     }
-    b->scale_ns = robust_percentile(all.v, all.n) * BUCKET_NS;
-    b->scale_due_ns = now_ns + BUCKET_NS;
+    const int64_t scale_ns = robust_percentile(all.v, all.n) * BUCKET_NS;
     mst_vec_done(&all);
+    return scale_ns;
+}
+
+int64_t mst_time_scale(struct mst_engine *engine)
+{
+    struct mst_backlog *b = engine->backlog;
+    if (engine->now_ns >= b->scale_due_ns) {
+        b->scale_ns = mst_time_scale_now(engine);
+        b->scale_due_ns = engine->now_ns + BUCKET_NS;
+    }
     return b->scale_ns;
 }

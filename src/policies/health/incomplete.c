@@ -135,6 +135,7 @@ static void take_over(struct mst_engine *engine)
             find_incomplete(&engine->cluster, root) == MST_ROW_NONE)
             continue;
         mst_queue_set_since(engine->queue, root, oldest_ns - 1);
+        mst_queue_put_ahead(engine->queue, root);
         if (engine->cluster.victim_rule)
             mst_queue_set_first(engine->queue, root, true);
     }

@@ -51,14 +51,15 @@ static int64_t reserved_ahead(const struct mst_share *s, const struct mst_share_
 }
 
 /* A cap that is reached comes before one that only reservations fill, and has nothing `kept`. */
-struct mst_stop mst_cap_stop(const struct mst_share *s, const struct mst_share_job *job)
+struct mst_stop mst_cap_stop_beside(const struct mst_share *s, const struct mst_share_job *job,
+                                    uint64_t id, int64_t others)
 {
     struct mst_stop stop = { 0 };
     MST_EACH_ANCESTOR (team, s, job->id ? job->leaf : MST_TEAM_NONE) {
         const struct mst_opt_int cap = s->ledger.tree->teams.v[team].max_running_jobs;
-        const uint64_t own = cap.set ? stakes_of(s, team, job->id) : MST_STAKE_FIRM;
+        const uint64_t own = cap.set ? stakes_of(s, team, id) : MST_STAKE_FIRM;
         struct mst_stop at = { MST_STOP_JOBS, team, .requested = 1,
-                               .used = s->teams[team].counted_jobs - (own > 0),
+                               .used = s->teams[team].counted_jobs + others - (own > 0),
                                .bound = cap.value };
         if (own < MST_STAKE_FIRM && at.used >= at.bound)
             return at;
@@ -75,8 +76,11 @@ uint64_t mst_cap_reservers(const struct mst_share *s)
     uint64_t hash = 0;
     for (uint32_t i = 0; mst_backlog_holder(s->engine, i, &entity); i++) {
         const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(entity));
-        if (job && job->id)
-            hash = mst_hash_mix(hash + job->leaf, mst_hash(&job->entry, sizeof(job->entry)));
+        if (!job || !job->id)
+            continue;
+        struct mst_turn turn = job->entry.turn;
+        turn.user = NULL; /* users.c tells of a new order of users. */
+        hash = mst_hash_mix(hash + job->leaf, mst_hash(&turn, sizeof(turn)) + job->shape);
     }
     return hash;
 }

@@ -209,6 +209,8 @@ static uint64_t key_of(const struct mst_share *s, uint32_t pod)
         p->started_in,
         p->foreign_queue,
         s->pods.v[pod].label,
+        s->pods.v[pod].user_name,
+        p->runtime.submitted_s,
         p->runtime.deadline_s,
         p->runtime.declared_ns,
         p->runtime.service,
@@ -399,6 +401,7 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     mst_stake_add(s, stake, +1);
     mst_stake_add(s, known->stake, -1);
     known->stake = stake;
+    mst_users_update_pod(s, pod, charge);
     const bool held =
         state == MST_CHARGE_NOMINATED || (state == MST_CHARGE_RUNNING && p->placeholder);
     if (charge.state == l->charges.v[pod].state && charge.leaf == l->charges.v[pod].leaf &&

@@ -35,7 +35,7 @@ static const struct mst_roster_entry *first_claimant(const struct search *x, uin
     for (uint32_t i = 0; i < roster->n && i < JOBS_MAX; i++) {
         const struct mst_roster_entry e = *mst_roster_at(roster, i);
         struct mst_ref job = mst_slot_entity(s, e.slot);
-        if (e.priority < x->priority)
+        if (e.turn.priority < x->priority)
             break;
         if (rights_of(x, e.slot) < x->needed || !mst_queued_may_preempt(s->engine, job))
             continue;
@@ -64,7 +64,7 @@ uint32_t mst_claimant_against(struct mst_share *s, uint32_t winner)
         if (leaf == own || !tree->teams.v[leaf].leaf || s->ranks[leaf].slot == MST_SLOT_NONE)
             continue;
         x.level = mst_level_between(tree, own, leaf);
-        x.priority = s->jobs.v[s->ranks[leaf].slot].entry.priority;
+        x.priority = s->jobs.v[s->ranks[leaf].slot].entry.turn.priority;
         const mst_rights rights = rights_of(&x, winner);
         if (rights >= MST_RIGHTS_WITHIN_SHARE)
             continue;
@@ -73,7 +73,7 @@ uint32_t mst_claimant_against(struct mst_share *s, uint32_t winner)
             if (mst_order_is_behind(s))
                 return MST_SLOT_NONE;
             const struct mst_roster_entry *found = first_claimant(&x, leaf, (mst_roster_kind)kind);
-            if (found && (!best || found->since_ns < best->since_ns))
+            if (found && (!best || found->turn.from_ns < best->turn.from_ns))
                 best = found;
         }
     }

@@ -287,7 +287,8 @@ static uint64_t add_pending(struct mst_share *s, uint32_t pod, struct mst_share_
     job->nominated |= nominated;
     job->profile = p->profile;
     /* A replacement continues the job of its stand-in, even in a group with a new name. */
-    if (job->leaf != MST_TEAM_NONE && s->teams[job->leaf].capped && (!job->id || p->stand_in))
+    if (job->leaf != MST_TEAM_NONE && s->teams[job->leaf].capped &&
+        (!job->id || p->stand_in || (nominated && mst_pod_is_task(&s->engine->cluster, pod))))
         job->id = mst_job_id(&s->engine->cluster, p->stand_in ? p->stand_in - 1 : pod);
     job->fixed |= s->pods.v[pod].fixed;
     job->runtime_ns = MST_MAX(job->runtime_ns, runtime_of(s, pod));
@@ -393,6 +394,7 @@ void mst_job_update(struct mst_share *s, uint32_t slot)
     *job = (struct mst_share_job){ .leaf = MST_TEAM_NONE,
                                    .waits = waits(s, slot),
                                    .terms = old.terms,
+                                   .user = old.user,
                                    .entry = old.entry,
                                    .roster_team = old.roster_team,
                                    .roster = old.roster };
@@ -409,6 +411,7 @@ void mst_job_update(struct mst_share *s, uint32_t slot)
         mst_job_recount(s, job);
     }
     count_job(s, job, 1);
+    mst_users_update_job(s, slot);
     if (old.leaf != job->leaf)
         touch(s, slot, old.leaf, has_units);
     touch(s, slot, job->leaf, has_units);

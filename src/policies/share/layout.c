@@ -299,6 +299,7 @@ static void make_teams(struct mst_share *s)
 /* Returns the states, of which only the plain members stay valid. */
 static struct mst_team_state *drop_teams(struct mst_share *s)
 {
+    mst_users_clear(s);
     for (uint32_t team = 0; team < s->team_count; team++) {
         mst_vec_done(&s->ledger.accounts[team].pods);
         for (int k = 0; k < MST_ROSTER_NONE; k++)
@@ -325,6 +326,7 @@ static void note_everything(struct mst_share *s)
     s->jobs.n = s->ledger.charges.n = s->ledger.amounts.n = s->ledger.unshielded.n = 0;
     for (uint32_t pod = 0; pod < s->pods.n; pod++)
         s->pods.v[pod] = (struct mst_share_pod){ .label = s->pods.v[pod].label,
+                                                 .user_name = s->pods.v[pod].user_name,
                                                  .critical = s->pods.v[pod].critical,
                                                  .pinned = s->pods.v[pod].pinned,
                                                  .prospect = s->pods.v[pod].prospect };
@@ -343,6 +345,11 @@ static void rebuild(struct mst_share *s, const struct mst_team_tree *tree,
                     const struct counters *all)
 {
     const uint32_t old_count = s->team_count;
+    for (uint32_t slot = 0; slot < s->jobs.n; slot++)
+        mst_queue_set_user(s->engine->queue,
+                           (struct mst_ref){ slot & 1 ? MST_ENTITY_GROUP : MST_ENTITY_POD,
+                                             slot / 2 },
+                           NULL);
     struct mst_team_state *old = drop_teams(s);
     mst_group_log_clear(&s->changed_leaves);
     mst_map_clear(&s->stakes);

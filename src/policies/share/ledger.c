@@ -46,7 +46,7 @@ static void review_group(struct mst_share *s, uint32_t group)
 static bool is_current(const struct mst_share *s)
 {
     return !s->stale && !s->journal.pods.rows.n && !s->journal.groups.rows.n &&
-           !s->changed_jobs.rows.n && !s->changed_leaves.rows.n &&
+           !s->changed_jobs.rows.n && !s->changed_leaves.rows.n && !s->users.changed.rows.n &&
            s->namespace_generation == s->engine->cluster.namespace_generation;
 }
 
@@ -68,6 +68,7 @@ const struct mst_ledger *mst_ledger_of(struct mst_engine *engine)
     drain(s, &s->journal.groups, review_group);
     drain(s, &s->changed_jobs, mst_job_update);
     drain(s, &s->moved_jobs, mst_order_place);
+    drain(s, &s->users.changed, mst_users_settle);
     mst_capacity_update(s);
     mst_shares_update(s);
     mst_bounds_update(s);

@@ -13,5 +13,7 @@ void mst_time_limits_load(struct mst_engine *engine);
 
 /* Takes the holders of room under limits from a snapshot, after mst_reservations_load. */
 void mst_rooms_load(struct mst_engine *engine);
+/* Returns the time limit of a pod in its team queue, or 0. */
+int64_t mst_pod_time_limit(struct mst_engine *engine, uint32_t pod);
 
 #endif

@@ -195,8 +195,7 @@ void mst_refusal_pod_failing(struct mst_engine *engine, uint32_t pod,
                           !engine->pass.other_pools && !failure->error &&
                           failure->nominated != MST_NNN_SET &&
                           mst_str_has_prefix(failure->message, PREFIX);
-    if (s->pools.continues ||
-        (engine->cluster.limits && mst_str_is(failure->message, MST_DEFERRED_TEXT)))
+    if (s->pools.continues)
         *report = (struct mst_pod_report){ .silent = true };
     if (!s->refusing && !rejected)
         return;

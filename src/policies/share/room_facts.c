@@ -1,5 +1,5 @@
 /*
- * room_facts.c - keeps the holders of room, and their pauses, in the conditions of those jobs.
+ * room_facts.c - keeps room, pauses and the turn within a team in the conditions of their jobs.
  *
  * The facts are read whenever the ledger is built: by a new leader, or after queues are edited.
  *
@@ -21,7 +21,7 @@ static const char *label_of(const struct mst_share *s, uint32_t team, struct mst
 bool mst_has_room_facts(const struct mst_share *s, struct mst_ref job)
 {
     const struct mst_reserved_message m = mst_reserved_message_of(&s->engine->cluster, job);
-    return m.facts[MST_FACT_ROOM].n || m.facts[MST_FACT_PAUSE].n;
+    return m.facts[MST_FACT_ROOM].n || m.facts[MST_FACT_PAUSE].n || m.facts[MST_FACT_TURN].n;
 }
 
 void mst_room_facts_touch(struct mst_share *s, uint32_t slot)
@@ -42,9 +42,15 @@ static void write_job(struct mst_share *s, uint32_t slot)
             mst_buf_printf(&rooms, "%s%s%s", rooms.n ? " and " : "", label_of(s, team, &arena),
                            mst_message_time_text(room->passable_ns, &arena).p);
     }
-    const bool pauses = job && job->pause_ns > now_ns;
-    mst_reserved_set_room(s->engine, mst_slot_entity(s, slot), mst_buf_span(&rooms),
-                          pauses ? mst_message_time_text(job->pause_ns, &arena) : MST_STR_NONE);
+    struct mst_str facts[MST_FACTS] = { [MST_FACT_ROOM] = mst_buf_span(&rooms) };
+    if (job && job->pause_ns > now_ns)
+        facts[MST_FACT_PAUSE] = mst_message_time_text(job->pause_ns, &arena);
+    const struct mst_ref entity = mst_slot_entity(s, slot);
+    const bool shown =
+        rooms.n || mst_reserved_message_of(&s->engine->cluster, entity).facts[MST_FACT_NODES].n;
+    if (shown && mst_job_keeps_turn(s, slot))
+        facts[MST_FACT_TURN] = MST_STR("its team");
+    mst_reserved_set_room(s->engine, entity, facts);
 }
 
 void mst_room_facts_write(struct mst_share *s)
@@ -65,7 +71,7 @@ static void read_job(struct mst_share *s, struct mst_ref entity)
     if (!job || job->leaf == MST_TEAM_NONE)
         return;
     const struct mst_reservation_args *args = &s->engine->frameworks[job->profile].reservation;
-    const int64_t now_ns = s->engine->now_ns, max_ns = now_ns + 2 * args->horizon_ns;
+    const int64_t now_ns = s->engine->now_ns, max_ns = now_ns + 2 * mst_patience_max(args);
     MST_AUTO(mst_arena) arena = { 0 };
     MST_EACH_ANCESTOR (team, s, job->leaf) {
         const int64_t passable_ns =

@@ -3,6 +3,8 @@
  */
 #include "share/roster.h"
 
+#include "base/sort.h"
+
 static uint32_t place_of(const struct mst_roster *roster, const struct mst_roster_entry *entry)
 {
     uint32_t low = 0;
@@ -54,6 +56,22 @@ void mst_roster_remove(struct mst_roster *roster, const struct mst_roster_entry 
     } else {
         memmove(v + at, v + at + 1, (roster->n - at) * sizeof(*v));
     }
+}
+
+static int by_turn(const void *a, const void *b, void *ctx)
+{
+    (void)ctx;
+    return mst_roster_before(a, b) ? -1 : 1;
+}
+
+void mst_roster_sort(struct mst_roster *roster)
+{
+    for (uint32_t i = 1; i < roster->n; i++)
+        if (mst_roster_before(mst_roster_at(roster, i), mst_roster_at(roster, i - 1))) {
+            mst_sort(roster->memory + roster->begin, roster->n, sizeof(*roster->memory), by_turn,
+                     NULL);
+            return;
+        }
 }
 
 void mst_roster_done(struct mst_roster *roster)

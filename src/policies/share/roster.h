@@ -4,15 +4,12 @@
 #ifndef MST_ROSTER_H
 #define MST_ROSTER_H
 
-#include "base/mem.h"
+#include "queue/turn.h"
 
 struct mst_roster_entry {
-    int64_t since_ns;
-    uint64_t serial;
-    int32_t priority;
-    uint32_t slot;  /* of the job */
+    struct mst_turn turn;
     uint64_t shape; /* equal for jobs that queues treat alike */
-    int64_t delay_ns;
+    uint32_t slot;  /* of the job */
 };
 
 /* Zero-initialised is empty. */
@@ -21,15 +18,18 @@ struct mst_roster {
     uint32_t begin, n, cap;
 };
 
-/* The order of the scheduling queue. */
 static inline bool mst_roster_before(const struct mst_roster_entry *a,
                                      const struct mst_roster_entry *b)
 {
-    if (a->priority != b->priority)
-        return a->priority > b->priority;
-    if (a->since_ns + a->delay_ns != b->since_ns + b->delay_ns)
-        return a->since_ns + a->delay_ns < b->since_ns + b->delay_ns;
-    return a->serial != b->serial ? a->serial < b->serial : a->slot < b->slot;
+    const int order = mst_turn_compare_in_team(&a->turn, &b->turn);
+    return order ? order < 0 : a->slot < b->slot;
+}
+
+static inline bool mst_roster_same(const struct mst_roster_entry *a,
+                                   const struct mst_roster_entry *b)
+{
+    return a->slot == b->slot && a->shape == b->shape &&
+           !memcmp(&a->turn, &b->turn, sizeof(a->turn));
 }
 
 /* `i` is less than roster->n. Valid until the roster changes. */
@@ -43,6 +43,8 @@ static inline const struct mst_roster_entry *mst_roster_at(const struct mst_rost
 void mst_roster_add(struct mst_roster *roster, const struct mst_roster_entry *entry);
 /* It must be there, with the same place in the order (asserted). */
 void mst_roster_remove(struct mst_roster *roster, const struct mst_roster_entry *entry);
+/* Restores the order after the loads of users have changed. */
+void mst_roster_sort(struct mst_roster *roster);
 void mst_roster_done(struct mst_roster *roster);
 
 #endif

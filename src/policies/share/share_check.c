@@ -121,7 +121,7 @@ static bool check_job(struct mst_share *s, uint32_t slot)
     mst_assert(job->roster == mst_roster_of(s, slot, &team, &entry));
     if (job->roster == MST_ROSTER_NONE)
         return false;
-    mst_assert(team == job->roster_team && memcmp(&entry, &job->entry, sizeof(entry)) == 0);
+    mst_assert(team == job->roster_team && mst_roster_same(&entry, &job->entry));
     return true;
 }
 

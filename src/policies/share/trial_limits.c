@@ -7,6 +7,7 @@
  * Invariants: afterwards the loads are as before. Pods that the trial has started are charged by
  *             the ledger's next update.
  */
+#include "cluster/job_queue.h"
 #include "share/share_internal.h"
 
 static int64_t *amounts_at(struct mst_share *s, uint32_t pod)
@@ -24,6 +25,13 @@ static bool is_member(const struct mst_share *s, uint32_t pod)
            mst_charge_is_pending(mst_charge_state_of(s, pod));
 }
 
+static bool needs_own_slot(const struct mst_share *s, uint32_t pod)
+{
+    const struct mst_cluster *c = &s->engine->cluster;
+    return s->jobs.v[s->trial.slot].id && mst_pod_is_task(c, pod) && !c->pods.v[pod].stand_in &&
+           pod < s->pods.n && !s->pods.v[pod].stake.weight;
+}
+
 static void count_member(struct mst_share *s, uint32_t pod, int sign)
 {
     int64_t *amounts = amounts_at(s, pod);
@@ -32,6 +40,7 @@ static void count_member(struct mst_share *s, uint32_t pod, int sign)
     for (uint32_t r = 0; r < s->ledger.counters.n; r++)
         s->trial.placed[r] += sign * amounts[r];
     s->trial.members += sign;
+    s->trial.tasks += needs_own_slot(s, pod) ? sign : 0;
 }
 
 static bool is_on_node(const struct mst_share *s, uint32_t pod)
@@ -92,8 +101,10 @@ static bool admit(void *ctx, uint32_t pod, struct mst_str *why)
     }
     for (uint32_t r = 0; r < s->ledger.counters.n; r++)
         sum[r] = s->trial.placed[r] + (adds ? own[r] : 0);
-    const struct mst_stop stop =
-        mst_amounts_stop(s, s->trial.slot, sum, pod == MST_ROW_NONE ? sum : own);
+    struct mst_stop stop = mst_amounts_stop(s, s->trial.slot, sum, pod == MST_ROW_NONE ? sum : own);
+    if (stop.kind == MST_STOP_NONE && pod != MST_ROW_NONE && needs_own_slot(s, pod))
+        stop = mst_cap_stop_beside(s, &s->jobs.v[s->trial.slot],
+                                   mst_job_id(&s->engine->cluster, pod), s->trial.tasks - !adds);
     if (stop.kind != MST_STOP_NONE && why)
         *why = mst_stop_text(s, s->trial.slot, &stop, &s->engine->arena);
     if (stop.kind != MST_STOP_NONE || !adds || !is_deferred(s, sum, own))
@@ -108,18 +119,11 @@ static int64_t members_needed(const struct mst_group_row *g)
     return MST_MAX(g->min_count - g->scheduled_count, (int64_t)1);
 }
 
-/*
- * The first members choose a topology domain for all, and the branches of a tree or a gang that is
- * evicted whole belong together.
- */
 bool mst_job_takes_turns(const struct mst_share *s, struct mst_ref entity)
 {
     const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(entity));
-    if (entity.kind != MST_ENTITY_GROUP || !job || job->leaf == MST_TEAM_NONE)
-        return false;
-    const struct mst_group_row *g = &s->engine->cluster.groups.v[entity.row];
-    return !job->nominated && g->all_count - g->scheduled_count > members_needed(g) &&
-           !g->topology_keys.n && g->topology_preferred == MST_SYM_NONE && !g->disrupted_whole;
+    return entity.kind == MST_ENTITY_GROUP && job && job->leaf != MST_TEAM_NONE &&
+           !job->nominated && mst_group_starts_in_parts(&s->engine->cluster.groups.v[entity.row]);
 }
 
 /* Returns how many members start whatever the share, or 0 for all that fit. */
@@ -146,7 +150,7 @@ void mst_trial_limits_begin(struct mst_share *s, struct mst_ref entity, bool att
         return;
     for (uint32_t r = 0; s->trial.turn && r < s->ledger.counters.n; r++)
         s->trial.due[r] = mst_due_of(s, job->leaf, r);
-    s->trial.members = s->trial.victims = 0;
+    s->trial.members = s->trial.victims = s->trial.tasks = 0;
     s->trial.slot = mst_entity_slot(entity);
     s->trial.limits = (struct mst_limits){ moved, admit, s, mst_job_slots(s, job) };
     memset(s->trial.placed, 0, s->ledger.counters.n * sizeof(*s->trial.placed));

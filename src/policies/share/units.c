@@ -58,6 +58,14 @@ static int64_t start_of(const struct builder *b, uint32_t pod)
     return p->assigned ? mst_pod_bound_at(p) : MST_START_ASSUMED;
 }
 
+/* A waiting job comes last, so that its age evicts no teammate. */
+static int64_t rank_of(const struct mst_pod_row *p, int64_t start_ns)
+{
+    if (start_ns >= MST_START_NOMINATED || !p->runtime.submitted_s)
+        return start_ns;
+    return mst_clamped_ns(p->runtime.submitted_s, start_ns);
+}
+
 int64_t mst_pod_bound_at(const struct mst_pod_row *p)
 {
     const int64_t seen_ns = p->runtime.seen_ns;
@@ -95,6 +103,7 @@ static uint32_t add_unit(struct builder *b, uint32_t needs)
 {
     struct mst_unit_list *list = b->list;
     mst_vec_push(&list->units, (struct mst_share_unit){ .start_ns = MST_START_PENDING,
+                                                        .rank_ns = MST_START_PENDING,
                                                         .job = b->job,
                                                         .first_pod = MST_NO_UNIT,
                                                         .needs = needs,
@@ -121,6 +130,7 @@ static void add_member(struct builder *b, uint32_t unit, uint32_t pod)
     const int64_t start_ns = start_of(b, pod);
     const int32_t priority = mst_pod_victim_priority(s->cluster, pod);
     u->start_ns = MST_MIN(u->start_ns, start_ns);
+    u->rank_ns = MST_MIN(u->rank_ns, rank_of(&s->cluster->pods.v[pod], start_ns));
     u->priority = MST_MAX(u->priority, priority);
     if (s->cluster->pods.v[pod].clock.expired)
         u->expired_ns = s->cluster->pods.v[pod].clock.end_ns;
@@ -238,6 +248,7 @@ static void add_job(struct builder *b, struct mst_ref job)
         minimum->priority = MST_MAX(minimum->priority, v[i].priority);
         minimum->non_preemptible |= v[i].non_preemptible;
         minimum->start_ns = MST_MIN(minimum->start_ns, v[i].start_ns);
+        minimum->rank_ns = MST_MIN(minimum->rank_ns, v[i].rank_ns);
     }
     bool marked = false;
     for (uint32_t i = first; i < b->list->units.n; i++) {
@@ -267,6 +278,8 @@ static int compare_units(const struct mst_cluster *c, const struct mst_share_uni
         return u->needs == MST_NO_UNIT ? -1 : 1;
     if (u->expired_ns != v->expired_ns)
         return order_of(v->expired_ns, u->expired_ns);
+    if (u->rank_ns != v->rank_ns)
+        return order_of(u->rank_ns, v->rank_ns);
     if (u->start_ns != v->start_ns)
         return order_of(u->start_ns, v->start_ns);
     const struct mst_entity_meta x = mst_ref_meta(c, u->job), y = mst_ref_meta(c, v->job);

@@ -21,6 +21,7 @@
 
 struct mst_share_unit {
     int64_t start_ns;   /* of its oldest member */
+    int64_t rank_ns;    /* the same, or the submission of a job that has started */
     int64_t expired_ns; /* Its time limit ended then; 0: it has not. */
     int64_t evicted_ns; /* see mst_runtime */
     struct mst_ref job;

@@ -113,12 +113,25 @@ static const struct mst_value *read_exempt(const struct reading *r, const char *
     return list;
 }
 
+static void read_users(const struct reading *r, struct mst_queue_args *out)
+{
+    struct mst_str text = MST_STR("ByUser");
+    (void)mst_cfg_str(&r->rd, r->queues, r->path, "withinTeam", &text);
+    out->ignores_users = mst_str_is(text, "ByAge");
+    if (!out->ignores_users && !mst_str_is(text, "ByUser"))
+        invalid(r, "withinTeam", "must be ByUser or ByAge");
+    if (mst_cfg_str(&r->rd, r->queues, r->path, "userLabel", &out->user_label) &&
+        out->user_label.n && !mst_name_ok(MST_NAME_LABEL_KEY, out->user_label))
+        invalid(r, "userLabel", "must be the key of a pod label, such as example.com/owner");
+}
+
 struct mst_queue_args mst_queue_args_read(const struct mst_args_reader *reader,
                                           const struct mst_value *args)
 {
     static const char *const fields[] = { "source",           "reclaim",   "resources",
                                           "usageHalfLife",    "poolLabel", "exemptNamespaces",
-                                          "exemptSchedulers", "countGPUs" };
+                                          "exemptSchedulers", "countGPUs", "withinTeam",
+                                          "userLabel" };
     struct mst_queue_args out = { 0 };
     struct reading r = { mst_args_reading(reader),
                          args ? mst_value_get(args, "queues") : NULL,
@@ -133,6 +146,7 @@ struct mst_queue_args mst_queue_args_read(const struct mst_args_reader *reader,
     out.source = read_source(&r);
     out.reclaim = read_reclaim(&r, out.source);
     read_resources(&r, &out);
+    read_users(&r, &out);
     out.exempt_namespaces = read_exempt(&r, "exemptNamespaces", true);
     out.exempt_schedulers = read_exempt(&r, "exemptSchedulers", false);
     if (mst_cfg_str(&r.rd, r.queues, r.path, "poolLabel", &out.pool_label) && out.pool_label.n &&
@@ -158,6 +172,9 @@ static void write_fields(const struct mst_queue_args *args, struct mst_json_writ
     mst_jw_put_nonempty(w, "poolLabel", args->pool_label);
     if (args->gpus_by_name)
         mst_jw_put_str(w, "countGPUs", MST_STR("ByName"));
+    if (args->ignores_users)
+        mst_jw_put_str(w, "withinTeam", MST_STR("ByAge"));
+    mst_jw_put_nonempty(w, "userLabel", args->user_label);
     if (args->exempt_namespaces) {
         mst_jw_key(w, "exemptNamespaces");
         mst_jw_value(w, args->exempt_namespaces);
@@ -168,7 +185,7 @@ static void write_fields(const struct mst_queue_args *args, struct mst_json_writ
     }
 }
 
-/* The default of countGPUs is left out, because released commands read this and reject it. */
+/* Newer defaults are left out, because released commands read this and would reject them. */
 void mst_queue_args_write(const struct mst_queue_args *args, struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
@@ -186,6 +203,8 @@ void mst_queue_args_print(const struct mst_args_reader *r, const struct mst_valu
     write_fields(&given, w);
     if (!given.gpus_by_name)
         mst_jw_put_str(w, "countGPUs", MST_STR("ByDevice"));
+    if (!given.ignores_users)
+        mst_jw_put_str(w, "withinTeam", MST_STR("ByUser"));
     mst_jw_object_end(w);
 }
 
@@ -213,6 +232,11 @@ struct mst_queue_args mst_config_queues(const struct mst_config *config)
     for (uint32_t i = 0; i < config->profiles.n && args.source == MST_TEAMS_OFF; i++)
         args = of_profile(config, i);
     return args;
+}
+
+struct mst_str mst_user_label(const struct mst_queue_args *args)
+{
+    return args->user_label.n ? args->user_label : MST_STR(MST_LABEL_USER);
 }
 
 static bool has_node_affinity(const struct mst_cfg_profile *profile)

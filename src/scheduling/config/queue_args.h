@@ -16,6 +16,8 @@ struct mst_queue_args {
     mst_reclaim_mode reclaim;                  /* with the source's default applied */
     int64_t half_life_ns;                      /* usageHalfLife; 0: no history */
     bool gpus_by_name;                         /* countGPUs: ByName */
+    bool ignores_users;                        /* withinTeam: ByAge */
+    struct mst_str user_label;                 /* empty: MST_LABEL_USER */
     struct mst_str pool_label;                 /* It is empty if there are no pools. */
     const struct mst_value *exempt_namespaces; /* It is a list of names, or NULL. */
     const struct mst_value *exempt_schedulers; /* So is this. */
@@ -40,5 +42,7 @@ struct mst_queue_args mst_config_queues(const struct mst_config *config);
 /* As in the configuration: "ConfigMap", "Guarantee". */
 const char *mst_team_source_name(mst_team_source source);
 const char *mst_reclaim_mode_name(mst_reclaim_mode mode);
+/* Returns the key of the pod label that names a user. */
+struct mst_str mst_user_label(const struct mst_queue_args *args);
 
 #endif

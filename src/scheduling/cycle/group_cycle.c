@@ -330,10 +330,20 @@ static void submit_failure(struct mst_engine *engine, struct mst_group_try *t,
     try_again(engine, t, preemption);
 }
 
+/* Returns mst_placer.turn. */
+static uint32_t turn_of(struct mst_engine *engine, const struct mst_group_try *t)
+{
+    uint32_t members = t->member_count;
+    if (mst_group_starts_in_parts(&engine->cluster.groups.v[t->group]))
+        MST_CALL_HOOKS(limit_turn, engine, t, &members);
+    return members < t->member_count ? members : 0;
+}
+
 /* Commits the trial if it succeeded, else takes it back. */
 static void try_members(struct mst_engine *engine, struct mst_group_try *t)
 {
-    const struct mst_placer placer = mst_engine_placer(engine, t->fw);
+    struct mst_placer placer = mst_engine_placer(engine, t->fw);
+    placer.turn = turn_of(engine, t);
     const struct mst_scope everywhere = { 0 };
     const uint32_t savepoint = mst_txn_begin(&engine->cluster);
     mst_place(&placer, t, everywhere);

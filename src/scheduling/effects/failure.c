@@ -34,6 +34,8 @@ void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
         mst_cluster_nominate(&engine->cluster, pod, MST_SYM_NONE);
     else if (failure->nominated == MST_NNN_SET)
         mst_cluster_nominate(&engine->cluster, pod, failure->node);
+    if (mst_str_is(failure->message, MST_DEFERRED_TEXT))
+        return;
     struct mst_pod_report report = { .note = failure->message,
                                      .message = failure->message,
                                      .reason =

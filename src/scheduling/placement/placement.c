@@ -97,6 +97,14 @@ static uint32_t class_end(const struct mst_cluster *c, const struct mst_group_tr
     return i;
 }
 
+static bool is_deferred(const struct mst_placer *placer, const struct mst_group_try *t, uint32_t i)
+{
+    const struct mst_cluster *c = placer->cluster;
+    return placer->turn && i >= placer->turn && t->placed &&
+           t->scheduled_before + t->placed >= c->groups.v[t->group].min_count &&
+           c->pods.v[t->members[i].pod].nominated == MST_SYM_NONE;
+}
+
 void mst_place_members(const struct mst_placer *placer, struct mst_group_try *t,
                        struct mst_scope scope)
 {
@@ -121,6 +129,11 @@ void mst_place_members(const struct mst_placer *placer, struct mst_group_try *t,
         m->nodes = apart ? scope.others->nodes : scope.nodes;
         if (scope.keep_going && i > 0 && repeats_rejection(placer->cluster, m))
             m->pick = m[-1].pick;
+        else if (is_deferred(placer, t, i))
+            m->pick = (struct mst_pick){ .code = MST_UNSCHEDULABLE,
+                                         .node = MST_ROW_NONE,
+                                         .message = MST_STR(MST_DEFERRED_TEXT),
+                                         .limited = true };
         else
             mst_placer_pick(placer, m->pod, apart ? *scope.others : scope, &m->pick);
         mst_placer_charge(placer, pick_steps(placer->cluster, t, i, scope));

@@ -12,6 +12,9 @@
 #include "eval/batch.h"
 #include "eval/reserve.h"
 
+/* The rejection of a member that waits for its group's next turn. Users never see it. */
+#define MST_DEFERRED_TEXT "other jobs have their turn first"
+
 struct mst_placer {
     struct mst_cluster *cluster;
     const struct mst_framework *fw;
@@ -20,6 +23,8 @@ struct mst_placer {
     struct mst_arena *arena; /* results; valid until the attempt ends */
     struct mst_rng *ties;    /* NULL: the lowest name wins a tie */
     int64_t *steps;          /* what is left of the attempt's budget; may become negative */
+    /* Unless 0, members from this index on are deferred once the attempt has succeeded. */
+    uint32_t turn;
     /* Timing hooks of extension points and of single plugins; NULL: not measured. */
     const struct mst_marks *marks, *plugin_marks;
     struct mst_batch_ask batch;             /* batch.batch NULL: no opportunistic batching */

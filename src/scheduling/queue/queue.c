@@ -15,6 +15,7 @@
 #include "queue/queue_internal.h"
 
 static const struct mst_entity ENTITY_NONE = {
+    .inherited_ns = INT64_MAX,
     .initial_ns = MST_Q_NEVER,
     .backoff_ns = MST_Q_NEVER,
     .flush_ns = MST_Q_NEVER,
@@ -224,6 +225,7 @@ void mst_queue_pod_added(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
     p->group = mst_pod_root(queue->o.cluster, pod);
     p->e.priority = row->priority;
     p->e.delay_ns = mst_q_pod_delay(queue, pod);
+    p->e.inherited_ns = mst_pod_inherited_ns(row);
     p->member_order = row->member_order;
     mst_q_stamp(queue, &p->e, now_ns);
     p->e.arrival_serial = p->e.since_serial;

@@ -10,9 +10,14 @@ static uint32_t id_of(struct mst_ref entity)
     return mst_ref_is_group(entity) ? mst_q_group_id(entity.row) : mst_q_pod_id(entity.row);
 }
 
+static bool has_row(const struct mst_queue *queue, struct mst_ref entity)
+{
+    return entity.row < (mst_ref_is_group(entity) ? queue->groups.n : queue->pods.n);
+}
+
 struct mst_queued_group mst_queue_entity(const struct mst_queue *queue, struct mst_ref entity)
 {
-    if (entity.row >= (mst_ref_is_group(entity) ? queue->groups.n : queue->pods.n))
+    if (!has_row(queue, entity))
         return (struct mst_queued_group){ 0 };
     const struct mst_entity *e = mst_q_entity(queue, id_of(entity));
     return (struct mst_queued_group){ .queued = e->store != MST_STORE_NONE,
@@ -25,7 +30,6 @@ struct mst_queued_group mst_queue_entity(const struct mst_queue *queue, struct m
                                       .tracked = e->tracked,
                                       .keeps_turn = e->keeps_turn,
                                       .since_ns = e->since_ns,
-                                      .delay_ns = e->delay_ns,
                                       .since_serial = e->since_serial };
 }
 
@@ -75,7 +79,13 @@ void mst_queue_stop(struct mst_queue *queue, struct mst_ref entity)
     mst_q_leave(queue, id_of(entity));
     e->store = MST_STORE_UNSCHEDULABLE;
     e->parked = e->stopped = true;
+    queue->stopped_count++;
     e->backoff_ns = e->queued_ns; /* a refusal costs little, so it needs no backoff */
+}
+
+bool mst_queue_has_stopped(const struct mst_queue *queue)
+{
+    return queue->stopped_count > 0;
 }
 
 void mst_queue_choose(struct mst_queue *queue, struct mst_ref entity)
@@ -112,8 +122,13 @@ void mst_queue_keep_turn(struct mst_queue *queue, uint32_t group)
 
 void mst_q_reorder(struct mst_queue *queue, uint32_t id)
 {
-    const struct mst_entity *e = mst_q_entity(queue, id);
     mst_q_note_move(queue, id);
+    mst_q_resort(queue, id);
+}
+
+void mst_q_resort(struct mst_queue *queue, uint32_t id)
+{
+    const struct mst_entity *e = mst_q_entity(queue, id);
     mst_q_journal(queue, id);
     if (e->store == MST_STORE_ACTIVE)
         mst_heap_put(&queue->active, id);
@@ -152,6 +167,18 @@ void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_
     mst_q_reorder(queue, mst_q_group_id(group));
 }
 
+void mst_queue_put_ahead(struct mst_queue *queue, uint32_t group)
+{
+    queue->groups.v[group].e.ahead = true;
+    mst_q_reorder(queue, mst_q_group_id(group));
+}
+
+void mst_queue_set_user(struct mst_queue *queue, struct mst_ref entity, const struct mst_user *user)
+{
+    if (has_row(queue, entity))
+        mst_q_entity(queue, id_of(entity))->user = user;
+}
+
 bool mst_queue_is_first(const struct mst_queue *queue, uint32_t group)
 {
     return group < queue->groups.n && queue->groups.v[group].e.store != MST_STORE_NONE &&
@@ -174,6 +201,28 @@ int64_t mst_queue_oldest(const struct mst_queue *queue)
     for (uint32_t i = 0; i < queue->active.count; i++)
         since_ns = MST_MIN(since_ns, mst_q_entity(queue, queue->active.ids[i])->since_ns);
     return since_ns;
+}
+
+struct mst_turn mst_queue_turn(const struct mst_queue *queue, struct mst_ref entity)
+{
+    return has_row(queue, entity) ? mst_q_turn(queue, id_of(entity)) : (struct mst_turn){ 0 };
+}
+
+struct mst_turn mst_queue_turn_since(const struct mst_queue *queue, struct mst_ref entity,
+                                     int64_t since_ns)
+{
+    struct mst_turn turn = mst_queue_turn(queue, entity);
+    turn.from_ns = MST_MIN(since_ns, INT64_MAX / 2); /* The delay is added to that. */
+    if (has_row(queue, entity))
+        turn.from_ns = MST_MIN(turn.from_ns, mst_q_entity(queue, id_of(entity))->inherited_ns);
+    return turn;
+}
+
+bool mst_queue_before_in_team(const struct mst_queue *queue, struct mst_ref a, struct mst_ref b)
+{
+    const struct mst_turn x = mst_q_turn(queue, id_of(a)), y = mst_q_turn(queue, id_of(b));
+    const int order = mst_turn_compare_in_team(&x, &y);
+    return order ? order < 0 : id_of(a) < id_of(b);
 }
 
 bool mst_queue_before(const struct mst_queue *queue, struct mst_ref a, struct mst_ref b)

@@ -296,6 +296,7 @@ static void settle(struct mst_queue *queue, struct mst_entity *e, mst_group_end 
     switch (end) {
     case MST_GROUP_SUCCESS:
         e->keeps_turn = false; /* it had its turn: a backlog must not stay ahead for ever */
+        e->ahead = false;
         e->unschedulable_count = e->errors_count = 0;
         if (!had)
             mst_q_stamp(queue, e, now_ns);

@@ -1,17 +1,18 @@
 /*
- * queue_delay.c - the delay by which smallJobsFirst moves a job back in the order.
+ * queue_delay.c - what the pods of a job add to its key (turn.h): delay, age and spare members.
  *
- * Only what is enforced counts: requests, claims and the kubelet's deadline. A pod without a
- * deadline counts like one with the longest, so that leaving it out gains nothing.
+ * A delay counts only what is enforced: requests, claims and the kubelet's deadline. A pod without
+ * a deadline counts like one with the longest, so that leaving it out gains nothing.
  *
- * Invariants: a delay lies between 0 and smallJobsFirst, and does not change with time.
+ * Invariants: a delay lies between 0 and smallJobsFirst, or the head start where that is not set.
  * Source:     spec/reservations.md 3.
  */
+#include "cluster/tree.h"
 #include "packing/accelerators.h"
 #include "queue/queue_backlog.h"
 #include "queue/queue_internal.h"
 
-/* A job with so many accelerators for so long gets the whole delay. */
+/* Under smallJobsFirst, a job with so many accelerators for so long gets the whole delay. */
 enum { CARDS_MAX = 64, RUNTIME_MAX_S = 24 * 3600 };
 
 static int64_t claimed_cards(const struct mst_cluster *c, uint32_t pod, mst_sym_list wanted)
@@ -48,34 +49,130 @@ int64_t mst_queue_pod_cards(const struct mst_queue *queue, uint32_t pod)
     return cards;
 }
 
+int64_t mst_queue_cards(const struct mst_queue *queue, struct mst_ref entity)
+{
+    struct mst_popped job;
+    if (!mst_queue_look(queue, &entity, &job))
+        return 0;
+    const uint32_t count = mst_entity_runs_singly(queue->o.cluster, entity) ? 1 : job.pod_count;
+    int64_t cards = 0;
+    for (uint32_t i = 0; i < count; i++)
+        cards += mst_queue_pod_cards(queue, job.pods[i]);
+    return cards;
+}
+
+static struct mst_head_start head_start_of(const struct mst_queue *queue, uint32_t pod)
+{
+    const struct mst_reservation_args *args = &mst_q_framework(queue, pod)->reservation;
+    if (!args->delay_set)
+        return queue->head_start;
+    return (struct mst_head_start){ args->delay_max_ns, (int64_t)CARDS_MAX * MST_CARD };
+}
+
 int64_t mst_q_pod_delay(const struct mst_queue *queue, uint32_t pod)
 {
-    const int64_t max_ns = mst_q_framework(queue, pod)->reservation.delay_max_ns;
-    if (!max_ns)
+    const struct mst_head_start most = head_start_of(queue, pod);
+    if (!most.ns)
         return 0;
     const int64_t limit_s = mst_runtime_limit(queue->o.cluster, pod, false) / MST_Q_SECOND;
-    const __int128 full = (__int128)CARDS_MAX * MST_CARD * RUNTIME_MAX_S;
+    const __int128 full = (__int128)most.cards * RUNTIME_MAX_S;
     const __int128 work = (__int128)mst_queue_pod_cards(queue, pod) *
                           (limit_s && limit_s < RUNTIME_MAX_S ? limit_s : RUNTIME_MAX_S);
-    return (int64_t)(max_ns * MST_MIN(work, full) / full);
+    return (int64_t)(most.ns * MST_MIN(work, full) / full);
+}
+
+/* The first executors of a running driver are not spare, although the minimum may not need them. */
+static bool runs_equal_member(const struct mst_cluster *c, const struct mst_pod_row *p)
+{
+    MST_EACH_TREE_POD (other, c, p->group)
+        if (c->pods.v[other].usage == p->usage && mst_member_is_live(c, other))
+            return true;
+    return false;
+}
+
+static bool is_spare(const struct mst_queue *queue, uint32_t root, uint32_t pod)
+{
+    const struct mst_cluster *c = queue->o.cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    if (!queue->o.config->behaviour.fair_turns || p->group == MST_ROW_NONE ||
+        !mst_q_framework(queue, pod)->reservation.starts_first)
+        return false;
+    const struct mst_group_row *own = &c->groups.v[p->group];
+    if (own->policy != MST_POLICY_GANG || own->scheduled_count < own->min_count)
+        return false;
+    for (uint32_t at = root; at != MST_ROW_NONE; at = mst_tree_next(c, root, at)) {
+        const struct mst_group_row *g = &c->groups.v[at];
+        if (!g->composite && g->member_count && g->scheduled_count < g->min_count)
+            return false;
+    }
+    return runs_equal_member(c, p);
+}
+
+/* Returns whether the key has changed. One old pod must not keep independent ones ahead. */
+static bool derive_key(struct mst_queue *queue, uint32_t group)
+{
+    struct mst_entity *e = &queue->groups.v[group].e;
+    const struct mst_q_members *m = &queue->groups.v[group].members;
+    const bool spare = is_spare(queue, group, mst_q_member(m, 0));
+    int64_t delay_ns = 0, inherited_ns = INT64_MAX;
+    if (m->delay_sum_ns || m->oldest_ns != INT64_MAX) {
+        const struct mst_cluster *c = queue->o.cluster;
+        const bool singly = mst_entity_runs_singly(c, mst_group_ref(c, group));
+        const __int128 wanted_ns = singly ? m->delay_most_ns : m->delay_sum_ns;
+        delay_ns =
+            (int64_t)MST_MIN(wanted_ns, (__int128)head_start_of(queue, mst_q_member(m, 0)).ns);
+        inherited_ns = singly ? m->youngest_ns : m->oldest_ns;
+    }
+    if (delay_ns == e->delay_ns && inherited_ns == e->inherited_ns && spare == e->spare)
+        return false;
+    e->delay_ns = delay_ns;
+    e->inherited_ns = inherited_ns;
+    e->spare = spare;
+    return true;
 }
 
 void mst_q_weigh_group(struct mst_queue *queue, uint32_t group)
 {
-    struct mst_q_group *g = &queue->groups.v[group];
-    if (!g->members.delay_sum_ns && !g->e.delay_ns)
+    if (derive_key(queue, group))
+        mst_q_reorder(queue, mst_q_group_id(group));
+}
+
+void mst_queue_set_head_start(struct mst_queue *queue, struct mst_head_start head_start)
+{
+    mst_assert(queue->popped == MST_Q_NONE && (head_start.cards > 0 || !head_start.ns));
+    queue->head_start = head_start;
+    for (uint32_t pod = 0; pod < queue->pods.n; pod++) {
+        struct mst_q_pod *p = &queue->pods.v[pod];
+        if (p->at == MST_AT_NONE &&
+            !(pod < queue->o.cluster->pods.n && mst_q_row(queue, pod)->assumed))
+            continue; /* An assumed pod returns with its key if its binding fails. */
+        p->e.delay_ns = mst_q_pod_delay(queue, pod);
+        if (p->group == MST_ROW_NONE)
+            mst_q_resort(queue, mst_q_pod_id(pod));
+    }
+    for (uint32_t group = 0; group < queue->groups.n; group++) {
+        mst_q_members_weigh(queue, &queue->groups.v[group].members);
+        if (queue->groups.v[group].members.n && derive_key(queue, group))
+            mst_q_resort(queue, mst_q_group_id(group));
+    }
+}
+
+void mst_queue_date(struct mst_queue *queue, struct mst_ref entity)
+{
+    if (!mst_ref_is_group(entity)) {
+        queue->pods.v[entity.row].e.inherited_ns =
+            mst_pod_inherited_ns(mst_q_row(queue, entity.row));
+        mst_q_reorder(queue, mst_q_pod_id(entity.row));
         return;
-    const uint32_t id = mst_q_group_id(group);
-    const int64_t max_ns =
-        mst_q_framework(queue, mst_q_member(&g->members, 0))->reservation.delay_max_ns;
-    const __int128 wanted_ns = mst_entity_runs_singly(queue->o.cluster, mst_q_ref(queue, id))
-                                   ? g->members.delay_most_ns
-                                   : g->members.delay_sum_ns;
-    const int64_t delay_ns = (int64_t)MST_MIN(wanted_ns, (__int128)max_ns);
-    if (delay_ns == g->e.delay_ns)
+    }
+    MST_EACH_TREE_POD (pod, queue->o.cluster, entity.row)
+        if (pod < queue->pods.n)
+            queue->pods.v[pod].e.inherited_ns = mst_pod_inherited_ns(mst_q_row(queue, pod));
+    if (entity.row >= queue->groups.n || !queue->groups.v[entity.row].members.n)
         return;
-    g->e.delay_ns = delay_ns;
-    mst_q_reorder(queue, id);
+    mst_q_members_weigh(queue, &queue->groups.v[entity.row].members);
+    mst_q_weigh_group(queue, entity.row);
+    mst_q_unpark(queue, entity.row); /* Other reservations may be ahead of the group now. */
 }
 
 void mst_queue_weigh_pod(struct mst_queue *queue, uint32_t pod)
@@ -92,7 +189,7 @@ void mst_queue_weigh_pod(struct mst_queue *queue, uint32_t pod)
     } else if (p->at == MST_AT_ENTITY) {
         struct mst_q_members *members = &queue->groups.v[p->group].members;
         members->delay_sum_ns -= before_ns;
-        mst_q_members_add_delay(members, p->e.delay_ns);
+        mst_q_members_add_key(members, &p->e);
         mst_q_weigh_group(queue, p->group);
         mst_q_unpark(queue, p->group); /* Other reservations may be ahead of it now. */
     }

@@ -239,6 +239,9 @@ static void end_backoff(struct mst_queue *queue, uint32_t id, int64_t now_ns)
 
 void mst_queue_group_changed(struct mst_queue *queue, uint32_t group, int64_t now_ns)
 {
+    if (group < queue->groups.n && queue->groups.v[group].members.n &&
+        queue->popped != mst_q_group_id(group))
+        mst_q_weigh_group(queue, group); /* A spare member may be needed now. */
     mst_q_unpark(queue, group);
     if (queue->o.config->behaviour.events_end_group_backoff && group < queue->groups.n &&
         queue->groups.v[group].e.store == MST_STORE_ERROR_BACKOFF)

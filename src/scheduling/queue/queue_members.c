@@ -86,7 +86,7 @@ void mst_q_members_insert(struct mst_queue *queue, struct mst_q_members *m, uint
     }
     m->v[m->begin + at] = pod;
     m->n++;
-    mst_q_members_add_delay(m, queue->pods.v[pod].e.delay_ns);
+    mst_q_members_add_key(m, &queue->pods.v[pod].e);
 }
 
 void mst_q_members_remove(struct mst_queue *queue, struct mst_q_members *m, uint32_t pod)
@@ -105,6 +105,13 @@ void mst_q_members_remove(struct mst_queue *queue, struct mst_q_members *m, uint
     m->delay_sum_ns -= queue->pods.v[pod].e.delay_ns;
 }
 
+void mst_q_members_weigh(const struct mst_queue *queue, struct mst_q_members *m)
+{
+    m->delay_sum_ns = m->delay_most_ns = m->oldest_ns = m->youngest_ns = 0;
+    for (uint32_t i = 0; i < m->n; i++)
+        mst_q_members_add_key(m, &queue->pods.v[mst_q_member(m, i)].e);
+}
+
 void mst_q_members_fill(struct mst_queue *queue, struct mst_q_members *m, const uint32_t *pods,
                         uint32_t n)
 {
@@ -115,12 +122,9 @@ void mst_q_members_fill(struct mst_queue *queue, struct mst_q_members *m, const 
     }
     m->begin = 0;
     m->n = n;
-    m->delay_sum_ns = m->delay_most_ns = 0;
-    for (uint32_t i = 0; i < n; i++)
-        mst_q_members_add_delay(m, queue->pods.v[pods[i]].e.delay_ns);
-    if (n == 0)
-        return;
-    memmove(m->v, pods, n * sizeof(*m->v));
+    if (n)
+        memmove(m->v, pods, n * sizeof(*m->v));
+    mst_q_members_weigh(queue, m);
     uint32_t sorted = 1;
     while (sorted < n && mst_q_member_before(queue, m->v[sorted - 1], m->v[sorted]))
         sorted++;

@@ -135,6 +135,19 @@ void mst_cond_set(struct mst_cond *to, const mst_conditions *conditions, const c
 /* Keeps a copy as the pod's `reserved`; NULL removes that. */
 void mst_pod_set_reserved(struct mst_pod_row *pod, const struct mst_cond *cond);
 
+/* Returns the second from which the age of the pod's job counts. */
+static inline int64_t mst_pod_submitted_s(const struct mst_pod_row *pod)
+{
+    return pod->runtime.submitted_s ? pod->runtime.submitted_s : pod->created.unix_s;
+}
+
+/* Returns that time if the job is older than the pod, and INT64_MAX otherwise. */
+static inline int64_t mst_pod_inherited_ns(const struct mst_pod_row *pod)
+{
+    const int64_t at_s = mst_pod_submitted_s(pod);
+    return at_s < pod->created.unix_s ? mst_clamped_ns(at_s, INT64_MAX) : INT64_MAX;
+}
+
 /* A stand-in is a placeholder that is only ever nominated (movable.h). */
 static inline bool mst_pod_stands_in(const struct mst_pod_row *pod)
 {
@@ -203,6 +216,17 @@ struct mst_group_row {
     int64_t max_runtime_ns;              /* see mst_runtime_declared */
     bool tried_again; /* at once, because its last attempt found room without a victim */
 };
+
+/*
+ * Returns whether the group has more pending members than it needs, and may start them later.
+ * The first members choose a topology domain for all, and the branches of a tree or a gang that is
+ * evicted whole belong together.
+ */
+static inline bool mst_group_starts_in_parts(const struct mst_group_row *g)
+{
+    return !g->composite && g->all_count > MST_MAX(g->min_count, (int64_t)g->scheduled_count + 1) &&
+           !g->topology_keys.n && g->topology_preferred == MST_SYM_NONE && !g->disrupted_whole;
+}
 
 struct mst_node_entry;
 struct mst_pod_labels;

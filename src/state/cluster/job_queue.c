@@ -70,10 +70,20 @@ struct mst_team_request mst_queue_request_of(const struct mst_cluster *cluster, 
     return (struct mst_team_request){ ns, named, mst_labels_get(labels, label_key(cluster)) };
 }
 
+bool mst_pod_is_task(const struct mst_cluster *c, uint32_t pod)
+{
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    if (p->group == MST_ROW_NONE || !p->workload_name.n)
+        return false;
+    const struct mst_group_row *g = &c->groups.v[p->group];
+    return g->known && g->tree.root == p->group && g->policy != MST_POLICY_GANG && !g->adapted &&
+           !g->disrupted_whole;
+}
+
 uint64_t mst_job_id(const struct mst_cluster *c, uint32_t pod)
 {
     const uint32_t root = mst_pod_root(c, pod);
-    if (root != MST_ROW_NONE)
+    if (root != MST_ROW_NONE && !mst_pod_is_task(c, pod))
         return mst_job_id_named(c->groups.v[root].ns, c->groups.v[root].name);
     const struct mst_pod_row *p =
         &c->pods.v[c->pods.v[pod].stand_in ? c->pods.v[pod].stand_in - 1 : pod];

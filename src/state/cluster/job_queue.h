@@ -25,6 +25,8 @@ struct mst_team_request mst_job_queue_request(const struct mst_cluster *cluster,
 struct mst_team_request mst_queue_request_of(const struct mst_cluster *cluster, mst_sym ns,
                                              mst_sym named);
 
+/* Returns whether the pod is a job by itself, in the plain PodGroup of its workload. */
+bool mst_pod_is_task(const struct mst_cluster *cluster, uint32_t pod);
 /*
  * Identifies the pod's job, and is never 0. A group is known by namespace and name. A stand-in has
  * the job of the pod that it was made for, and passes that on to a standalone replacement.

@@ -23,6 +23,7 @@ struct mst_runtime {
     int64_t seen_ns;        /* when the engine first saw the pod assigned; 0: not yet */
     int64_t evicted_ns;     /* Pods of its own team queue were evicted for it then; 0: none were. */
     int64_t first_start_ns; /* The member that it has replaced started then; 0: there is none. */
+    int64_t submitted_s;    /* The job's age counts from then (order/ages.c); 0: unknown. */
     int32_t deadline_s;     /* activeDeadlineSeconds; 0: absent */
     int32_t long_grace_s;   /* terminationGracePeriodSeconds beyond MST_USUAL_GRACE_S */
     bool overran;           /* an Event has reported it */

@@ -1,0 +1,281 @@
+/*
+ * users.c - see users.h.
+ */
+#include "backlog/facts.h"
+#include "backlog/reservation.h"
+#include "placement/placement.h"
+#include "share/share_internal.h"
+
+void mst_users_clear(struct mst_share *s)
+{
+    for (uint32_t team = 0; team < s->team_count; team++) {
+        MST_EACH_ITEM (user, s->teams[team].users.all)
+            mst_free(*user);
+        mst_vec_done(&s->teams[team].users.all);
+    }
+    mst_map_done(&s->users.by_name);
+    mst_group_log_done(&s->users.changed);
+    mst_group_log_done(&s->users.reordered);
+    mst_vec_done(&s->users.fronts);
+    s->users = (struct mst_users){ .key = s->users.key };
+}
+
+static struct mst_share_user *user_of(struct mst_share *s, uint32_t leaf, uint32_t pod)
+{
+    if (leaf == MST_TEAM_NONE || s->ledger.args.ignores_users)
+        return NULL;
+    const uint32_t key[] = { leaf, s->pods.v[pod].user_name };
+    struct mst_share_user *user = mst_map_get_ptr(&s->users.by_name, MST_KEY(key));
+    if (user)
+        return user;
+    user = mst_calloc(1, sizeof(*user));
+    *user = (struct mst_share_user){ .shown.name = key[1], .leaf = leaf };
+    mst_map_set(&s->users.by_name, MST_KEY(key), (uintptr_t)user);
+    mst_vec_push(&s->teams[leaf].users.all, user);
+    return user;
+}
+
+/* ---- the job that keeps its turn ---- */
+
+static void set_front(struct mst_share *s, uint32_t leaf, uint32_t front)
+{
+    struct mst_team_users *team = &s->teams[leaf].users;
+    if (team->front && mst_has_room_facts(s, mst_slot_entity(s, team->front - 1)))
+        mst_room_facts_touch(s, team->front - 1);
+    bool listed = false;
+    MST_EACH_ITEM (other, s->users.fronts)
+        listed |= *other == leaf;
+    if (!listed)
+        mst_vec_push(&s->users.fronts, leaf);
+    team->front = front;
+    mst_group_log_add(&s->users.changed, leaf);
+}
+
+static bool reserves(const struct mst_share *s, uint32_t slot)
+{
+    MST_EACH_ANCESTOR (team, s, s->jobs.v[slot].leaf)
+        if (s->teams[team].room.holder == slot)
+            return true;
+    return mst_reservation_is_held(s->engine, mst_slot_entity(s, slot));
+}
+
+static bool is_first_holder(const struct mst_share *s, const struct mst_share_job *job)
+{
+    struct mst_ref holder;
+    for (uint32_t i = 0; mst_backlog_holder(s->engine, i, &holder); i++) {
+        const struct mst_share_job *other = mst_pending_job(s, mst_entity_slot(holder));
+        if (other && other->leaf == job->leaf && mst_roster_before(&other->entry, &job->entry))
+            return false;
+    }
+    return true;
+}
+
+void mst_users_offer_turn(struct mst_share *s, uint32_t slot)
+{
+    const struct mst_share_job *job = mst_pending_job(s, slot);
+    if (!job || !job->user || s->teams[job->leaf].users.front || !is_first_holder(s, job))
+        return;
+    /* The next pod of a sweep would always have reserved the first room that becomes free. */
+    const struct mst_ref entity = mst_slot_entity(s, slot);
+    if (!mst_entity_runs_singly(&s->engine->cluster, entity) ||
+        job->user->cards < mst_queue_cards(s->engine->queue, entity))
+        set_front(s, job->leaf, slot + 1);
+}
+
+bool mst_job_keeps_turn(const struct mst_share *s, uint32_t slot)
+{
+    const struct mst_share_job *job = mst_pending_job(s, slot);
+    return job && job->user && s->teams[job->leaf].users.contested &&
+           s->teams[job->leaf].users.front == slot + 1;
+}
+
+void mst_users_round_ended(struct mst_engine *engine)
+{
+    struct mst_share *s = engine->share;
+    struct mst_ref holder;
+    (void)mst_ledger_of(engine);
+    for (uint32_t i = 0; mst_backlog_holder(engine, i, &holder); i++) {
+        mst_users_offer_turn(s, mst_entity_slot(holder));
+        if (mst_job_keeps_turn(s, mst_entity_slot(holder))) /* Its condition may be new. */
+            mst_room_facts_touch(s, mst_entity_slot(holder));
+    }
+}
+
+/* ---- updates ---- */
+
+void mst_users_update_pod(struct mst_share *s, uint32_t pod, struct mst_pod_charge charge)
+{
+    struct mst_share_pod *known = &s->pods.v[pod];
+    struct mst_share_user *old = known->user;
+    struct mst_share_user *user =
+        charge.state == MST_CHARGE_RUNNING ? user_of(s, charge.leaf, pod) : NULL;
+    const int64_t cards = user ? mst_queue_pod_cards(s->engine->queue, pod) : 0;
+    if (user == old && cards == known->cards)
+        return;
+    if (old) {
+        old->pods--;
+        old->cards -= known->cards;
+        /* Where one task fills the team's room, its user would otherwise win each tie by age. */
+        if (old->jobs && known->cards && charge.state != MST_CHARGE_TERMINATING)
+            s->teams[old->leaf].users.vacated = old;
+        mst_group_log_add(&s->users.changed, old->leaf);
+    }
+    if (user) {
+        user->pods++;
+        user->cards += cards;
+        if (cards && s->engine->cluster.pods.v[pod].assumed)
+            s->teams[user->leaf].users.vacated = NULL;
+        mst_group_log_add(&s->users.changed, user->leaf);
+    }
+    known->user = user;
+    known->cards = cards;
+}
+
+/* A gang that has lost members does not wait behind others because of its own survivors. */
+static struct mst_share_user *waiting_user(struct mst_share *s, uint32_t slot)
+{
+    const struct mst_cluster *c = &s->engine->cluster;
+    const struct mst_share_job *job = &s->jobs.v[slot];
+    if (!job->next || !job->waits || job->hold != MST_TEAM_ADMITTED ||
+        (job->running && slot & 1 && !mst_tree_satisfied(c, slot / 2, NULL, NULL)))
+        return NULL;
+    uint32_t speaker = MST_ROW_NONE; /* by name, so that the order of a list does not matter */
+    MST_EACH_JOB_POD (pod, s, slot) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->placeholder &&
+            (speaker == MST_ROW_NONE || mst_str_cmp(p->name, c->pods.v[speaker].name) < 0))
+            speaker = pod;
+    }
+    return speaker == MST_ROW_NONE ? NULL : user_of(s, job->leaf, speaker);
+}
+
+static void read_turn(struct mst_share *s, uint32_t slot)
+{
+    const uint32_t leaf = s->jobs.v[slot].leaf;
+    const struct mst_reserved_message stored =
+        mst_reserved_message_of(&s->engine->cluster, mst_slot_entity(s, slot));
+    if (stored.facts[MST_FACT_TURN].n)
+        set_front(s, leaf, slot + 1);
+    else if (s->teams[leaf].users.front == slot + 1)
+        set_front(s, leaf, 0);
+}
+
+void mst_users_update_job(struct mst_share *s, uint32_t slot)
+{
+    struct mst_share_job *job = &s->jobs.v[slot];
+    struct mst_share_user *old = job->user, *user = waiting_user(s, slot);
+    if (old && old != user) {
+        old->jobs--;
+        mst_group_log_add(&s->users.changed, old->leaf);
+        if (s->teams[old->leaf].users.front == slot + 1)
+            set_front(s, old->leaf, 0);
+        if (user) /* The job is parked among those of its old user. */
+            mst_group_log_add(&s->requeues, slot);
+    }
+    if (user && user != old) {
+        user->jobs++;
+        mst_group_log_add(&s->users.changed, user->leaf);
+    }
+    job->user = user;
+    if (user && (!old || !s->engine->begun))
+        read_turn(s, slot);
+}
+
+/* Returns how many users have waiting jobs. */
+static uint32_t drop_idle_users(struct mst_share *s, struct mst_team_users *team)
+{
+    uint32_t waiting = 0, kept = 0;
+    for (uint32_t i = 0; i < team->all.n; i++) {
+        struct mst_share_user *user = team->all.v[i];
+        waiting += user->jobs > 0;
+        if (team->vacated == user && !user->jobs)
+            team->vacated = NULL;
+        if (user->jobs || user->pods) {
+            team->all.v[kept++] = user;
+            continue;
+        }
+        const uint32_t key[] = { user->leaf, user->shown.name };
+        mst_map_delete(&s->users.by_name, MST_KEY(key));
+        mst_free(user);
+    }
+    team->all.n = kept;
+    return waiting;
+}
+
+/* Returns whether the user's jobs may have changed places. */
+static bool show(const struct mst_share *s, struct mst_share_user *user)
+{
+    const struct mst_team_users *team = &s->teams[user->leaf].users;
+    const struct mst_share_job *front = team->front ? &s->jobs.v[team->front - 1] : NULL;
+    struct mst_user *shown = &user->shown;
+    const int64_t load = team->contested ? user->cards + (team->vacated == user) : 0;
+    const bool keeps = team->contested && front && front->user == user;
+    const bool changed = load != shown->load || keeps != shown->keeps ||
+                         (keeps && mst_turn_compare(&shown->kept, &front->entry.turn, 0));
+    shown->has_rival = team->contested;
+    shown->load = load;
+    shown->keeps = keeps;
+    if (keeps)
+        shown->kept = front->entry.turn;
+    return changed && user->jobs;
+}
+
+void mst_users_settle(struct mst_share *s, uint32_t leaf)
+{
+    struct mst_team_users *team = &s->teams[leaf].users;
+    const bool contested = drop_idle_users(s, team) > 1;
+    if (team->front && contested != team->contested)
+        mst_room_facts_touch(s, team->front - 1);
+    s->users.contested_teams += (uint32_t)contested - team->contested;
+    team->contested = contested;
+    bool changed = false;
+    MST_EACH_ITEM (user, team->all)
+        changed |= show(s, *user);
+    if (!changed)
+        return;
+    for (int kind = 0; kind < MST_ROSTER_NONE; kind++)
+        mst_roster_sort(&s->teams[leaf].rosters[kind]);
+    mst_order_touch(s, leaf);
+    mst_group_log_add(&s->loosened, leaf);
+    if (s->teams[leaf].bounded)
+        mst_group_log_add(&s->tightened, leaf);
+    mst_group_log_add(&s->users.reordered, leaf);
+}
+
+void mst_users_poll(struct mst_share *s)
+{
+    for (uint32_t i = s->engine->begun ? s->users.fronts.n : 0; i-- > 0;) {
+        const uint32_t leaf = s->users.fronts.v[i], front = s->teams[leaf].users.front;
+        if (front && reserves(s, front - 1))
+            continue;
+        set_front(s, leaf, 0);
+        s->users.fronts.v[i] = s->users.fronts.v[--s->users.fronts.n];
+    }
+    (void)mst_ledger_of(s->engine);
+    for (uint32_t i = 0; i < s->users.reordered.rows.n; i++)
+        mst_backlog_reorder_users(s->engine, s->users.reordered.rows.v[i]);
+    mst_group_log_clear(&s->users.reordered);
+    (void)mst_ledger_of(s->engine);
+}
+
+/* A group's turn ends with the member by which its user draws level with the next. */
+void mst_users_limit_turn(struct mst_engine *engine, const struct mst_group_try *t,
+                          uint32_t *members)
+{
+    const struct mst_share *s = engine->share;
+    const struct mst_share_job *job =
+        mst_pending_job(s, mst_entity_slot(mst_group_ref(&engine->cluster, t->group)));
+    if (!job || !job->user || !job->user->shown.has_rival)
+        return;
+    int64_t next = INT64_MAX, load = job->user->shown.load;
+    MST_EACH_ITEM (other, s->teams[job->leaf].users.all)
+        if (*other != job->user && (*other)->jobs &&
+            (*other)->shown.load >= mst_turn_load(&job->entry.turn))
+            next = MST_MIN(next, (*other)->shown.load);
+    for (uint32_t i = 0; i + 1 < *members; i++) {
+        const int64_t cards = mst_queue_pod_cards(engine->queue, t->members[i].pod);
+        load += cards;
+        if (cards && load >= next)
+            *members = i + 1;
+    }
+}

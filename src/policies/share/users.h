@@ -1,0 +1,71 @@
+/*
+ * users.h - the users of a team take turns: the one who runs the fewest accelerators goes next.
+ *
+ * Users who run little could pass a colleague's reservation for ever. So the team's first job that
+ * has reserved keeps its turn until it starts. All candidates plan before the next job is chosen
+ * for that, or a sweep of gangs could hand the turn from one to the next.
+ *
+ * Invariants: only mst_users_settle changes what the order reads, and sorts the rosters at once.
+ * Source:     spec/reservations.md 3.
+ */
+#ifndef MST_SHARE_USERS_H
+#define MST_SHARE_USERS_H
+
+#include "cluster/members.h"
+#include "queue/turn.h"
+#include "share/ledger.h"
+
+struct mst_share;
+struct mst_group_try;
+
+struct mst_share_user {
+    struct mst_user shown;
+    uint32_t leaf;
+    uint32_t pods, jobs; /* that run; that wait */
+    int64_t cards;
+};
+
+/* Zero-initialised is empty. */
+struct mst_team_users {
+    MST_VEC(struct mst_share_user *) all;
+    uint32_t front;                       /* slot + 1 of the job that keeps its turn, or 0 */
+    const struct mst_share_user *vacated; /* The team's last free room was this user's, or NULL. */
+    bool contested;                       /* Jobs of several users wait. */
+};
+
+struct mst_users {
+    mst_sym key;                    /* of the label */
+    struct mst_map by_name;         /* by leaf and name */
+    struct mst_group_log changed;   /* the leaves to settle */
+    struct mst_group_log reordered; /* the leaves of which the backlog has not been told */
+    MST_VEC(uint32_t) fronts;       /* includes every leaf that has a front */
+    uint32_t contested_teams;
+};
+
+/* Returns the pod's label with this key, or else its namespace. */
+static inline mst_sym mst_user_of(mst_sym key, const struct mst_meta *pod)
+{
+    const mst_sym label = mst_labels_get(pod->labels, key);
+    return label == MST_SYM_NONE || label == MST_SYM_EMPTY ? pod->namespace_ : label;
+}
+
+/* Frees all users. Pods, jobs and the queue must forget theirs. */
+void mst_users_clear(struct mst_share *s);
+void mst_users_update_pod(struct mst_share *s, uint32_t pod, struct mst_pod_charge charge);
+void mst_users_update_job(struct mst_share *s, uint32_t slot);
+/* Gives the order the leaf's new loads, after its jobs have their places on the rosters. */
+void mst_users_settle(struct mst_share *s, uint32_t leaf);
+/* Ends the turn of jobs that no longer reserve, and tells the backlog of new orders. */
+void mst_users_poll(struct mst_share *s);
+
+/* The job has reserved nodes or room, and keeps its turn if it is the first of its team. */
+void mst_users_offer_turn(struct mst_share *s, uint32_t slot);
+/* Returns whether the job does so while another user waits. */
+bool mst_job_keeps_turn(const struct mst_share *s, uint32_t slot);
+
+/* The hooks of the same names. */
+void mst_users_round_ended(struct mst_engine *engine);
+void mst_users_limit_turn(struct mst_engine *engine, const struct mst_group_try *t,
+                          uint32_t *members);
+
+#endif

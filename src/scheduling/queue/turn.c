@@ -1,0 +1,49 @@
+/*
+ * turn.c - see turn.h.
+ */
+#include "queue/turn.h"
+
+#include "base/sort.h"
+#include "queue/queue_backlog.h"
+
+static int by_turn(const void *a, const void *b, void *ctx)
+{
+    const struct mst_placing *x = a, *y = b;
+    (void)ctx;
+    if (x->team != y->team)
+        return x->team < y->team ? -1 : 1;
+    return mst_turn_compare(&x->turn, &y->turn, x->load - y->load);
+}
+
+/* A user's earlier jobs will run when the next has its turn. Returns whether users compete. */
+static bool add_loads(const struct mst_queue *queue, struct mst_placing *jobs, uint32_t count)
+{
+    MST_AUTO(mst_map) started = { 0 };
+    for (struct mst_placing *job = jobs; job < jobs + count; job++) {
+        if (!job->turn.user || !job->turn.user->has_rival)
+            continue;
+        const uint32_t key[] = { job->team, job->turn.user->name };
+        uint64_t cards = 0;
+        (void)mst_map_get(&started, MST_KEY(key), &cards);
+        job->load = mst_turn_load(&job->turn);
+        if (job->load >= 0)
+            job->load += (int64_t)cards;
+        mst_map_set(&started, MST_KEY(key), cards + (uint64_t)mst_queue_cards(queue, job->entity));
+    }
+    return mst_map_count(&started) > 0;
+}
+
+void mst_placings_sort(const struct mst_queue *queue, struct mst_placing *jobs, uint32_t count)
+{
+    mst_sort(jobs, count, sizeof(*jobs), by_turn, NULL);
+    if (add_loads(queue, jobs, count))
+        mst_sort(jobs, count, sizeof(*jobs), by_turn, NULL);
+    for (uint32_t first = 0, end = 0; first < count; first = end) {
+        while (end < count && jobs[end].team == jobs[first].team)
+            end++;
+        for (uint32_t i = first; i < end; i++) {
+            jobs[i].place = i - first + 1;
+            jobs[i].of = end - first;
+        }
+    }
+}
