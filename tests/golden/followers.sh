@@ -178,8 +178,8 @@ with_sidecars() {
 with_sidecars 128Mi >in.yaml
 raw 3 'pods: 3 bound, 1 pending'
 has '^other .* Unschedulable'
-# A much larger pod does not overtake the queue through a placeholder.
-with_sidecars 5Gi >in.yaml
+# A much larger pod does not overtake the queue through a placeholder. The edit ends its age.
+with_sidecars 5Gi | sed 's/name: w, uid: u,/& generation: 2,/' >in.yaml
 raw 3 'pods: '
 has '^other .* Bound'
 

@@ -140,7 +140,7 @@ class Order(unittest.TestCase):
         assert "2027-" not in c.run("status")
 
     def test_added_nodes_suffice_for_the_jobs_ahead_too(self):
-        c = Cluster(*line())
+        c = Cluster(*line()[:-1], job("lab/last", 10 * MINUTE, deadline=6 * HOUR))
         text = c.explain("lab/last")
         assert "add 5 nodes like n0, for it and the jobs ahead of it" in text and "stop job/" not in text, text
         assert dict(c.waits("--nodes", "5:like=n0"))["last"] == 0

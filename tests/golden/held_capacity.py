@@ -86,7 +86,7 @@ class WhoTakesAHold(Case):
     def test_a_borrower_does_not_get_what_its_teammate_has_reclaimed(self):
         jobs = job("b/old", 4), job("a/large", 4, at=600, rank="high"), job("a/small", 3, at=HOUR, run=HOUR)
         run = Run(nodes(6), *jobs, teams=[team("a", 24), team("b", 8)])
-        self.expect(run, {"old": [3600]}, small=[3630], large=[7230])
+        self.expect(run, {"old": [3600]}, small=[3630], large=[], old=[0, 7230])
 
 
 class Termination(Case):

@@ -241,7 +241,7 @@ echo "[{name: a, limit: {$GPU: 8}, namespaces: ['*']}, {name: b, namespaces: ['*
     object scheduling.k8s.io/v1 PriorityClass 'name: high' 'value: 9, preemptionPolicy: Never'
     pod runs a 'nodeName: node-0'
     gang fresh a -
-    pod newer a '' 'namespace: other' "$(refused 2)"
+    pod newer a '' 'namespace: other' "$(refused 2)" # Its user runs nothing.
     pod older a '' '' "$(refused 1)"
     pod urgent a 'priorityClassName: high' '' "$(refused 3)"
     pod gated a 'schedulingGates: [{name: wait}]'
@@ -249,7 +249,7 @@ echo "[{name: a, limit: {$GPU: 8}, namespaces: ['*']}, {name: b, namespaces: ['*
     for n in $(seq 12); do pod "b$n" b; done
 } >in.yaml
 run 3 'Waiting in team queues' status
-has 'pod/urgent a 1 of 4' 'pod/older a 2 of 4' 'pod/newer a 3 of 4' 'fresh a 4 of 4' \
+has 'pod/urgent a 1 of 4' 'pod/newer a 2 of 4' 'pod/older a 3 of 4' 'fresh a 4 of 4' \
     'pod/b10 b 10 of 12' '-o wide shows 2 more pods'
 absent pod/b11
 run 3 '12 of 12' status -o wide
@@ -257,8 +257,8 @@ run 3 '"waiting"' status -n other -o json
 check 'other namespaces count, but are not listed' python3 -c '
 import json
 assert json.load(open("out"))["waiting"] == [
-    dict(kind="Pod", namespace="other", name="newer", queue="a", position=3, waitingJobs=4)]'
-run 3 'position 2 of 4 waiting in this queue' explain pod/older
+    dict(kind="Pod", namespace="other", name="newer", queue="a", position=2, waitingJobs=4)]'
+run 3 'position 3 of 4 waiting in this queue' explain pod/older
 run 3 '"position":4,"waitingJobs":4' explain podgroup/fresh -o json
 run 3 missing explain pod/held
 absent position

@@ -45,7 +45,8 @@ class Sweeps(Case):
     def test_a_sweep_leaves_a_reservation_to_a_later_job(self):
         sweep = [pod(f"a/w{i}", gpus=1, on="n1", **exact(2 * HOUR)) for i in range(56)]
         for teams in (), [team("a", 16)]:
-            run = Run(nodes(2), sweep, stream(on="n0"), job("a/big", 2, gpus=4, on="n0", at=2100), teams=teams)
+            run = Run(nodes(2), sweep, stream(on="n0"), job("a/big", 2, gpus=4, on="n0", at=2100), teams=teams,
+                      smallJobsFirst="Never")
             assert run.starts["big"][0] < 2 * HOUR, run.starts["big"]
 
     def test_teammates_do_not_starve_a_pod_under_the_limit_of_their_department(self):

@@ -79,6 +79,7 @@ enum world {
     SLOTS,
     TRICKLE,
     LINE,
+    COLLEAGUES,
     CONTEST /* Further rounds follow. */
 };
 
@@ -90,7 +91,7 @@ static const struct sim_script *const scripts[] = {
     [CRASH_LOOP] = &sim_crash_loop, [RELOCATION] = &sim_relocation,
     [DEPARTMENT] = &sim_department, [SLOTS] = &sim_slots,
     [TRICKLE] = &sim_trickle,       [LINE] = &sim_line,
-    [CONTEST] = &sim_contest,
+    [COLLEAGUES] = &sim_colleagues, [CONTEST] = &sim_contest,
 };
 
 /* Turning off either kind of report, or both, must change no decision. */
@@ -208,6 +209,8 @@ static void run_share(uint64_t job, struct tally *tally)
             run_seed(seed, RELOCATION, tally);
         if (one_in(seed, 33, 4))
             run_seed(seed, DEPARTMENT, tally);
+        if (one_in(seed, 45, 4))
+            run_seed(seed, COLLEAGUES, tally);
         if (one_in(seed, 34, 8))
             run_seed(seed, SLOTS, tally);
         if (one_in(seed, 35, 8))

@@ -113,7 +113,7 @@ class Run:
         objects = CLASSES + [o for part in parts for o in (part if isinstance(part, list) else [part])]
         if teams:
             objects.append(document(teams))
-            args["queues"] = {"source": "ConfigMap"} | ({"poolLabel": "model"} if pools else {})
+            args["queues"] = {"source": "ConfigMap"} | ({"poolLabel": "model"} if pools else {}) | args.get("queues", {})
         config = {"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration"}
         config["profiles"] = [{"plugins": plugins or {}, "pluginConfig": [{"name": "GangScheduling", "args": args}]}]
         Path("config.yaml").write_text(json.dumps(config))

@@ -49,17 +49,25 @@ static uint32_t robust_percentile(struct sample *all, uint32_t count)
     return lead > 0 ? found.bucket : MST_MIN(found.bucket, 2 * percentile_of(all, count).bucket);
 }
 
-int64_t mst_time_scale_now(const struct mst_engine *engine)
+int64_t mst_time_scale_due(const struct mst_engine *engine)
+{
+    return engine->now_ns - engine->now_ns % BUCKET_NS + BUCKET_NS;
+}
+
+/* Ages count at the period's beginning, so that a new leader within it finds the same. */
+static int64_t measure(const struct mst_engine *engine)
 {
     const struct mst_cluster *c = &engine->cluster;
-    const int64_t now_ns = mst_backlog_now(engine);
+    const int64_t now_ns = mst_time_scale_due(engine) - BUCKET_NS;
     MST_VEC(struct sample) all = { 0 };
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (!p->live || !p->assigned || !p->known_profile || p->runtime.service)
             continue;
-        const int64_t age_ns =
-            MST_MAX(now_ns - mst_runtime_first_start(c, pod, now_ns), (int64_t)0);
+        const int64_t start_ns = mst_runtime_first_start(c, pod, engine->now_ns);
+        const int64_t age_ns = now_ns - (start_ns - start_ns % MST_NS_PER_S);
+        if (age_ns <= 0)
+            continue;
         const int64_t cards = MST_MIN(mst_queue_pod_cards(engine->queue, pod), (int64_t)INT32_MAX);
         mst_vec_push(&all,
                      (struct sample){ 1 + cards,
@@ -74,9 +82,11 @@ int64_t mst_time_scale_now(const struct mst_engine *engine)
 int64_t mst_time_scale(struct mst_engine *engine)
 {
     struct mst_backlog *b = engine->backlog;
+    if (!b)
+        return measure(engine);
     if (engine->now_ns >= b->scale_due_ns) {
-        b->scale_ns = mst_time_scale_now(engine);
-        b->scale_due_ns = engine->now_ns + BUCKET_NS;
+        b->scale_ns = measure(engine);
+        b->scale_due_ns = mst_time_scale_due(engine);
     }
     return b->scale_ns;
 }

@@ -136,8 +136,12 @@ static void note_leaving(struct mst_engine *engine, struct workload *w, uint32_t
     if (!engine->begun || !p->assigned || p->succeeded || !(p->deleting || disrupted || p->lost))
         return;
     const int64_t started_s = mst_runtime_start(c, row, engine->now_ns) / MST_NS_PER_S;
-    if (disrupted && mst_str_is(p->disruption.reason, "GangBroken") && started_s >= w->renewed_s)
+    if (disrupted && mst_str_is(p->disruption.reason, "GangBroken") && started_s >= w->renewed_s) {
         renew(engine->ages, w, engine->now_ns / MST_NS_PER_S, MST_ROW_NONE);
+        const uint32_t root = mst_pod_root(c, row);
+        if (mst_queue_group(engine->queue, root).queued) /* Its replacements had gone ahead. */
+            mst_queue_set_since(engine->queue, root, engine->now_ns);
+    }
     const bool displaced = disrupted || p->node == MST_ROW_NONE || c->nodes.unschedulable[p->node];
     note_loss(engine, w, started_s, !displaced);
 }

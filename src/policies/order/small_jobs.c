@@ -1,8 +1,7 @@
 /*
  * small_jobs.c - derives the head start of jobs that are smaller than a node from the cluster.
  *
- * All jobs have the present value, so a new leader needs no memory. The value is looked at only
- * when pods come or go, so that it does not depend on when the engine makes steps.
+ * All jobs have the present value, so a new leader needs no memory.
  *
  * Source: spec/reservations.md 3.
  */
@@ -13,13 +12,12 @@
 #include "queue/queue_backlog.h"
 
 #define WEEK_NS (MST_NS_PER_S * 7 * 24 * 3600)
-#define LEAST_NS (300 * MST_NS_PER_S) /* of a head start, and the period of its reviews */
+#define LEAST_NS (300 * MST_NS_PER_S)
 
 struct mst_small_jobs {
     const struct mst_framework *fw; /* the first profile without smallJobsFirst */
     struct mst_head_start current;
     int64_t due_ns;
-    bool pods_changed;
 };
 
 static int by_size(const void *a, const void *b, void *ctx)
@@ -50,10 +48,10 @@ static int64_t node_size(const struct mst_cluster *c, const struct mst_framework
 }
 
 /* A week is halved until it is nearest to the wanted time, so the line is seldom reordered. */
-static struct mst_head_start head_start_now(const struct mst_engine *engine,
+static struct mst_head_start head_start_now(struct mst_engine *engine,
                                             const struct mst_framework *fw)
 {
-    const __int128 scale_ns = mst_time_scale_now(engine);
+    const __int128 scale_ns = mst_time_scale(engine);
     const __int128 wanted_ns = 4 * scale_ns * scale_ns / fw->reservation.horizon_ns;
     const int64_t cards = wanted_ns < LEAST_NS ? 0 : node_size(&engine->cluster, fw);
     int64_t ns = cards ? WEEK_NS : 0;
@@ -68,32 +66,23 @@ void mst_small_jobs_load(struct mst_engine *engine)
     if (!s)
         return;
     const struct mst_head_start next = head_start_now(engine, s->fw);
-    s->due_ns = engine->now_ns - engine->now_ns % LEAST_NS + LEAST_NS;
+    s->due_ns = mst_time_scale_due(engine);
     if (next.ns != s->current.ns || next.cards != s->current.cards)
         mst_backlog_set_head_start(engine, &next);
     s->current = next;
 }
 
+static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
+{
+    if (!mst_backlog_has_waiters(engine) && !mst_queue_has_stopped(engine->queue))
+        return INT64_MAX;
+    return MST_MAX(engine->small_jobs->due_ns, now_ns);
+}
+
 static void poll(struct mst_engine *engine)
 {
-    struct mst_small_jobs *s = engine->small_jobs;
-    if (s->pods_changed && engine->now_ns >= s->due_ns &&
-        (mst_backlog_has_waiters(engine) || mst_queue_has_stopped(engine->queue)))
+    if (deadline(engine, engine->now_ns) == engine->now_ns)
         mst_small_jobs_load(engine);
-    s->pods_changed = false;
-}
-
-static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
-                    bool added)
-{
-    (void)row, (void)pod;
-    engine->small_jobs->pods_changed |= added;
-}
-
-static void pod_removed(struct mst_engine *engine, uint32_t row)
-{
-    (void)row;
-    engine->small_jobs->pods_changed = true;
 }
 
 static bool init(struct mst_engine *engine)
@@ -116,8 +105,7 @@ static void done(struct mst_engine *engine)
 const struct mst_policy mst_small_jobs_policy = {
     .init = init,
     .done = done,
-    .pod_set = pod_set,
-    .pod_removed = pod_removed,
+    .deadline = deadline,
     .take_over = mst_small_jobs_load,
     .poll = poll,
 };

@@ -59,6 +59,7 @@ typedef enum {
  */
 #define MST_POLICY_GATES(X)                                                                        \
     X(AvoidRefusingNodes, avoid_refusing_nodes)                                                    \
+    X(FairTurns, fair_turns)                                                                       \
     X(GangHealth, gang_health)                                                                     \
     X(IncompleteGangEvents, report_incomplete_gangs)                                               \
     X(JobReports, report_jobs)                                                                     \

@@ -163,6 +163,7 @@ void mst_queue_pod_yield_turn(struct mst_queue *queue, uint32_t pod)
 void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_ns)
 {
     struct mst_entity *e = &queue->groups.v[group].e;
+    e->ahead &= since_ns <= e->since_ns;
     e->since_ns = e->initial_ns = since_ns;
     mst_q_reorder(queue, mst_q_group_id(group));
 }

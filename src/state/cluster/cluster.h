@@ -225,7 +225,8 @@ struct mst_group_row {
 static inline bool mst_group_starts_in_parts(const struct mst_group_row *g)
 {
     return !g->composite && g->all_count > MST_MAX(g->min_count, (int64_t)g->scheduled_count + 1) &&
-           !g->topology_keys.n && g->topology_preferred == MST_SYM_NONE && !g->disrupted_whole;
+           !g->topology_keys.n && g->topology_preferred == MST_SYM_NONE &&
+           (!g->disrupted_whole || g->whole_below_min);
 }
 
 struct mst_node_entry;

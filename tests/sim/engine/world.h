@@ -65,6 +65,8 @@ struct sim_extras {
     int deadline_s; /* 0: none */
     bool movable;
     int queue; /* its label: 1 + the index of a queue, or 0 */
+    int user;  /* likewise */
+    int age_s; /* The job is so much older than the pod. */
 };
 
 struct sim_pvc {

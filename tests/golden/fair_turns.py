@@ -1,0 +1,243 @@
+"""The order of the line: a job's age, the head start of small jobs, users' turns, and more of a running job."""
+
+import copy
+import json
+import random
+import re
+from pathlib import Path
+
+from builders import GPU, muster
+from resume import ask, dump, exact, forecast
+from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, service, team
+
+DAY = 24 * HOUR
+USER = "scheduling.muster/user"
+NO_GROUPS = "--feature-gates", "WorkloadWithJob=false"
+
+
+def tasks(name, parallelism, completions=0, **how):
+    o = job(name, **how)
+    o["spec"] |= {"parallelism": parallelism, "completions": completions or parallelism}
+    return o
+
+
+def of(user, o, key=USER):
+    (o["spec"]["template"] if o["kind"] == "Job" else o)["metadata"]["labels"] = {key: user}
+    return o
+
+
+def edited(o, at, **spec):
+    o = copy.deepcopy(o)
+    o["metadata"]["annotations"]["simulate.muster/arrive-at"] = f"{at}s"
+    o["spec"] |= spec
+    return o
+
+
+def binds(run, *flags):
+    effects = map(json.loads, run.at(12 * HOUR, "-o", "effects", *flags).splitlines())
+    return [(int(float(e["at"][:-1])), e["object"].partition("-")[0]) for e in effects if e.get("op") == "bind"]
+
+
+def replay(rows, count, teams=(), *flags):
+    Path("t.csv").write_text("\n".join(rows) + "\n")
+    Path("q.yaml").write_text(json.dumps(teams))
+    flags += ("--queues", "q.yaml") if teams else ()
+    answer = muster("simulate", "--trace", "t.csv", "--nodes", f"{count}:{GPU}=8", "-o", "json", *flags)
+    return json.loads(answer)["runs"][0]
+
+
+class Age(Case):
+    def interrupted(self, old, *more, **args):
+        """Returns whether `old` goes before a younger job after an eviction."""
+        later = job("a/later", at=600, run=HOUR)
+        run = Run(nodes(1), old, *more, later, pod("a/urgent", at=HOUR, run=600, rank="high"), **args)
+        assert run.evictions["old"][0] == HOUR
+        return next(at for at in run.starts["old"] if at > HOUR) < (run.starts["later"] or [DAY])[0]
+
+    def test_an_evicted_job_keeps_its_turn(self):
+        for teams in (), [team("a", 8)]:
+            for old in job("a/old"), job("a/old", 2, gpus=4), service("StatefulSet", "a/old", 1):
+                assert self.interrupted(old, teams=teams), old
+                assert not self.interrupted(old, teams=teams, keepAge=False), old
+
+    def test_an_array_and_an_edited_job_begin_anew(self):
+        assert not self.interrupted(tasks("a/old", 1, 5))
+        old = service("StatefulSet", "a/old", 0)
+        assert not self.interrupted(old, edited(old, 5, replicas=1))
+
+    def test_a_job_that_is_older_than_its_time_limit_begins_anew(self):
+        assert self.interrupted(job("a/old"), teams=[team("a", maxRuntime="2h")])
+        assert not self.interrupted(job("a/old"), teams=[team("a", maxRuntime="3610s")])
+
+    def test_a_job_returns_with_its_node(self):
+        cluster = node("n0", delete=HOUR), node("n1", at=HOUR + 180)
+        self.expect(Run(*cluster, job("old"), tasks("grid", 3, at=60)), old=[0, HOUR + 180], grid=[])
+
+    def test_a_workspace_returns_to_its_drained_node(self):
+        workspace = service("StatefulSet", "old", 1, on="n0")
+        workspace["spec"]["template"]["metadata"]["annotations"] = {"simulate.muster/delete-at": "3660s"}
+        cordon = node("n0", at=HOUR) | {"spec": {"unschedulable": True}}
+        run = Run(nodes(1), cordon, node("n0", at=2 * HOUR), workspace, tasks("grid", 3, at=60))
+        self.expect(run, old=[0, 2 * HOUR], grid=[])
+
+    def test_a_snapshot_gives_the_same_order_before_and_after_the_eviction(self):
+        jobs = job("old", **exact(2 * HOUR)), job("later", at=600, **exact(HOUR))
+        urgent = pod("urgent", rank="high", **exact(600))
+        run = Run(nodes(1), *jobs, edited(urgent, HOUR))
+        before = json.loads(dump(run, HOUR - 1))
+        before["items"].append(urgent)
+        for text in json.dumps(before), dump(run, HOUR + 100):
+            assert abs(forecast(text)["later"] - (3 * HOUR + 600)) < 5, forecast(text)
+
+    def test_a_resumed_job_counts_from_its_resumption(self):
+        jobs = job("old", **exact(2 * HOUR)), job("later", at=600, **exact(HOUR))
+        stored = json.loads(dump(Run(nodes(1), *jobs, pod("urgent", at=HOUR, rank="high", **exact(600))), HOUR + 100))
+        old = next(o for o in stored["items"] if o["kind"] == "Job" and o["metadata"]["name"] == "old")
+        for generation, minute, first in (2, "05", "old"), (2, "15", "later"), (4, "05", "later"):
+            old["metadata"]["generation"] = generation
+            resumed = {"type": "Suspended", "status": "False", "lastTransitionTime": f"2026-06-01T00:{minute}:00Z"}
+            old["status"] = {"conditions": [resumed]}
+            starts = forecast(json.dumps(stored))
+            assert min(starts, key=starts.get) == first, (generation, minute, starts)
+
+    def test_a_gang_that_keeps_crashing_goes_to_the_back(self):
+        crashes = [node("n0", at=at) for at in (60, HOUR + 200)]
+        for o in crashes:
+            notes = o["metadata"]["annotations"]
+            notes["simulate.muster/fail-at"] = notes["simulate.muster/arrive-at"]
+        line = [job(f"j{i}", at=10 + i, **exact(HOUR)) for i in range(5)]
+        run = Run(nodes(1), crashes, job("loop", 2, gpus=4), line, holdForRestart="0s", until=6 * HOUR)
+        assert len([at for at in run.starts["loop"] if at < run.starts["j4"][0]]) == 2, run.starts
+        told = forecast(dump(run, 2 * HOUR))
+        assert told["loop"] > told["j4"], told
+
+    def test_a_released_gang_goes_to_the_back(self):
+        cluster = node("n0"), node("n1", delete=HOUR), node("n2", at=3 * HOUR)
+        run = Run(*cluster, job("old", 2), job("later", 2, at=60, run=HOUR), releaseBrokenAfter="10m")
+        assert (run.starts["later"], run.starts["old"]) == ([3 * HOUR], [0, 4 * HOUR]), run.starts
+
+
+class Guarantee(Case):
+    def test_a_job_as_large_as_the_guarantee_is_not_evicted_again_and_again(self):
+        rows = ["team,submit,duration,time_limit,gpus", "a,15000,7200,7200,16"]
+        for at in range(0, 3 * DAY, 2 * HOUR):
+            rows += [f"a,{at},18000,18000,1", f"b,{at + 420},13800,13800,8"]
+        run = replay(rows, 4, [{"name": name, "guarantee": {GPU: 16}} for name in "ab"])
+        assert run["evictions"] <= 5 and run["waits"]["all"]["longestSeconds"] < 6 * HOUR, run
+
+    def test_a_sleeping_job_does_not_take_the_guarantee_of_a_teammate(self):
+        suspended, empty = edited(job("a/old"), 1, suspend=True), service("StatefulSet", "a/old", 0)
+        gated = pod("a/old", schedulingGates=[{"name": "wait"}])
+        for old, change in (suspended, {"suspend": False}), (empty, {"replicas": 1}), (gated, {"schedulingGates": []}):
+            others = job("a/long", at=60), pod("b/claim", at=2 * HOUR)
+            run = Run(nodes(2), old, edited(old, HOUR, **change), *others, teams=[team("a", 8), team("b", 8)])
+            self.expect(run, {"old": [2 * HOUR]}, old=[HOUR], long=[60])
+
+
+class HeadStart(Case):
+    def small_start(self, size=8, gpus=1, **args):
+        cluster = [node(f"n{i}", gpus=size) for i in range(3)]
+        running = [pod(f"r{i}", gpus=size, run=(8 + i) * HOUR) for i in range(3)]
+        sweep = [pod(f"w{i}", gpus=size, at=6 * HOUR, run=DAY) for i in range(3)]
+        return Run(cluster, running, sweep, pod("small", gpus=gpus, at=7 * HOUR), **args).starts["small"]
+
+    def test_a_small_job_passes_a_sweep_of_whole_nodes(self):
+        assert self.small_start() == self.small_start(teams=[team("default")]) == [8 * HOUR]
+
+    def test_the_size_of_a_node_comes_from_the_cluster(self):
+        assert self.small_start(size=16, gpus=8) == [8 * HOUR]
+        assert self.small_start(size=4, gpus=4) == []
+
+    def test_small_jobs_first_replaces_the_head_start(self):
+        assert self.small_start(smallJobsFirst="Never") == self.small_start(smallJobsFirst="4h") == []
+
+    def test_a_large_job_starts_among_jobs_that_outlast_the_horizon(self):
+        rng, rows = random.Random(1), ["team,submit,duration,gpus", f"large,{5 * DAY},3600,32"]
+        rows += [f"small,{at},{rng.randrange(2 * DAY, 4 * DAY)},2" for at in range(0, 60 * DAY, 8700)]
+        Path("c.yaml").write_text("scheduling: {horizon: 24h}")
+        days = [replay(rows, 8, (), *flags)["waits"]["byTeam"]["large"]["meanSeconds"] / DAY
+                for flags in ((), ("--config", "c.yaml"))]
+        assert days[0] < 7 + 6 * 4 and days[1] > 50, days
+
+
+class Users(Case):
+    TEAM = ({"name": "a", "namespaces": ["a", "b"]},)
+
+    def check_start(self, check, count=2, **queues):
+        sweep = tasks("a/grid", 8, run=HOUR)
+        return Run(nodes(count), sweep, check, teams=self.TEAM, queues=queues).starts["check"]
+
+    def test_a_colleague_gets_the_first_room(self):
+        for count in 1, 2:
+            for check in job("b/check", at=HOUR - 9), of("bo", job("a/check", at=900)):
+                assert self.check_start(check, count) == [HOUR]
+
+    def test_the_site_names_the_label_or_turns_users_off(self):
+        check = of("bo", job("a/check", at=900), "owner")
+        assert self.check_start(check, userLabel="owner") == [HOUR]
+        assert self.check_start(check) == self.check_start(job("b/check", at=900), withinTeam="ByAge") == [4 * HOUR]
+
+    def test_two_sweeps_share_the_room_that_becomes_free_at_once(self):
+        sweeps = tasks("a/x", 20, gpus=1, at=1), tasks("b/y", 20, gpus=1, at=2)
+        started = binds(Run(nodes(1), pod("a/old", run=HOUR), *sweeps, teams=self.TEAM))
+        assert started.count((HOUR, "a/x")) == started.count((HOUR, "b/y")) == 4, started
+
+    def test_a_gang_that_has_reserved_keeps_its_turn(self):
+        running = [pod(f"a/r{i}", **exact(hours * HOUR)) for i, hours in enumerate((1, 2, 9))]
+        jobs = job("a/big", 2, at=1, **exact(HOUR)), job("b/small", at=900, **exact(5 * HOUR))
+        for count, limit in (3, {}), (9, {"limit": {GPU: 24}}):
+            run = Run(nodes(count), running, *jobs, teams=[self.TEAM[0] | limit])
+            self.expect(run, big=[2 * HOUR], small=[3 * HOUR])
+            for now in 1800, HOUR + 600:
+                assert forecast(dump(run, now)) == {"big": 2 * HOUR, "small": 3 * HOUR}, (limit, now)
+
+    def test_a_sweep_of_gangs_lets_a_colleague_in(self):
+        sweep = [job(f"a/w{i}", 2, at=i, **exact(HOUR + 60 * i)) for i in range(20)]
+        for size in 1, 4:
+            run = Run(nodes(4), sweep, job("b/own", size, at=900), teams=self.TEAM)
+            assert run.starts["own"][0] < 2.1 * HOUR, run.starts
+
+    def test_events_and_commands_give_the_places_in_which_jobs_start(self):
+        cluster = [node(f"n{i}", at=i * HOUR) for i in range(5)]
+        waiting = [job(name, at=1 + i) for i, name in enumerate(["a/a1", "a/a2", "b/b1", "b/b2"])]
+        run, order = Run(cluster, pod("a/runs"), waiting, teams=self.TEAM), ["b1", "a1", "b2", "a2"]
+        assert sorted(order, key=run.starts.get) == order, run.starts
+        places = {name: str(i + 1) for i, name in enumerate(order)}
+        assert dict(re.findall(r'"[ab]/(\w+)".*place (\d) of 4', run.at(60, "-o", "effects"))) == places
+        assert dict(re.findall(r"job/(\w+) +a +(\d) of 4", ask(dump(run, 60), "status", "-A"))) == places
+
+    def test_a_history_names_users(self):
+        rows = ["team,user,submit,duration,gpus", *["a,ana,0,3600,8"] * 8, "a,bo,600,60,5"]
+        for flags, hours in ((), 1), (("--trace-column", "ignore=user"), 4):
+            waited = replay(rows, 2, [{"name": "a"}], *flags)["waits"]["all"]["meanSeconds"] * 9
+            assert abs(waited - (12 + hours) * HOUR + 600) < 200, waited
+
+
+class MoreOfAJob(Case):
+    def test_spare_workers_yield_to_a_minimum(self):
+        for busy, begins in (3, 60), (5, HOUR):
+            cluster = [node("n0", gpus=40), pod("short", gpus=8 * busy, run=HOUR)]
+            jobs = members("wide", 2, range(5), at=60), job("rigid", 2, at=600, run=HOUR)
+            self.expect(Run(cluster, *jobs), rigid=[HOUR], wide=sorted({begins, HOUR, 2 * HOUR}))
+            self.expect(Run(cluster, *jobs, startsFirst=False), rigid=[])
+
+    def test_the_first_workers_of_a_running_driver_are_not_spare(self):
+        app = members("app", 1, gpus=0) + members("app", 1, [1], at=60)
+        self.expect(Run(nodes(1), pod("old", run=HOUR), app, pod("later", at=600)), app=[0, HOUR], later=[])
+
+    def test_later_tasks_of_an_array_count_from_their_creation(self):
+        run = Run(nodes(1), tasks("tiles", 5, 20, gpus=2, run=HOUR), job("check", gpus=2, at=900, run=600))
+        assert run.starts["check"] == [HOUR]
+        assert sorted(binds(run)) == sorted(binds(run, *NO_GROUPS))
+
+    def test_each_pod_of_a_plain_job_takes_a_slot(self):
+        for rank in None, "high":
+            low = [pod("a/low", run=HOUR)] if rank else []
+            sweep = tasks("a/sweep", 12, gpus=1, at=1, run=HOUR, rank=rank)
+            run = Run(nodes(1), low, sweep, teams=[team("a", maxRunningJobs=4)])
+            assert binds(run) == binds(run, *NO_GROUPS), (binds(run), binds(run, *NO_GROUPS))
+            assert [at // HOUR for at, name in binds(run) if name == "a/sweep"] == [0] * 4 + [1] * 4 + [2] * 4
+
+
+if __name__ == "__main__":
+    main()
