@@ -37,7 +37,7 @@ scheduling: {}
   # reserveAfter: 5m
   # Large jobs wait at most this long before they reserve nodes whose jobs have no known end.
   # drainAfter: 168h
-  # Small jobs may pass a large one for up to this long. By default, jobs keep their order.
+  # Small jobs may pass a large one for up to this long. By default, the cluster's jobs decide.
   # smallJobsFirst: 256h
   # These node labels name racks and wider levels. By default, muster looks for well-known labels.
   # compactLevels: [example.com/rack, example.com/row]
@@ -69,6 +69,10 @@ queues:
   usageHalfLife: ""
   # ByDevice (the default) counts all claims and MIG partitions as nvidia.com/gpu; ByName does not.
   countGPUs: ""
+  # ByUser (the default) lets the users of a team take turns; ByAge does not.
+  withinTeam: ""
+  # The pod label that names the user. Default: scheduling.muster/user.
+  userLabel: ""
   # A node label such as nvidia.com/gpu.product, for amounts per pool (docs/node-pools.md).
   poolLabel: ""
   # Queues do not apply to the pods of these namespaces, such as that of a GPU driver.

@@ -207,10 +207,10 @@ class Users(Case):
         assert dict(re.findall(r"job/(\w+) +a +(\d) of 4", ask(dump(run, 60), "status", "-A"))) == places
 
     def test_a_history_names_users(self):
-        rows = ["team,user,submit,duration,gpus", *["a,ana,0,3600,8"] * 8, "a,bo,600,60,5"]
+        rows = ["team,user,submit,duration,gpus", *["a,ana,0,3600,8"] * 8, "a,bo,1800,60,1"]
         for flags, hours in ((), 1), (("--trace-column", "ignore=user"), 4):
-            waited = replay(rows, 2, [{"name": "a"}], *flags)["waits"]["all"]["meanSeconds"] * 9
-            assert abs(waited - (12 + hours) * HOUR + 600) < 200, waited
+            waits = replay(rows, 2, [{"name": "a"}], *flags)["waits"]
+            assert waits["byGPUs"]["1"]["meanSeconds"] == hours * HOUR - 1800, waits
 
 
 class MoreOfAJob(Case):
@@ -235,8 +235,8 @@ class MoreOfAJob(Case):
             low = [pod("a/low", run=HOUR)] if rank else []
             sweep = tasks("a/sweep", 12, gpus=1, at=1, run=HOUR, rank=rank)
             run = Run(nodes(1), low, sweep, teams=[team("a", maxRunningJobs=4)])
-            assert binds(run) == binds(run, *NO_GROUPS), (binds(run), binds(run, *NO_GROUPS))
-            assert [at // HOUR for at, name in binds(run) if name == "a/sweep"] == [0] * 4 + [1] * 4 + [2] * 4
+            for started in binds(run), binds(run, *NO_GROUPS):
+                assert [at // HOUR for at, name in started if name == "a/sweep"] == [0] * 4 + [1] * 4 + [2] * 4
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """What must hold for every operator. A workload needs four of the six nodes."""
+import re
 import time
 
 from harness import audit, procs

@@ -314,13 +314,14 @@ void sim_book_reserved(const struct sim *s, const struct sim_plan *plan, int pod
     }
 }
 
-/* Returns whether the two pods certainly are one job. A group that is not whole may be several. */
+/* Returns whether the two pods certainly are one job. A plain Job's group may be several. */
 static bool is_one_job(const struct sim *s, int a, int b)
 {
     const struct sim_world *w = &s->world;
     const int group = w->pods[a].group;
-    return a == b || (group != SIM_NONE && group == w->pods[b].group &&
-                      w->groups[group].form == SIM_NATIVE && w->groups[group].live);
+    return a == b ||
+           (group != SIM_NONE && group == w->pods[b].group && w->groups[group].form == SIM_NATIVE &&
+            w->groups[group].live && (w->groups[group].gang || !sim_has_job(group)));
 }
 
 /* Returns how many other jobs may count against the queue's cap, or -1 if the pod's job runs. */
