@@ -76,6 +76,9 @@ def compete(env, workload):
     env.api.delete(f"{PODS.format(env.ns)}/{env.live(winner)[-1]['metadata']['name']}")
     env.rest("one runs and the other waits again", order)
     winner, loser = order()
+    for path in paths.values():  # An edit would cost the job its age. A TrainJob's pods count from its JobSet.
+        owner = re.sub(r"trainer.kubeflow.org/\w+(.*)/trainjobs", r"jobset.x-k8s.io/v1alpha2\1/jobsets", path)
+        assert env.api.get(owner)["metadata"]["generation"] == 1, f"its operator has edited {owner}"
     env.api.delete(paths[winner])
     env.rest("the other runs", lambda: runs(env, loser, workload.pods))
 
