@@ -35,8 +35,7 @@ static bool is_ahead(const struct mst_start *other, const struct mst_start *own)
 {
     if (!mst_str_eq(other->queue, own->queue))
         return own->at_ns != MST_NEVER;
-    return other->priority != own->priority ? other->priority > own->priority
-                                            : other->since_s <= own->since_s;
+    return !own->place || other->place < own->place;
 }
 
 mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *own,

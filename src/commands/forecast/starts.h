@@ -31,6 +31,7 @@ struct mst_start {
     int64_t cards; /* in units of MST_CARD */
     int32_t priority;
     int64_t since_s;
+    uint32_t place, of; /* in the line of its team, or of the cluster; 0: it cannot be tried yet */
     int64_t at_ns;   /* when its next pod gets a node; MST_NEVER: not as far as the run has gone */
     uint32_t before; /* so many other jobs start earlier */
     mst_basis basis; /* the worst of the pods that have ended by then */

@@ -79,6 +79,8 @@ typedef MST_LIST(struct mst_share_position) mst_share_positions;
 struct mst_share_position mst_share_position(struct mst_engine *engine, struct mst_ref entity);
 /* The list is sorted by leaf and position. */
 mst_share_positions mst_share_all_positions(struct mst_engine *engine, struct mst_arena *arena);
+/* The same, but without team queues all jobs stand in one line, that of MST_TEAM_ROOT. */
+mst_share_positions mst_line_positions(struct mst_engine *engine, struct mst_arena *arena);
 
 typedef enum {
     MST_STOP_NONE,
