@@ -358,8 +358,10 @@ class Evidence(unittest.TestCase):
 
     def test_malformed_states(self):
         for state in (None, 7, [], {"waiting": "x"}, {"waiting": {"reason": 1}}, {"terminated": {"exitCode": {}}}):
-            self.says([node(now=30), bound([{"state": state, "lastState": state, "restartCount": state}])],
-                      "muster does not know why")
+            self.says([node(now=30), bound([{"state": None, "lastState": state}])], "muster does not know why")
+            if state is not None:
+                refused = muster("explain", items=[node(now=30), bound([{"state": state}])], code=2)
+                self.assertRegex(refused.stderr, r"containerStatuses\[0\]\.state.*: expected")
 
 
 if __name__ == "__main__":

@@ -1,8 +1,8 @@
 /*
  * stalls.h - why a pod that has a node does not run, in the words of its kubelet.
  *
- * Container states are read from the pod's document on demand. The decoder skips them, so that the
- * scheduler never stores them.
+ * Container states are read from the pod's document on demand. The decoder keeps only what the
+ * scheduler needs of them (api/progress.h).
  */
 #ifndef MST_STALLS_H
 #define MST_STALLS_H

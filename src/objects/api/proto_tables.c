@@ -82,7 +82,14 @@ MESSAGE(m_pod_spec, "PodSpec", SUBS(1, m_volume, "volumes"), SUBS(2, m_container
 MESSAGE(m_pod_condition, "PodCondition", ONE(1, STRING, "type"), ONE(2, STRING, "status"),
     OMIT(3, TIME, "lastProbeTime"), OMIT(4, TIME, "lastTransitionTime"), OMIT(5, STRING, "reason"),
     OMIT(6, STRING, "message"), OMIT(7, INT64, "observedGeneration"))
+MESSAGE(m_container_state_waiting, "ContainerStateWaiting", OMIT(1, STRING, "reason"))
+MESSAGE(m_container_state_running, "ContainerStateRunning", OMIT(1, TIME, "startedAt"))
+MESSAGE(m_container_state_terminated, "ContainerStateTerminated", ONE(1, INT32, "exitCode"))
+MESSAGE(m_container_state, "ContainerState", SUB(1, m_container_state_waiting, "waiting"),
+    SUB(2, m_container_state_running, "running"),
+    SUB(3, m_container_state_terminated, "terminated"))
 MESSAGE(m_container_status, "ContainerStatus", ONE(1, STRING, "name"),
+    SUB(2, m_container_state, "state"), ONE(5, INT32, "restartCount"),
     MAP(10, AMOUNT, "allocatedResources"), SUB(11, m_resource_requirements, "resources"))
 MESSAGE(m_pod_resource_claim_status, "PodResourceClaimStatus", ONE(1, STRING, "name"),
     ONE(2, STRING, "resourceClaimName"))
@@ -294,8 +301,8 @@ MESSAGE(m_csi_node_driver, "CSINodeDriver", ONE(1, STRING, "name"),
 MESSAGE(m_csi_node_spec, "CSINodeSpec", SUBS(1, m_csi_node_driver, "drivers"))
 MESSAGE(m_csi_node, "CSINode", SUB(1, mst_message_object_meta, "metadata"),
     SUB(2, m_csi_node_spec, "spec"))
-MESSAGE(m_csi_driver_spec, "CSIDriverSpec", ONE(4, BOOL, "storageCapacity"),
-    ONE(11, BOOL, "preventPodSchedulingIfMissing"))
+MESSAGE(m_csi_driver_spec, "CSIDriverSpec", ONE(1, BOOL, "attachRequired"),
+    ONE(4, BOOL, "storageCapacity"), ONE(11, BOOL, "preventPodSchedulingIfMissing"))
 MESSAGE(m_csi_driver, "CSIDriver", SUB(1, mst_message_object_meta, "metadata"),
     SUB(2, m_csi_driver_spec, "spec"))
 MESSAGE(m_csi_storage_capacity, "CSIStorageCapacity", SUB(1, mst_message_object_meta, "metadata"),

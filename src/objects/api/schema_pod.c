@@ -303,12 +303,39 @@ static const struct mst_field pod_spec_fields[] = {
 };
 SCHEMA(pod_spec, mst_pod_spec, NULL);
 
+static const struct mst_field waiting_fields[] = {
+    FIELD(STR, mst_container_status, waiting_reason, "reason"),
+    SKIP("message"),
+};
+SCHEMA(waiting, mst_container_status, NULL);
+
+static const struct mst_field running_fields[] = { SKIP("startedAt") };
+SCHEMA(running, mst_container_status, NULL);
+
+static const struct mst_field terminated_fields[] = {
+    FIELD(INT32, mst_container_status, exit_code, "exitCode"),
+    SKIP("signal"),
+    SKIP("reason"),
+    SKIP("message"),
+    SKIP("startedAt"),
+    SKIP("finishedAt"),
+    SKIP("containerID"),
+};
+SCHEMA(terminated, mst_container_status, NULL);
+
+static const struct mst_field container_state_fields[] = {
+    INLINE(waiting, "waiting"),
+    INLINE_SET(mst_container_status, running, running, "running"),
+    INLINE(terminated, "terminated"),
+};
+SCHEMA(container_state, mst_container_status, NULL);
+
 static const struct mst_field container_status_fields[] = {
     FIELD(STR, mst_container_status, name, "name"),
-    SKIP("state"),
+    INLINE(container_state, "state"),
     SKIP("lastState"),
     SKIP("ready"),
-    SKIP("restartCount"),
+    FIELD(INT32, mst_container_status, restarts, "restartCount"),
     SKIP("image"),
     SKIP("imageID"),
     SKIP("containerID"),

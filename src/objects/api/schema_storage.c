@@ -214,7 +214,7 @@ static const struct mst_field csi_node_fields[] = { ROOT(mst_csi_node),
 SHARED(csi_node, mst_csi_node, NULL);
 
 static const struct mst_field csi_driver_spec_fields[] = {
-    SKIP("attachRequired"),
+    FIELD(OPT_BOOL, mst_csi_driver, attach_required, "attachRequired"),
     SKIP("podInfoOnMount"),
     SKIP("volumeLifecycleModes"),
     FIELD(OPT_BOOL, mst_csi_driver, storage_capacity, "storageCapacity"),

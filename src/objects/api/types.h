@@ -232,6 +232,9 @@ typedef MST_LIST(struct mst_group_claim_status) mst_claim_statuses;
 
 struct mst_container_status {
     struct mst_str name;
+    struct mst_str waiting_reason;
+    int64_t restarts, exit_code; /* The code is 0 unless the container is terminated now. */
+    bool running;
     bool allocated_set, resources_set;
     mst_resources allocated;
     struct mst_requirements_resources resources;
@@ -498,7 +501,7 @@ struct mst_csi_node {
 
 struct mst_csi_driver {
     struct mst_meta meta;
-    struct mst_opt_bool storage_capacity, prevent_if_missing;
+    struct mst_opt_bool attach_required, storage_capacity, prevent_if_missing;
 };
 
 struct mst_opt_quantity {
