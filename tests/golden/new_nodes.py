@@ -21,7 +21,7 @@ def led(size, at=0):
 
 class Holds(Case):
     def test_a_gang_keeps_only_the_new_node(self):
-        run = Run(nodes(2), node("new", at=120), job("a/huge", 9), short(), short("a/kept", on="new"))
+        run = Run(nodes(2), node("new", at=120), job("a/huge", 6), short(), short("a/kept", on="new"))
         self.expect(run, short=[180], kept=[720])
         assert "keeping new nodes" in run.text
         assert "provisioned" not in run.text
@@ -36,7 +36,7 @@ class Holds(Case):
 
     def test_a_replacement_is_not_kept(self):
         for name in ("old", "new"):
-            run = Run(nodes(2), node("old", delete=60), node(name, at=120), job("huge", 9), short(on=name))
+            run = Run(nodes(2), node("old", delete=60), node(name, at=120), job("huge", 6), short(on=name))
             self.expect(run, short=[180])
 
     def test_a_broken_gang_keeps_its_replacements(self):

@@ -78,7 +78,10 @@ bool mst_node_is_added(const struct mst_engine *engine, const struct mst_waiter 
     return past->joined_ns > w->kept.failed_ns && !past->replaces;
 }
 
-/* Adds the nodes that have opened for the gang. One that only returns helps no oversized gang. */
+/*
+ * Adds the nodes that have opened for the gang. One that only returns helps no oversized gang, and
+ * without an autoscaler none helps a gang that is far too large.
+ */
 static void add_openings(struct mst_engine *engine, const struct mst_waiter *w,
                          const struct mst_need *need, struct mst_prospects *out)
 {
@@ -86,6 +89,8 @@ static void add_openings(struct mst_engine *engine, const struct mst_waiter *w,
     const int64_t after_ns = MST_MAX(w->kept.asks_ns, engine->now_ns - MST_KEEP_NS);
     int64_t judged_cpu = -1;
     bool repairable = false;
+    struct mst_need all = w->park.need;
+    all.pod = need->pod; /* The example of the parked need may be gone. */
     for (uint32_t row = 0; row < c->nodes.count; row++) {
         struct mst_node_past *past = &engine->growth->nodes.v[row];
         if (past->opened_ns <= after_ns || !suits(c, need, row) ||
@@ -98,7 +103,7 @@ static void add_openings(struct mst_engine *engine, const struct mst_waiter *w,
             judged_cpu = c->nodes.allocatable[MST_RES_CPU][row];
             repairable = mst_repairs_may_suffice(engine, &w->park.need, row);
         }
-        if (!gain && !repairable)
+        if ((!gain && !repairable) || (!out->grows && mst_need_is_far_off(engine, &all, row)))
             continue;
         past->kept = true;
         out->first_ns = MST_MIN(out->first_ns, past->opened_ns);

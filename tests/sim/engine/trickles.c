@@ -2,7 +2,7 @@
  * trickles.c - a world in which nodes keep opening for a gang that never fits, while a pod waits.
  *
  * The gang must keep the nodes for 40 minutes if new ones keep joining, and for 10 minutes if one
- * node flaps. Then the pod must start.
+ * node flaps. Then the pod must start. A gang that is far too large keeps nothing.
  */
 #include "script.h"
 
@@ -39,6 +39,9 @@ static void expect_start(struct sim *s, int pod, int64_t opened_s, int kept_s)
 
 static void trickle(struct sim *s)
 {
+    const bool far_too_large = sim_chance(&s->world, 25);
+    sim_add_plain_node(s, SIM_NODES - 1, far_too_large ? CPU : 4 * CPU);
+    set_closed(s, SIM_NODES - 1, true);
     const int pod = submit_jobs(s, SIM_NODES + 1);
     const int64_t opened_s = s->now / SIM_SECOND;
     for (int node = 0; s->now / SIM_SECOND <= opened_s + ALLOWANCE_S + SLACK_S && !s->failed;
@@ -46,7 +49,7 @@ static void trickle(struct sim *s)
         sim_add_plain_node(s, node, CPU);
         sim_wait(s, (KEEP_S - SLACK_S - sim_draw(&s->world, KEEP_S / 3)) * SIM_SECOND);
     }
-    expect_start(s, pod, opened_s, ALLOWANCE_S);
+    expect_start(s, pod, opened_s, far_too_large ? 0 : ALLOWANCE_S);
     s->counts[SIM_COUNT_TRICKLE]++;
 }
 
