@@ -227,12 +227,21 @@ static void keep_unlent(struct survey *s, const struct mst_ledger *l, uint32_t i
         const int64_t weight = weight_of(s, l, counter, s->all.v[i].name);
         if (!weight)
             continue;
-        mst_nano unwanted = 0;
-        for (uint32_t row = 0; row < s->cluster->nodes.count; row++)
-            if (!counter->pool || is_in_pool(s, l, counter->pool, row))
-                unwanted += (mst_nano)cell_at(s, row, i)->unwanted * weight;
+        const mst_sym name = s->all.v[i].name;
+        const bool by_card = name != counter->resource &&
+                             mst_gpu_depends_on_card(mst_sym_str(s->cluster->syms, name));
+        mst_nano unwanted = 0, units = 0;
+        for (uint32_t row = 0; row < s->cluster->nodes.count; row++) {
+            if (counter->pool && !is_in_pool(s, l, counter->pool, row))
+                continue;
+            units += cell_at(s, row, i)->unwanted;
+            unwanted += (mst_nano)cell_at(s, row, i)->unwanted *
+                        (by_card ? mst_gpu_on_node(s->cluster, name, row) : weight);
+        }
+        if (!unwanted)
+            continue;
         const mst_nano lent = MST_MIN(unwanted, lendable), unlent = MST_MIN(unwanted - lent, left);
-        give(s->out.accelerators.v[i].milli, MST_IDLE_UNLENT, (int64_t)(unlent / weight));
+        give(s->out.accelerators.v[i].milli, MST_IDLE_UNLENT, (int64_t)(unlent * units / unwanted));
         lendable -= lent;
         left -= unlent;
     }

@@ -51,6 +51,26 @@ static bool note_amounts(struct mst_share *s, uint32_t row)
     return true;
 }
 
+/* Notes a change in a node whose partitions depend on its card. Pending pods count by it too. */
+static void note_cards(struct mst_share *s, uint32_t row)
+{
+    const struct mst_nodes *nodes = &s->engine->cluster.nodes;
+    const struct mst_label_set labels = nodes->label_sets.v[nodes->label_set[row]];
+    uint64_t hash = 0, known = 0;
+    for (uint32_t r = MST_RES_FIXED; r < nodes->resource_count; r++)
+        if ((nodes->allocatable[r][row] || nodes->requested[r][row]) &&
+            mst_gpu_depends_on_card(mst_sym_str(nodes->syms, nodes->resource_name[r])))
+            hash =
+                mst_hash_mix(hash + 1 + (nodes->allocatable[r][row] > 0), nodes->resource_name[r]);
+    if (hash && labels.n)
+        hash += mst_hash(labels.v, labels.n * sizeof(*labels.v));
+    (void)mst_map_get(&s->node_cards, MST_KEY(nodes->name[row]), &known);
+    if (hash == known)
+        return;
+    mst_map_set(&s->node_cards, MST_KEY(nodes->name[row]), hash);
+    s->stale = s->nodes_changed = s->cards_changed = true;
+}
+
 static uint64_t device_nodes_of(const struct mst_share *s)
 {
     const struct mst_nodes *nodes = &s->engine->cluster.nodes;
@@ -71,6 +91,7 @@ void mst_capacity_node_set(struct mst_share *s, uint32_t row, const struct mst_n
         note_pods(s, row);
     if (added && s->engine->cluster.stand_ins) /* A lost pod there counts in place of its hold. */
         mst_group_log_add(&s->loosened, MST_TEAM_ROOT);
+    note_cards(s, row);
     if (note_amounts(s, row) || added || flipped ||
         (s->has_classes && device_nodes_of(s) != s->device_nodes))
         s->stale = s->nodes_changed = true;
@@ -86,6 +107,7 @@ void mst_capacity_node_removed(struct mst_share *s, uint32_t row)
 {
     (void)mst_pools_note_node(s, row, false);
     (void)mst_map_delete(&s->closed_nodes, MST_KEY(s->engine->cluster.nodes.name[row]));
+    s->cards_changed |= mst_map_delete(&s->node_cards, MST_KEY(s->engine->cluster.nodes.name[row]));
     (void)mst_map_delete(&s->node_amounts, MST_KEY(s->engine->cluster.nodes.name[row]));
     note_pods(s, row);
     s->stale = s->nodes_changed = true;
@@ -114,6 +136,14 @@ int64_t mst_counter_weight(const struct mst_share *s, const struct mst_team_coun
     return gpus ? gpus * MST_GPU : mst_devices_weight(s->engine->cluster.devices, &rule, resource);
 }
 
+bool mst_weight_depends_on_card(const struct mst_share *s, const struct mst_team_counter *counter,
+                                mst_sym resource)
+{
+    return resource != counter->resource && counter->unit > 1 && s->gpu_rule.gpus &&
+           s->ledger.args.source != MST_TEAMS_KAI &&
+           mst_gpu_depends_on_card(mst_sym_str(s->engine->syms, resource));
+}
+
 /* Returns what each node has of the counter apart from devices. It resets the scratch arena. */
 static const int64_t *allocatable_of(struct mst_share *s, const struct mst_team_counter *of)
 {
@@ -128,9 +158,17 @@ static const int64_t *allocatable_of(struct mst_share *s, const struct mst_team_
     for (uint32_t r = 0; r < nodes->resource_count; r++) {
         const bool counts = r == column || (of->unit > 1 && r >= MST_RES_FIXED);
         const int64_t weight = counts ? mst_counter_weight(s, of, nodes->resource_name[r]) : 0;
-        for (uint32_t row = 0; weight && row < nodes->count; row++)
-            if (nodes->allocatable[r][row] > 0)
-                amounts[row] += weight * MST_MIN(nodes->allocatable[r][row], NODE_AMOUNT_MAX);
+        if (!weight)
+            continue;
+        const bool by_card = mst_weight_depends_on_card(s, of, nodes->resource_name[r]);
+        for (uint32_t row = 0; row < nodes->count; row++) {
+            if (nodes->allocatable[r][row] <= 0)
+                continue;
+            const int64_t each =
+                by_card ? mst_gpu_on_node(&s->engine->cluster, nodes->resource_name[r], row)
+                        : weight;
+            amounts[row] += each * MST_MIN(nodes->allocatable[r][row], NODE_AMOUNT_MAX);
+        }
     }
     return amounts;
 }

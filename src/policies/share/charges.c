@@ -5,6 +5,7 @@
 #include "cluster/affinity.h"
 #include "cluster/job_queue.h"
 #include "dra/cards.h"
+#include "dra/gpus.h"
 #include "share/holds.h"
 #include "share/share_internal.h"
 
@@ -138,10 +139,14 @@ void mst_pod_amounts_of(const struct mst_share *s, uint32_t pod, bool in_trial, 
             const struct mst_device_rule rule = mst_counter_rule(s, counter);
             sum += mst_devices_charged(c->devices, &rule, pod, in_trial);
         }
-        for (uint32_t i = 0; i < usage->amounts.n; i++)
-            sum = MST_MIN(sum, MST_POD_AMOUNT_MAX) +
-                  mst_counter_weight(s, counter, usage->amounts.v[i].name) *
-                      MST_MIN(usage->amounts.v[i].amount, MST_POD_AMOUNT_MAX);
+        for (uint32_t i = 0; i < usage->amounts.n; i++) {
+            const struct mst_amount *a = &usage->amounts.v[i];
+            int64_t weight = mst_counter_weight(s, counter, a->name);
+            if (weight && mst_weight_depends_on_card(s, counter, a->name))
+                weight = mst_gpu_for_pod(c, a->name, pod);
+            sum =
+                MST_MIN(sum, MST_POD_AMOUNT_MAX) + weight * MST_MIN(a->amount, MST_POD_AMOUNT_MAX);
+        }
         out[r] = MST_MIN(sum, MST_POD_AMOUNT_MAX);
     }
 }

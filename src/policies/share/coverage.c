@@ -48,6 +48,23 @@ static void add_uncounted(mst_share_gaps *gaps, const char *prefix, struct mst_s
         mst_arena_printf(arena, "name %s%s in a guarantee or limit", prefix, name.p));
 }
 
+static void add_partitions(const struct mst_share *s, mst_share_gaps *gaps, struct mst_arena *arena)
+{
+    const struct mst_cluster *c = &s->engine->cluster;
+    const mst_sym gpu = mst_sym_find(c->syms, MST_STR(MST_GPU_RESOURCE));
+    uint32_t row = 0;
+    while (row < c->nodes.count && !mst_gpus_are_partitions(c, row))
+        row++;
+    if (row == c->nodes.count || gpu == MST_SYM_NONE || !is_counted(s, gpu, MST_SYM_NONE))
+        return;
+    add(gaps,
+        mst_arena_printf(arena,
+                         "node %s has the MIG strategy single, so each partition counts "
+                         "as a whole GPU",
+                         mst_sym_str(c->syms, c->nodes.name[row]).p),
+        MST_STR("write the queues' amounts in partitions, or use the strategy mixed"));
+}
+
 mst_share_gaps mst_share_find_gaps(struct mst_engine *engine, struct mst_arena *arena)
 {
     const struct mst_cluster *c = &engine->cluster;
@@ -58,7 +75,8 @@ mst_share_gaps mst_share_find_gaps(struct mst_engine *engine, struct mst_arena *
     const struct mst_accelerators found = mst_accelerators_find(c, (mst_sym_list){ 0 });
     const mst_sym_list classes = mst_devices_classes(c->devices, arena);
     mst_share_gaps gaps = { .v = MST_NEW_N(arena, struct mst_share_gap,
-                                           l->counters.n + found.n + classes.n) };
+                                           l->counters.n + found.n + classes.n + 1) };
+    add_partitions(s, &gaps, arena);
     for (uint32_t r = 0; r < l->counters.n; r++)
         if (!s->supplies[r].nodes && !s->supplies[r].devices && has_amount(s, r))
             add(&gaps,

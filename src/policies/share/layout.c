@@ -379,9 +379,9 @@ void mst_layout_update(struct mst_share *s)
     }
     for (uint32_t r = 0; r < all.n; r++)
         counts_devices |= mst_counter_has_devices(s, &all.v[r]);
-    if (s->inventory_changed && (counts_devices || had_classes))
+    if (s->cards_changed || (s->inventory_changed && (counts_devices || had_classes)))
         mst_note_device_users(s);
-    s->inventory_changed = false;
+    s->inventory_changed = s->cards_changed = false;
     s->has_classes = counts_devices;
     if (changed || !s->team_count || generation != s->tree_generation ||
         !has_counters(&s->ledger, &all))

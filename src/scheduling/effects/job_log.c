@@ -10,6 +10,7 @@
 #include "base/time_text.h"
 #include "cluster/tree.h"
 #include "dra/cards.h"
+#include "dra/gpus.h"
 #include "effects/effects.h"
 #include "queue/queue_backlog.h"
 
@@ -63,13 +64,30 @@ static void add(int64_t *sum, int64_t amount)
     *sum += MST_MIN(MST_MAX(amount, (int64_t)0), INT64_MAX - *sum);
 }
 
+int64_t mst_job_pod_cards(const struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
+    int64_t cards = mst_queue_pod_cards(engine->queue, pod);
+    for (uint32_t i = 0; i < usage->amounts.n; i++) {
+        const struct mst_amount *a = &usage->amounts.v[i];
+        if (a->resource < MST_RES_FIXED || a->amount > cards / MST_CARD)
+            continue;
+        const int64_t part = mst_gpu_for_pod(c, a->name, pod);
+        if (part)
+            cards -= a->amount * MST_CARD * (MST_GPU - part) / MST_GPU;
+    }
+    return cards;
+}
+
 void mst_job_sum_add(const struct mst_engine *engine, struct mst_job_sum *sum, uint32_t pod)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
     const struct mst_usage *usage = mst_cluster_usage(&engine->cluster, p->usage);
     sum->pods++;
-    sum->gpu_pods += mst_queue_pod_cards(engine->queue, pod) > 0;
-    add(&sum->cards, mst_queue_pod_cards(engine->queue, pod));
+    const int64_t cards = mst_job_pod_cards(engine, pod);
+    sum->gpu_pods += cards > 0;
+    add(&sum->cards, cards);
     for (const struct mst_amount *a = usage->amounts.v; a < usage->amounts.v + usage->amounts.n;
          a++)
         if (a->resource == MST_RES_CPU || a->resource == MST_RES_MEMORY)

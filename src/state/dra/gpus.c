@@ -7,6 +7,7 @@
  */
 #include "dra/gpus.h"
 
+#include "cluster/eligible.h"
 #include "dra/allocator_internal.h"
 #include "dra/cards.h"
 
@@ -23,13 +24,35 @@ static int slices_in(struct mst_str text, char letter)
                : 0;
 }
 
+/* What is known of a card. Either field may be zero. */
+struct card {
+    struct mst_str product;
+    int64_t memory_mib;
+};
+
+/* On these cards, a profile is another part than on the usual ones, H100 and H200. */
+static const struct exception {
+    const char *profile, *product;
+    int64_t memory_min_gib, memory_max_gib, part;
+} exceptions[] = {
+    { "1g.10gb", "40GB", 30, 60, MST_GPU / 4 },
+    { "1g.35gb", "B300", 210, 420, MST_GPU / 8 },
+};
+
+static bool is_exception(const struct exception *e, struct card card)
+{
+    const int64_t gib = card.memory_mib / 1024;
+    return (card.product.n && mst_str_contains(card.product, e->product)) ||
+           (gib >= e->memory_min_gib && gib < e->memory_max_gib);
+}
+
 /* A profile is "3g.40gb", or "1c.3g.40gb" for a third of that. The result is 0 for other texts. */
-static int64_t part_of_profile(struct mst_str profile)
+static int64_t part_of_profile(struct mst_str profile, struct card card)
 {
     /* Such profiles belong to cards with four slices, or have twice the memory of their size. */
-    static const char *const doubled[] = { "1g.6gb",  "2g.12gb", "4g.24gb", "1g.20gb",
-                                           "1g.24gb", "2g.48gb", "4g.96gb", "1g.35gb",
-                                           "1g.45gb", "1g.47gb", "1g.67gb" };
+    static const char *const doubled[] = { "1g.6gb",  "2g.12gb", "4g.24gb", "1g.20gb", "1g.24gb",
+                                           "2g.48gb", "4g.96gb", "1g.35gb", "1g.36gb", "1g.45gb",
+                                           "1g.47gb", "1g.67gb", "1g.70gb" };
     const int used = profile.n > 3 ? slices_in(profile, 'c') : 0;
     if (used)
         profile = (struct mst_str){ profile.p + 3, profile.n - 3 };
@@ -37,15 +60,77 @@ static int64_t part_of_profile(struct mst_str profile)
     int64_t part = EIGHTH * (slices <= 2 ? slices : slices <= 4 ? 4 : 8);
     for (size_t i = 0; i < MST_COUNT(doubled); i++)
         part *= mst_str_has_prefix(profile, doubled[i]) ? 2 : 1;
+    for (size_t i = 0; i < MST_COUNT(exceptions); i++)
+        if (mst_str_has_prefix(profile, exceptions[i].profile) &&
+            is_exception(&exceptions[i], card))
+            part = exceptions[i].part;
     return used && used < slices ? part * used / slices : part;
 }
 
-int64_t mst_gpu_of_resource(struct mst_str name)
+static int64_t part_of_resource(struct mst_str name, struct card card)
 {
     const size_t skip = strlen(MST_MIG_PREFIX);
     if (!mst_str_has_prefix(name, MST_MIG_PREFIX) || mst_str_contains(name, ".shared"))
         return mst_str_is(name, MST_GPU_RESOURCE) ? MST_GPU : 0;
-    return part_of_profile((struct mst_str){ name.p + skip, name.n - skip });
+    return part_of_profile((struct mst_str){ name.p + skip, name.n - skip }, card);
+}
+
+int64_t mst_gpu_of_resource(struct mst_str name)
+{
+    return part_of_resource(name, (struct card){ 0 });
+}
+
+bool mst_gpu_depends_on_card(struct mst_str name)
+{
+    if (!mst_str_has_prefix(name, MST_MIG_PREFIX))
+        return false;
+    for (size_t i = 0; i < MST_COUNT(exceptions); i++)
+        if (mst_str_contains(name, exceptions[i].profile))
+            return true;
+    return false;
+}
+
+/* ---- nodes ---- */
+
+static struct mst_str label_of(const struct mst_cluster *c, uint32_t row, const char *key)
+{
+    const mst_sym value =
+        mst_nodes_label_of(&c->nodes, row, mst_sym_find(c->syms, mst_str_of(key)));
+    return value == MST_SYM_NONE ? MST_STR("") : mst_sym_str(c->syms, value);
+}
+
+int64_t mst_gpu_on_node(const struct mst_cluster *c, mst_sym resource, uint32_t row)
+{
+    struct card card = { .product = label_of(c, row, "nvidia.com/gpu.product") };
+    (void)mst_str_int64(label_of(c, row, "nvidia.com/gpu.memory"), &card.memory_mib);
+    return part_of_resource(mst_sym_str(c->syms, resource), card);
+}
+
+int64_t mst_gpu_for_pod(const struct mst_cluster *c, mst_sym resource, uint32_t pod)
+{
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    const struct mst_str name = mst_sym_str(c->syms, resource);
+    if (!mst_gpu_depends_on_card(name))
+        return mst_gpu_of_resource(name);
+    if (p->node != MST_ROW_NONE)
+        return mst_gpu_on_node(c, resource, p->node);
+    const uint32_t column = mst_nodes_resource_find(&c->nodes, resource);
+    const struct mst_class *class =
+        p->assigned || p->class_id == UINT32_MAX ? NULL : mst_cluster_class(c, p->class_id);
+    int64_t most = 0;
+    if (column != MST_RES_NONE)
+        for (uint32_t row = 0; row < c->nodes.count; row++)
+            if (c->nodes.allocatable[column][row] > 0 &&
+                (!class || mst_class_selects(class, &c->nodes, row)))
+                most = MST_MAX(most, mst_gpu_on_node(c, resource, row));
+    return most ? most : mst_gpu_of_resource(name);
+}
+
+/* The strategy's own label is also on nodes whose cards are whole. */
+bool mst_gpus_are_partitions(const struct mst_cluster *c, uint32_t row)
+{
+    const struct mst_str product = label_of(c, row, "nvidia.com/gpu.product");
+    return mst_str_contains(product, "-MIG-") && !mst_str_contains(product, "-MIG-INVALID");
 }
 
 /* ---- devices ---- */
@@ -100,7 +185,13 @@ static int64_t part_of_device(const struct mst_devices *d, const struct mst_offe
     if (!is_gpu(d, offer->account))
         return 0;
     const int64_t counted = offer->device->consumes.n ? part_by_counters(d, offer) : 0;
-    const int64_t part = counted ? counted : part_of_profile(attribute(d, offer, "profile"));
+    if (counted)
+        return counted;
+    const struct mst_str profile = attribute(d, offer, "profile");
+    if (!profile.n)
+        return MST_GPU;
+    const int64_t part =
+        part_of_profile(profile, (struct card){ .product = attribute(d, offer, "productName") });
     return part ? part : MST_GPU;
 }
 

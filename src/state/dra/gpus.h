@@ -20,8 +20,16 @@ struct mst_option;
 struct mst_offer;
 struct mst_account;
 
-/* The part of one unit of a device plugin's resource. */
+/* The part of one unit of a device plugin's resource, on the usual card for that name. */
 int64_t mst_gpu_of_resource(struct mst_str name);
+/* Returns whether cards of different sizes have a partition of that name. */
+bool mst_gpu_depends_on_card(struct mst_str name);
+/* The part on the card that the node's labels name. */
+int64_t mst_gpu_on_node(const struct mst_cluster *cluster, mst_sym resource, uint32_t row);
+/* The part on the pod's node. Without one, the most on any node that it selects: O(nodes). */
+int64_t mst_gpu_for_pod(const struct mst_cluster *cluster, mst_sym resource, uint32_t pod);
+/* Returns whether the node offers partitions as nvidia.com/gpu, by the MIG strategy `single`. */
+bool mst_gpus_are_partitions(const struct mst_cluster *cluster, uint32_t row);
 /* The largest part among the devices of a class, since a request for any of them may get it. */
 int64_t mst_gpu_of_class(const struct mst_devices *devices, mst_sym class_name);
 /* The least that an option of a claim can get, for all its devices together. */
