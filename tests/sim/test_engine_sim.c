@@ -12,7 +12,7 @@
  *     test_engine_sim --seed N              one seed, traced
  *     test_engine_sim --seeds N [--from N]  a range
  *     test_engine_sim --scenario NAME       one fixed scenario, traced
- *     ... --only WORLD                      just that of engine/returns.c or engine/evictions.c
+ *     ... --only WORLD                      just the script of that name, or `muster`
  *     ... --jobs N                          in that many processes
  *     ... --with FEATURE                    in every seed; may be repeated
  *     ... --without FEATURE                 to narrow a failure down; may be repeated
@@ -47,7 +47,7 @@ struct tally {
 
 static uint64_t first_seed = 1, seed_count = SEEDS_DEFAULT, jobs = 1;
 static struct sim_options common;
-static bool only_returns, only_evictions;
+static int only = -1;                            /* the one world to run */
 static char feature_flags[200];                  /* a seed repeats only with these */
 static volatile unsigned long long running_seed; /* for the signal handler */
 
@@ -79,6 +79,7 @@ enum world {
     SLOTS,
     TRICKLE,
     LINE,
+    UPGRADE,
     CONTEST /* Further rounds follow. */
 };
 
@@ -90,7 +91,7 @@ static const struct sim_script *const scripts[] = {
     [CRASH_LOOP] = &sim_crash_loop, [RELOCATION] = &sim_relocation,
     [DEPARTMENT] = &sim_department, [SLOTS] = &sim_slots,
     [TRICKLE] = &sim_trickle,       [LINE] = &sim_line,
-    [CONTEST] = &sim_contest,
+    [UPGRADE] = &sim_upgrade,       [CONTEST] = &sim_contest,
 };
 
 /* Turning off either kind of report, or both, must change no decision. */
@@ -178,12 +179,12 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
 static void run_share(uint64_t job, struct tally *tally)
 {
     for (uint64_t seed = first_seed + job; seed < first_seed + seed_count; seed += jobs) {
-        if (!only_evictions)
-            run_seed(seed, RETURNS, tally);
-        if (!only_returns)
-            run_seed(seed, EVICTIONS, tally);
-        if (only_returns || only_evictions)
+        if (only >= 0) {
+            run_seed(seed, only, tally);
             continue;
+        }
+        run_seed(seed, RETURNS, tally);
+        run_seed(seed, EVICTIONS, tally);
         run_seed(seed, MUSTER, tally);
         run_seed(seed, one_in(seed, 3, 2) ? STREAM : CRASHES, tally);
         for (int round = 0; round < CONTESTS; round++)
@@ -212,6 +213,8 @@ static void run_share(uint64_t job, struct tally *tally)
             run_seed(seed, SLOTS, tally);
         if (one_in(seed, 35, 8))
             run_seed(seed, TRICKLE, tally);
+        if (one_in(seed, 37, 4))
+            run_seed(seed, UPGRADE, tally);
         if (one_in(seed, 36, 4))
             run_seed(seed, LINE, tally);
         if (one_in(seed, 2, 6) && !common.with)
@@ -233,7 +236,7 @@ static void judge_counts(struct mst_test *t, const uint64_t *counts)
 #undef SIM_EXCUSE
 #undef SIM_COUNT
     };
-    const bool judged = seed_count >= SEEDS_LONG && !only_returns && !only_evictions;
+    const bool judged = seed_count >= SEEDS_LONG && only < 0;
     for (int i = 0; i < SIM_COUNTS; i++) {
         const unsigned long long count = counts[i];
         if (!rows[i].excuse) {
@@ -307,9 +310,11 @@ static bool take_option(const char *flag, const char *value)
             return true;
         }
     if (!strcmp(flag, "--only")) {
-        only_returns = !strcmp(value, sim_returns.name);
-        only_evictions = !strcmp(value, sim_evictions.name);
-        return only_returns || only_evictions;
+        only = strcmp(value, "muster") == 0 ? MUSTER : -1;
+        for (int world = 0; world <= CONTEST; world++)
+            if (scripts[world] && !strcmp(value, scripts[world]->name))
+                only = world;
+        return only >= 0;
     }
     if (*end || !n || *value == '-')
         return false;

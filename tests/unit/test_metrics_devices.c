@@ -115,5 +115,24 @@ static void test_exhausted_budgets(struct mst_test *t)
     stop(&w);
 }
 
+static void test_stuck_accelerators(struct mst_test *t)
+{
+    struct world w;
+    start(&w, "{name: a}");
+    host_node(w.h, "g", "nvidia.com/gpu: 8", NULL);
+    host_apply(w.h, "apiVersion: v1\nkind: Pod\nmetadata: {name: p}\n"
+                    "spec: {nodeName: g, containers: [{name: c, image: i, resources: "
+                    "{limits: {nvidia.com/gpu: 4}}}]}\n"
+                    "status: {containerStatuses: [{name: c, state: "
+                    "{waiting: {reason: ErrImagePull}}}]}");
+    host_wait(w.h, 2);
+    print(&w);
+    t_ok(t, strstr(w.text.p, "\nmuster_stuck_accelerators 4\n"));
+    host_remove(w.h, MST_KIND_POD, "p");
+    print(&w);
+    t_ok(t, strstr(w.text.p, "\nmuster_stuck_accelerators 0\n"));
+    stop(&w);
+}
+
 MST_TEST_MAIN(T(test_binding_conditions), T(test_no_wait_without_conditions),
-              T(test_claim_creations), T(test_exhausted_budgets))
+              T(test_claim_creations), T(test_exhausted_budgets), T(test_stuck_accelerators))

@@ -11,7 +11,8 @@ const struct mst_holding *mst_restart_of(const struct mst_diagnosis *d, struct m
 {
     for (uint32_t i = 0; i < d->held.n; i++)
         if (d->held.v[i].kind == MST_HOLDING_RESTART && !d->held.v[i].service &&
-            mst_str_eq(d->held.v[i].ns, ns) && mst_str_eq(d->held.v[i].name, root))
+            !d->held.v[i].early && mst_str_eq(d->held.v[i].ns, ns) &&
+            mst_str_eq(d->held.v[i].name, root))
             return &d->held.v[i];
     return NULL;
 }
@@ -63,6 +64,6 @@ void mst_find_restarting(struct mst_diagnosis *d)
                   ? mst_holdings_with_dormant(d->options.run->engine, &d->arena)
                   : (mst_holdings){ 0 };
     for (uint32_t i = 0; i < d->held.n; i++)
-        if (d->held.v[i].kind == MST_HOLDING_RESTART)
+        if (d->held.v[i].kind == MST_HOLDING_RESTART && !d->held.v[i].early)
             add_hold(d, d->cluster, &d->held.v[i]);
 }

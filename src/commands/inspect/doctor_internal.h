@@ -124,6 +124,8 @@ static inline bool is_held(struct doctor *d, const struct subject *s)
 void mst_doctor_check_autoscalers(struct doctor *d);
 /* doctor_devices.c */
 void mst_doctor_check_devices(struct doctor *d);
+/* doctor_disks.c */
+void mst_doctor_check_disks(struct doctor *d);
 /* doctor_groups.c */
 void mst_doctor_check_group(struct doctor *d, struct subject *s);
 /* doctor_queues.c */

@@ -263,7 +263,7 @@ static struct mst_standing standing_of_empty(struct mst_reporting *r,
     const struct mst_str name = mst_report_group_name(r, &stat->group->object);
     for (uint32_t i = 0; i < r->held.n; i++) {
         const struct mst_holding *h = &r->held.v[i];
-        if (h->kind == MST_HOLDING_RESTART && !h->service &&
+        if (h->kind == MST_HOLDING_RESTART && !h->service && !h->early &&
             mst_str_eq(name, mst_group_cell_qualified(r->run->server.scenario,
                                                       h->holder.kind != MST_ENTITY_GROUP, h->ns,
                                                       h->name, &r->arena)))

@@ -32,6 +32,7 @@ enum {
     OF_GANG = 16,      /* on a pod, its group or its workload, if the pods are a gang */
     BY_KUEUE = 32,     /* Kueue turns it into node selectors when it admits the job */
     NEEDS_BINDER = 64, /* of kai-scheduler */
+    OF_ANY_POD = 128,  /* With OF_GANG: a pod outside a gang can have it too. */
 };
 
 static const struct marker {
@@ -49,7 +50,7 @@ static const struct marker {
     { MST_ANN_TOPOLOGY_KEY, ANNOTATION | OF_GANG },
     { MST_ANN_TOPOLOGY_PREFERRED, ANNOTATION | OF_GANG },
     { MUSTER "disruption-mode", ANNOTATION | OF_GANG },
-    { MST_ANN_RELEASE_AFTER, ANNOTATION | OF_GANG },
+    { MST_ANN_RELEASE_AFTER, ANNOTATION | OF_GANG | OF_ANY_POD },
     { MST_ANN_MAX_RUNTIME, ANNOTATION },
     { MUSTER "queue", LABEL | ON_POD },
     { MST_LABEL_ADOPT, LABEL | ON_POD },
@@ -278,7 +279,7 @@ static void check_place(struct check *c, const struct mst_plan *plan, const stru
     else if (!plan->owner && strcmp(m->key, MST_ANN_GANG) == 0)
         add(c, at, TEXT(c, "the annotation " MST_ANN_GANG " is ignored on a %s", plan->kind->name),
             MST_STR("give the pod template the labels " GANG "name and min-available"));
-    else
+    else if (!(on_pods && (m->traits & OF_ANY_POD)))
         check_honoured(c, m, pods, at);
 }
 
@@ -376,7 +377,7 @@ static void check_key(struct check *c, struct mst_str key, unsigned as, const st
     if (m && strcmp(m->key, MST_ANN_GANG) == 0 && !c->inherits)
         add(c, NULL, MST_STR("the annotation " MST_ANN_GANG " is read only on a workload"),
             MST_STR("move it to the Job or other owner"));
-    else if (m && pod)
+    else if (m && pod && !(m->traits & OF_ANY_POD))
         check_honoured(c, m, pod, NULL);
 }
 

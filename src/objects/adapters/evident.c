@@ -15,7 +15,7 @@ bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *
     const uint64_t run = l->newest->owner | 1;
     if (gang->judged_run == run && !gang->started_in_part)
         return false;
-    int64_t bound = 0, pending = 0, succeeded = 0;
+    int64_t bound = 0, pending = 0, succeeded = 0, leaving = 0;
     bool was_gang = false;
     for (uint32_t i = 0; i < l->member_count; i++) {
         const struct mst_gang_member *m = l->members[i];
@@ -24,9 +24,12 @@ bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *
         /* Reserved proves nothing, because a standalone pod gets it too. */
         was_gang |=
             m->had_hold || m->carried[MST_CARRIED_PLACEHOLDERS] || m->carried[MST_CARRIED_HEALTHY];
+        leaving += m->deleting && m->bound;
         if (!m->deleting)
             *(m->succeeded ? &succeeded : m->bound ? &bound : &pending) += 1;
     }
+    if (bound && !pending) /* The job ran whole until a drain began. */
+        bound += leaving;
     /* A condition shows that an earlier scheduler treated it as a gang. */
     if (gang->judged_run != run)
         gang->started_in_part = (bound || succeeded) && !mst_carrier_get(gang, MST_CARRIED_HEALTHY);

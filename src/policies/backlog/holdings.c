@@ -155,6 +155,9 @@ static struct mst_holding holding_of(const struct survey *s, const struct mst_he
     out.name = out.service ? mst_str_of(out.name.p + colon + 1) : out.name;
     for (uint32_t i = 0; out.service && i < n; i++)
         out.replaced += s->cluster->pods.v[items[i].pod].stands_for != MST_ROW_NONE;
+    out.early = true;
+    for (uint32_t i = 0; i < n; i++)
+        out.early &= s->cluster->pods.v[items[i].pod].early;
     const int64_t end_s = s->cluster->pods.v[items->pod].runtime.deleted_s;
     if (out.kind == MST_HOLDING_RESTART && end_s < INT64_MAX / MST_NS_PER_S)
         out.until = (struct mst_time){ .unix_s = end_s, .set = true };

@@ -42,6 +42,7 @@ struct mst_holding {
     struct mst_str ns, name;
     const char *service; /* This is the holder's kind if it is a service, or else NULL. */
     uint32_t replaced;   /* So many of a service's stand-ins have a pending pod. */
+    bool early;          /* The holder of a restart has lost no pod yet (restart/surge.h). */
     int32_t priority;
     uint32_t nominee;      /* This is the row of one of its pods or stand-ins. */
     struct mst_time until; /* A restart has it once a lost member has left its node. */

@@ -33,11 +33,13 @@ struct mst_stand_in {
     struct mst_label place[MST_DOMAINS_MAX + MST_LEVELS_MAX];
     uint32_t place_count;
     uint32_t common_levels; /* At so many of the widest levels, its gang's nodes were one domain. */
+    uint64_t kubelet;       /* It prefers nodes with a newer mst_nodes.kubelet, unless this is 0. */
     uint32_t loose;         /* A bit for each required key whose value is being chosen. */
     uint64_t stamp;         /* The newest stamp of any node when its own was last checked. */
     uint32_t team;  /* The team queue at the last check, whose pools and limits apply; 0 before. */
     bool contested; /* A pod that may take the room has come to its node. */
     bool displaced; /* Such a pod has taken the room, and the last check found no other. */
+    bool drained;   /* The last check found its node deleted or withdrawn, and took it away. */
     bool refused;   /* The kubelet of its node has refused such a pod. */
     bool bare;      /* Restored without its constraints, the stand-in cannot move. */
 };

@@ -3,7 +3,7 @@
  *
  * Invariants: a gang that was never unhealthy causes no write, unless release is on for it; no gang
  *             becomes Broken or is released while successes may be missing; a gang that has lost
- *             no member is never released.
+ *             no member is never released for being Broken.
  * Source:     spec/reservations.md 7.
  */
 #ifndef MST_HEALTH_H
@@ -45,6 +45,8 @@ const char *mst_health_name(mst_health_state state);
 mst_health_state mst_health_of(const struct mst_engine *engine, uint32_t group);
 /* Counts the started gangs by state, without those of other schedulers. */
 void mst_health_count(const struct mst_engine *engine, uint32_t out[MST_HEALTH_STATES]);
+/* Returns `releaseBrokenAfter` as it applies to the gang; INT64_MAX: never. */
+int64_t mst_health_release_delay(const struct mst_engine *engine, uint32_t group);
 /* Returns when the release of a Broken gang is due, or INT64_MAX. */
 int64_t mst_health_release_time(const struct mst_engine *engine, uint32_t group);
 /* Whether a release can follow from the passing of time alone. */

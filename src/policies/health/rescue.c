@@ -82,7 +82,7 @@ static void list_gangs(struct mst_engine *engine, struct mst_rescues *out)
     for (uint32_t root = 0; root < c->groups.n; root++) {
         const int64_t due_ns = mst_health_release_time(engine, root);
         if (due_ns > engine->now_ns + AHEAD_NS || c->groups.v[root].tree.root != root ||
-            mst_release_obstacle(engine, root).p)
+            mst_release_obstacle(engine, mst_group_ref(c, root)).p)
             continue;
         mst_vec_push(&out->gangs, (struct mst_broken_gang){
                                       .root = root,

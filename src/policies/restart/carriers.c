@@ -35,7 +35,7 @@ struct mst_stored_holds {
     MST_VEC(struct copy) copies;
     uint64_t state;   /* This is a hash of all holds at the last poll. */
     int64_t write_ns; /* It is 0 unless they have changed since they were written. */
-    bool restored, due;
+    bool due;
 };
 
 /* ---- what the watches show ---- */
@@ -59,11 +59,27 @@ static void forget(struct mst_engine *engine, mst_kind kind, mst_sym ns, struct 
             drop(s, i);
 }
 
+/* A standby must not bring back a hold that the leader has ended. */
+static void note_end(struct mst_engine *engine, mst_kind kind, const struct mst_meta *meta)
+{
+    const struct mst_stored_holds *s = engine->stored_holds;
+    for (uint32_t i = 0; i < s->copies.n; i++) {
+        const struct copy *copy = &s->copies.v[i];
+        if (copy->on.kind != kind || !mst_str_eq(copy->on.uid, meta->uid))
+            continue;
+        struct mst_restart_gang *gang = mst_restart_gang_find(engine, copy->on.ns, copy->gang);
+        if (gang && gang->holds.n)
+            mst_restart_discard(engine, gang);
+    }
+}
+
 static void observe(struct mst_engine *engine, mst_kind kind, const struct mst_meta *meta,
                     const mst_conditions *list)
 {
     struct mst_stored_hold first;
     const struct mst_condition *found = mst_stored_find(list, &first);
+    if (!found && !engine->restarts->restored)
+        note_end(engine, kind, meta);
     forget(engine, kind, meta->namespace_, meta->name);
     for (uint32_t i = 0; found && i < engine->framework_count; i++) {
         if (!mst_str_eq(engine->frameworks[i].scheduler_name, first.scheduler))
@@ -289,21 +305,23 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 static void restore(struct mst_engine *engine)
 {
     struct mst_stored_holds *s = engine->stored_holds;
-    if (s->restored || !s->copies.n)
+    if (engine->restarts->restored)
         return;
-    s->restored = true;
     mst_successes_load(engine);
-    mst_restart_poll(engine);
-    for (const struct copy *x = s->copies.v, *end = x + s->copies.n; x < end; x++) {
+    mst_standby_review(engine);
+    engine->restarts->restored = true;
+    for (uint32_t i = 0; i < s->copies.n; i++) {
+        const struct copy *x = &s->copies.v[i], *end = s->copies.v + s->copies.n;
         bool newest = engine->gang_options[x->profile].hold_for_restart_ns > 0;
         for (const struct copy *y = s->copies.v; newest && y < end; y++)
             newest = y->on.ns != x->on.ns || !mst_str_eq(y->gang, x->gang) ||
                      y->written_s + (y > x) <= x->written_s;
-        if (!newest)
+        struct mst_restart_gang *gang = mst_restart_gang_find(engine, x->on.ns, x->gang);
+        if (!newest || (gang && !mst_standby_yields(engine, gang, x->message)))
             continue;
         mst_restart_restore(engine, x->on.ns, x->profile, x->message,
                             MST_MAX(x->written_s - engine->now_ns / MST_NS_PER_S, (int64_t)0));
-        struct mst_restart_gang *gang = mst_restart_gang_find(engine, x->on.ns, x->gang);
+        gang = mst_restart_gang_find(engine, x->on.ns, x->gang);
         if (!gang || !gang->holds.n)
             continue;
         gang->carrier = mst_restart_hash(x->on.uid) + 1;
@@ -311,12 +329,13 @@ static void restore(struct mst_engine *engine)
         if (x->on.kind == MST_KIND_FAILED_POD)
             set_failed(gang, x->on.name, x->on.uid);
     }
+    mst_standby_take_over(engine);
 }
 
 void mst_stored_holds_load(struct mst_engine *engine)
 {
     const struct mst_stored_holds *s = engine->stored_holds;
-    if (!s || !s->copies.n || s->restored || engine->begun)
+    if (!s || !s->copies.n || engine->restarts->restored)
         return;
     restore(engine);
     mst_restart_poll(engine);

@@ -14,7 +14,6 @@
 #include "placement/placement.h"
 #include "restart/restart.h"
 
-/* A controller that deletes the group with its pods has so long to create it again. */
 #define ADVANCE_EVERY_NS (3600 * MST_NS_PER_S)
 
 /* ---- the beginning ---- */
@@ -62,6 +61,7 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
         c->pods.v[stand_in.row].job_id = mst_job_id_named(gang->ns, gang->name);
     const uint32_t own = mst_nodes_row(&c->nodes, node), row = own == MST_ROW_NONE ? p->node : own;
     mst_stand_in_locate(engine, &hold.stand_in, part->required, row);
+    hold.stand_in.kubelet = row == MST_ROW_NONE ? 0 : c->nodes.kubelet[row];
     hold.stand_in.common_levels = common_levels(engine, gang, &hold.stand_in, row);
     while (engine->restarts->hold_at.n <= stand_in.row)
         mst_vec_push(&engine->restarts->hold_at, 0);
@@ -493,6 +493,24 @@ static mst_stand_ins stand_ins_of(struct mst_engine *engine, struct mst_restart_
     return list;
 }
 
+/*
+ * Each loss of a node gets the longest hold anew, as an upgrade takes one node after another. While
+ * an earlier loss is not made up for, the time runs on, because that node may never return.
+ */
+static void renew_for_lost_nodes(const struct mst_engine *engine, struct mst_restart_gang *gang)
+{
+    uint32_t drained = 0, homeless = 0;
+    MST_EACH_RESTART_HOLD (h, gang) {
+        drained += h->stand_in.drained;
+        homeless += h->stand_in.node == MST_SYM_NONE;
+    }
+    if (gang->service || !drained || homeless > drained)
+        return;
+    gang->credit_ns = MST_RESTART_HOLD_MAX_NS;
+    if (gang->first_left_ns)
+        gang->first_left_ns = engine->now_ns;
+}
+
 static bool relocate(struct mst_engine *engine, struct mst_restart_gang *gang)
 {
     const mst_stand_ins list = stand_ins_of(engine, gang);
@@ -502,6 +520,7 @@ static bool relocate(struct mst_engine *engine, struct mst_restart_gang *gang)
     MST_EACH_RESTART_HOLD (h, gang)
         if (h->stand_in.displaced) /* as it might have been by an eviction */
             mst_restart_forfeit(gang, h, MST_HOLD_OUTRANKED);
+    renew_for_lost_nodes(engine, gang);
     return moved;
 }
 
@@ -569,6 +588,14 @@ static void log_holds(struct mst_engine *engine, struct mst_restart_gang *gang)
     mst_free(job);
     gang->logged = NULL;
     gang->log = MST_HOLD_LOG_NONE;
+}
+
+void mst_restart_discard(struct mst_engine *engine, struct mst_restart_gang *gang)
+{
+    mst_assert(!engine->begun);
+    mst_restart_give_up(gang, MST_HOLD_NOT_REPLACED);
+    drop_holds(engine, gang, MST_ROW_NONE);
+    log_holds(engine, gang);
 }
 
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)

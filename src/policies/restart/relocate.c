@@ -197,6 +197,7 @@ static void check_nodes(struct mst_engine *engine, mst_stand_ins list)
         s->refused = row != MST_ROW_NONE && has_refused(c, s->row, row);
         if (row != MST_ROW_NONE && may_stay(engine, s, row))
             continue;
+        s->drained = row == MST_ROW_NONE || mst_node_is_withdrawn(&c->nodes, row);
         mst_cluster_nominate(c, s->row, MST_SYM_NONE); /* The neighbours may fit now. */
         leaving.v[leaving.n++] = s;
     }
@@ -222,21 +223,23 @@ static const bool *reserved_rows(struct mst_engine *engine)
 /*
  * Returns -1 outside the required domains. Else the result has a bit for each level that the node
  * shares with the old one, a higher one unless the node is doubtful, and the highest if its kubelet
- * has refused no such pod. The bit for an unreserved node lies just below the gang's common levels.
+ * has refused no such pod. The bit for an unreserved node lies just below the gang's common levels,
+ * and below it that for a newer kubelet.
  */
 static int64_t nearness(const struct mst_cluster *c, const struct mst_stand_in *s, uint32_t row,
                         bool reserved)
 {
     const uint32_t minor = s->place_count - MST_MIN(s->common_levels, s->place_count);
-    int64_t bits = (int64_t)!has_refused(c, s->row, row) << (s->place_count + 2) |
-                   (int64_t)!mst_closing_doubts(c, row) << (s->place_count + 1) |
-                   (int64_t)!reserved << minor;
+    int64_t bits = (int64_t)!has_refused(c, s->row, row) << (s->place_count + 3) |
+                   (int64_t)!mst_closing_doubts(c, row) << (s->place_count + 2) |
+                   (int64_t)!reserved << (minor + 1) |
+                   (int64_t)(s->kubelet && c->nodes.kubelet[row] > s->kubelet) << minor;
     for (uint32_t i = 0; i < s->place_count; i++) {
         const mst_sym value = mst_nodes_label_of(&c->nodes, row, s->place[i].key);
         const bool same = s->loose >> i & 1 ? value != MST_SYM_NONE : value == s->place[i].value;
         if (!same && i < s->required.n)
             return -1;
-        bits |= (int64_t)same << (i < minor ? i : i + 1);
+        bits |= (int64_t)same << (i < minor ? i : i + 2);
     }
     return bits;
 }
@@ -480,6 +483,7 @@ bool mst_stand_ins_relocate(struct mst_engine *engine, mst_stand_ins list,
     bool moved = false;
     for (uint32_t i = 0; i < list.n; i++) {
         mst_stand_in_review(&engine->cluster, list.v[i]);
+        list.v[i]->drained = false;
         before[i] =
             row_of(nodes, list.v[i]) == MST_ROW_NONE ? (mst_sym)MST_SYM_NONE : list.v[i]->node;
     }

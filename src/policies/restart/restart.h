@@ -140,8 +140,9 @@ struct mst_restarts {
     MST_VEC(uint32_t) hold_at; /* The stand-in of each row is at this index of its gang's holds. */
     struct mst_group_log changed_pods;
 
-    bool due;   /* Some hold needs a step. */
-    bool freed; /* A stand-in with a node has ended in this step. */
+    bool restored; /* The stored holds have been read, so the engine is no standby. */
+    bool due;      /* Some hold needs a step. */
+    bool freed;    /* A stand-in with a node has ended in this step. */
 };
 
 #define MST_EACH_OPEN_GANG(gang, engine)                                                           \
@@ -188,6 +189,8 @@ bool mst_restart_was_evicted(const struct mst_pod_row *p);
 void mst_restart_success(struct mst_engine *engine, const struct mst_pod *pod);
 /* A needed member of the part has succeeded. */
 void mst_restart_complete(struct mst_restart_gang *gang, uint32_t part);
+/* Brings the members and the flag `whole` of each gang up to date, but settles no hold. */
+void mst_restart_survey(struct mst_engine *engine);
 void mst_restart_poll(struct mst_engine *engine);
 void mst_restart_gang_free(struct mst_restart_gang *gang);
 struct mst_restart_gang *mst_restart_gang_find(struct mst_engine *engine, mst_sym ns,
@@ -226,7 +229,8 @@ void mst_restart_hold_assign(struct mst_engine *engine, const struct mst_restart
                              uint32_t pod);
 /*
  * A loss that the job has not caused gets the longest hold, however briefly the job has run. A gang
- * or service gets that once in an hour, so a loop of refusals ends like one of crashes.
+ * or service gets that once in an hour, so a loop of refusals ends like one of crashes. The loss of
+ * a node, which no job can provoke, has no such limit.
  */
 void mst_restart_advance(struct mst_engine *engine, struct mst_restart_gang *gang,
                          struct mst_restart_hold *hold);
@@ -238,6 +242,8 @@ bool mst_restart_lacks_node(const struct mst_restart_gang *gang);
  * Returns whether those of the gang's team that are no larger have freed all that the gang lacks.
  */
 bool mst_restart_unblock(struct mst_engine *engine, struct mst_restart_gang *gang);
+/* Ends at once, and without a trace, the holds that the engine has made as a standby. */
+void mst_restart_discard(struct mst_engine *engine, struct mst_restart_gang *gang);
 /* Ends, moves and matches the gang's holds. `root` may be MST_ROW_NONE. */
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root);
 
@@ -259,6 +265,15 @@ bool mst_service_is_full(struct mst_engine *engine, mst_sym ns, uint64_t id);
 void mst_service_trim(struct mst_engine *engine, struct mst_restart_gang *gang);
 /* Gives pending pods the holds. After a change, it costs O(pending pods * holds). */
 void mst_service_match(struct mst_engine *engine, struct mst_restart_gang *gang, bool moved);
+
+/* ---- standby.c ---- */
+
+void mst_standby_review(struct mst_engine *engine);
+/* Decides between the holds that the standby has made and a stored message. True: the latter. */
+bool mst_standby_yields(struct mst_engine *engine, struct mst_restart_gang *gang,
+                        struct mst_str message);
+/* Gives holds to the members that a drain is evicting, if the engine has not seen that begin. */
+void mst_standby_take_over(struct mst_engine *engine);
 
 /* ---- restore.c ---- */
 

@@ -188,12 +188,14 @@ static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 static void check(struct mst_engine *engine)
 {
     const struct mst_cluster *c = &engine->cluster;
-    uint32_t stand_ins = 0, replacements = 0;
+    uint32_t stand_ins = 0, early = 0, replacements = 0;
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         stand_ins += c->pods.v[pod].nominee == MST_NOMINEE_RESTART;
+        early += c->pods.v[pod].early;
         replacements += is_replacement(c, pod);
     }
     mst_assert(stand_ins == engine->cluster.restart_holds);
+    stand_ins -= early;
     MST_EACH_OPEN_GANG (gang, engine) {
         int64_t count = 0;
         for (uint32_t i = 0; i < gang->parts.n; i++)
@@ -256,6 +258,7 @@ const struct mst_policy mst_restarts_policy = {
     .trial_begins = trial_begins,
     .trial_ends = trial_ends,
     .pod_assumed = pod_assumed,
+    .standby_review = mst_standby_review,
     .poll = mst_restart_poll,
     .check = check,
 };

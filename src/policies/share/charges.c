@@ -94,6 +94,8 @@ mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod)
 {
     const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
     const bool placed = p->assigned || p->assumed, leaving = p->deleting || p->evictions;
+    if (p->early) /* Its member is still charged. */
+        return MST_CHARGE_NONE;
     if (p->nominee >= MST_NOMINEE_MOVE && mst_charged_for(&s->engine->cluster, pod) == pod &&
         p->priority <= MST_USER_PRIORITY_MAX && !is_exempted(s, p))
         return MST_CHARGE_NOMINATED;
@@ -210,7 +212,7 @@ static uint64_t key_of(const struct mst_share *s, uint32_t pod)
         p->priority,
         p->non_preemptible | p->never_preempts << 1 | p->lost << 2 | (p->gates.n > 0) << 3 |
             p->deleting << 4 | (p->evictions > 0) << 5 | p->inherits << 6 |
-            is_written_off(s, pod) << 7,
+            is_written_off(s, pod) << 7 | p->stuck << 8,
         p->started_in,
         p->foreign_queue,
         s->pods.v[pod].label,

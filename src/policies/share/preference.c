@@ -67,7 +67,8 @@ struct giving {
 /* Returns whether only their age and size set the two units apart. */
 static bool are_equals(const struct mst_share_unit *u, const struct mst_share_unit *v)
 {
-    return u->priority == v->priority && u->leads == v->leads && u->expired_ns == v->expired_ns &&
+    return u->priority == v->priority && u->leads == v->leads && u->stuck == v->stuck &&
+           u->expired_ns == v->expired_ns &&
            (u->needs == MST_NO_UNIT) == (v->needs == MST_NO_UNIT) &&
            (u->grade == GRADE_GUARANTEED) == (v->grade == GRADE_GUARANTEED);
 }

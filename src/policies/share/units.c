@@ -117,6 +117,7 @@ static void add_member(struct builder *b, uint32_t unit, uint32_t pod)
     mst_vec_push(&list->members,
                  (struct mst_unit_member){
                      .pod = pod, .next = MST_NO_UNIT, .unit = unit, .dependent = MST_NO_UNIT });
+    u->stuck = (u->stuck || !u->size) && s->cluster->pods.v[pod].stuck;
     u->size++;
     const int64_t start_ns = start_of(b, pod);
     const int32_t priority = mst_pod_victim_priority(s->cluster, pod);
@@ -236,6 +237,7 @@ static void add_job(struct builder *b, struct mst_ref job)
             continue;
         struct mst_share_unit *minimum = &v[v[i].needs];
         minimum->priority = MST_MAX(minimum->priority, v[i].priority);
+        minimum->stuck &= v[i].stuck;
         minimum->non_preemptible |= v[i].non_preemptible;
         minimum->start_ns = MST_MIN(minimum->start_ns, v[i].start_ns);
     }
@@ -267,6 +269,8 @@ static int compare_units(const struct mst_cluster *c, const struct mst_share_uni
         return u->needs == MST_NO_UNIT ? -1 : 1;
     if (u->expired_ns != v->expired_ns)
         return order_of(v->expired_ns, u->expired_ns);
+    if (u->stuck != v->stuck && MST_MAX(u->start_ns, v->start_ns) < MST_START_ASSUMED)
+        return u->stuck ? 1 : -1; /* A job that waits gains no rights by that. */
     if (u->start_ns != v->start_ns)
         return order_of(u->start_ns, v->start_ns);
     const struct mst_entity_meta x = mst_ref_meta(c, u->job), y = mst_ref_meta(c, v->job);

@@ -29,6 +29,7 @@ struct mst_share_unit {
     uint32_t needs; /* the minimum that it is above, or MST_NO_UNIT */
     int32_t priority;
     bool non_preemptible;
+    bool stuck;     /* None of its pods does any work. */
     bool waits;     /* some member does not run yet */
     bool reclaimed; /* Pods of another leaf were evicted for it. */
     bool elastic;   /* Other units need it. */

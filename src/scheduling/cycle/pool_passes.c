@@ -3,6 +3,7 @@
  */
 #include "cycle/pool_passes.h"
 
+#include "cluster/disks.h"
 #include "cluster/refusals.h"
 #include "context/context.h"
 #include "cycle/cycles.h"
@@ -24,15 +25,19 @@ void mst_pool_choose(struct mst_engine *engine, struct mst_ref entity, uint32_t 
 }
 
 /* Each round accepts one more kind of avoided node, in the order that holds within one pool. */
-static uint32_t picky_rounds(const struct mst_cluster *c, uint8_t least[MST_AVOID_REFUSAL])
+static uint32_t picky_rounds(const struct mst_cluster *c, const struct mst_popped *popped,
+                             uint8_t least[MST_AVOID_REFUSAL])
 {
     const bool refusals = c->refusals && c->refusals->list.n;
+    const bool disk = popped->pod_count && mst_disk_in_use(c, popped->pods[0]).n;
     uint32_t n = 0;
     if (c->has_maintenance || c->stand_ins || refusals)
         least[n++] = MST_AVOID_DOUBT;
     if (c->has_maintenance && refusals)
         least[n++] = MST_AVOID_FAILURE;
-    if (refusals || (c->has_maintenance && c->stand_ins))
+    if (disk)
+        least[n++] = MST_AVOID_DISK;
+    if (refusals || ((c->has_maintenance || disk) && c->stand_ins))
         least[n++] = MST_AVOID_HOLD;
     if (refusals && c->nominated_pod_count)
         least[n++] = MST_AVOID_REFUSAL;
@@ -48,7 +53,7 @@ bool mst_engine_run_passes(struct mst_engine *engine, const struct mst_popped *p
      * Several rounds go through the pools. The first `picky` passes reject avoided nodes, the first
      * `sparing` ones evict nothing, and the rest may preempt.
      */
-    const uint32_t picky = open.n > 1 ? picky_rounds(&engine->cluster, least) * open.n : 0;
+    const uint32_t picky = open.n > 1 ? picky_rounds(&engine->cluster, popped, least) * open.n : 0;
     const uint32_t sparing = open.n > 1 || open.spared ? picky + open.n : 0;
     uint32_t count = sparing;
     bool over = true;

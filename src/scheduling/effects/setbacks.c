@@ -9,13 +9,14 @@
 /* The cause may be repaired without an event, so a suspension ends; each lasts twice as long. */
 enum { FAILURES_MAX = 2, PREEMPTIONS_MAX = 3, SUSPENSION_MIN_S = 300, DOUBLINGS_MAX = 8 };
 
-static void suspend(struct mst_engine *engine, uint32_t pod, bool by_writes, struct mst_str cause)
+static void suspend(struct mst_engine *engine, uint32_t pod, mst_setback setback,
+                    struct mst_str cause)
 {
     struct mst_setbacks *s = &engine->cluster.pods.v[pod].setbacks;
     const int64_t duration_s = (int64_t)SUSPENSION_MIN_S << s->suspensions;
     s->suspensions += s->suspensions < DOUBLINGS_MAX;
     s->preempted = false;
-    s->by_writes = by_writes;
+    s->cause = setback;
     s->resume_ns = engine->now_ns + duration_s * MST_NS_PER_S;
     mst_effect_event(engine, pod, true, MST_REASON_PREEMPTION_SUSPENDED, "Preempting",
                      mst_arena_printf(&engine->arena,
@@ -26,7 +27,7 @@ static void suspend(struct mst_engine *engine, uint32_t pod, bool by_writes, str
 
 void mst_setbacks_suspend(struct mst_engine *engine, uint32_t pod, struct mst_str cause)
 {
-    suspend(engine, pod, false, cause);
+    suspend(engine, pod, MST_SETBACK_EVICTIONS, cause);
 }
 
 void mst_setbacks_preempts(struct mst_engine *engine, struct mst_ref entity)
@@ -56,7 +57,7 @@ void mst_setbacks_evicted(struct mst_engine *engine, const uint32_t *pods, uint3
             first = pods[i];
     }
     if (first != MST_ROW_NONE)
-        suspend(engine, first, false,
+        suspend(engine, first, MST_SETBACK_EVICTIONS,
                 MST_STR("victims were evicted for it repeatedly and it has not started yet"));
 }
 
@@ -71,7 +72,7 @@ void mst_setbacks_write_failed(struct mst_engine *engine, uint32_t pod, struct m
     s->preemptions = 0; /* it got its node; from here on the failures are counted */
     s->write_failures += s->write_failures < FAILURES_MAX;
     if (s->write_failures == FAILURES_MAX && s->preempted)
-        suspend(engine, pod, true,
+        suspend(engine, pod, MST_SETBACK_WRITES,
                 mst_arena_printf(&engine->arena, "its binding keeps failing: %.*s",
                                  MST_ARG(reason)));
 }

@@ -62,8 +62,11 @@ typedef enum {
     X(GangHealth, gang_health)                                                                     \
     X(IncompleteGangEvents, report_incomplete_gangs)                                               \
     X(JobReports, report_jobs)                                                                     \
+    X(NodeUpgrades, follow_node_upgrades)                                                          \
     X(Parking, park_groups)                                                                        \
+    X(PreferAttachedDisks, prefer_attached_disks)                                                  \
     X(Reservations, reserve_capacity)                                                              \
+    X(StuckJobs, find_stuck_jobs)                                                                  \
     X(SuspendFailingPreemptors, suspend_failing_preemptors)                                        \
     X(WaitingEvents, report_waits)                                                                 \
     X(WarningEvents, report_mistakes)

@@ -5,6 +5,7 @@
 
 #include "base/sort.h"
 #include "cluster/closing.h"
+#include "cluster/disks.h"
 #include "cluster/nominees.h"
 #include "cluster/refusals.h"
 #include "placement/domains_internal.h"
@@ -61,6 +62,39 @@ static void add_refusals(avoided_nodes *list, const struct mst_cluster *c,
     }
 }
 
+/* Returns the rows that have a disk which all the members mount, or NULL if there are none. */
+static const bool *disk_rows(const struct mst_placer *placer, const struct mst_member *members,
+                             uint32_t count)
+{
+    const struct mst_cluster *c = placer->cluster;
+    const struct mst_str disk = mst_disk_in_use(c, members->pod);
+    if (!disk.n)
+        return NULL;
+    for (uint32_t i = 0; i < count; i++)
+        if (c->pods.v[members[i].pod].stand_in || !mst_pod_mounts(c, members[i].pod, disk))
+            return NULL;
+    bool *rows = MST_NEW_N(placer->arena, bool, c->nodes.count);
+    bool any = false;
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        rows[row] = mst_disk_user_on(c, row, disk) != MST_ROW_NONE;
+        any |= rows[row];
+    }
+    return any ? rows : NULL;
+}
+
+/* Returns the kubelet that the job has had to leave if a newer one exists, or else 0. */
+static uint64_t outdated_kubelet(const struct mst_cluster *c, uint32_t pod)
+{
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    /* A gang's stand-ins weigh the version against its topology (restart/relocate.h). */
+    if (!p->left_kubelet || p->stand_in || !mst_entity_runs_singly(c, mst_pod_entity(c, pod)))
+        return 0;
+    for (uint32_t row = 0; row < c->nodes.count; row++)
+        if (c->nodes.kubelet[row] > p->left_kubelet)
+            return p->left_kubelet;
+    return 0;
+}
+
 static avoided_nodes avoided_by(const struct mst_placer *placer, const struct mst_member *members,
                                 uint32_t count)
 {
@@ -73,20 +107,32 @@ static avoided_nodes avoided_by(const struct mst_placer *placer, const struct ms
         doubts += mst_closing_doubts(c, row);
     for (uint32_t i = 0; c->refusals && i < c->refusals->list.n; i++)
         refusals += c->refusals->list.v[i].ns == c->pods.v[members->pod].ns;
-    if (!refusals && !holds && !doubts)
+    const bool *has_disk =
+        c->pods.v[members->pod].volumes ? disk_rows(placer, members, count) : NULL;
+    const uint64_t outdated = outdated_kubelet(c, members->pod);
+    const uint32_t most = refusals + holds + doubts + (has_disk ? c->nodes.count : 0) +
+                          (outdated ? c->nodes.count : 0);
+    if (!most)
         return (avoided_nodes){ 0 };
-    avoided_nodes out = { MST_NEW_N(placer->arena, struct avoided_node, refusals + holds + doubts),
-                          0 };
+    avoided_nodes out = { MST_NEW_N(placer->arena, struct avoided_node, most), 0 };
     if (refusals)
         add_refusals(&out, c, members, count, MST_AVOID_REFUSAL);
     for (uint32_t row = 0; holds && row < c->nodes.count; row++)
         if (outranks_hold(c, members->pod, row))
             add(&out, &c->nodes, row, MST_AVOID_HOLD);
+    if (has_disk)
+        for (uint32_t row = 0; row < c->nodes.count; row++)
+            if (!has_disk[row])
+                add(&out, &c->nodes, row, MST_AVOID_DISK);
     if (refusals)
         add_refusals(&out, c, members, count, MST_AVOID_FAILURE);
     for (uint32_t row = 0; doubts && row < c->nodes.count; row++)
         if (mst_closing_doubts(c, row))
             add(&out, &c->nodes, row, MST_AVOID_DOUBT);
+    if (outdated)
+        for (uint32_t row = 0; row < c->nodes.count; row++)
+            if (c->nodes.kubelet[row] <= outdated)
+                add(&out, &c->nodes, row, MST_AVOID_OLD_KUBELET);
     return out;
 }
 

@@ -1,7 +1,8 @@
 /*
  * avoid.h - keeps pods off the nodes that have refused their like or on which those keep failing
  * (cluster/refusals.h), off those on which they would take a hold from another job, and off those
- * that maintenance makes doubtful (cluster/closing.h).
+ * that maintenance makes doubtful (cluster/closing.h). A pod also avoids the nodes that lack its
+ * ReadWriteOnce disk (cluster/disks.h), and after a drain those that an upgrade has yet to reach.
  *
  * A placement that uses such a node is repeated while those nodes appear full. If that places fewer
  * pods, a group gets back only as much of them as it needs, and a pod the older half, and so on.
@@ -15,8 +16,10 @@
 
 /* Why a node is avoided, from the weakest reason to the strongest. */
 typedef enum {
-    MST_AVOID_DOUBT = 1,
+    MST_AVOID_OLD_KUBELET = 1,
+    MST_AVOID_DOUBT,
     MST_AVOID_FAILURE, /* A job's own failures are no reason to take the hold of another. */
+    MST_AVOID_DISK,
     MST_AVOID_HOLD,
     MST_AVOID_REFUSAL,
 } mst_avoidance;

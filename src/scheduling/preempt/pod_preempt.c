@@ -29,11 +29,15 @@ struct mst_str mst_preempt_suspended(const struct mst_preempt *x, uint32_t pod)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
+    static const char *const words[][2] = {
+        [MST_SETBACK_EVICTIONS] = { "earlier evictions for", "did not let it start" },
+        [MST_SETBACK_WRITES] = { "binding", "keeps failing" },
+        [MST_SETBACK_FALSE_STARTS] = { "the job of", "keeps failing right after its start" },
+    };
     if (p->setbacks.suspensions && x->now_ns < p->setbacks.resume_ns && !p->assigned)
         return mst_arena_printf(x->arena, "not eligible because %s pod %.*s %s.",
-                                p->setbacks.by_writes ? "binding" : "earlier evictions for",
-                                MST_ARG(p->name),
-                                p->setbacks.by_writes ? "keeps failing" : "did not let it start");
+                                words[p->setbacks.cause][0], MST_ARG(p->name),
+                                words[p->setbacks.cause][1]);
     if (!mst_apis_unreadable(&c->apis, MST_KIND_PDB))
         return MST_STR_NONE;
     return mst_arena_printf(x->arena, "not eligible because %s.",

@@ -19,7 +19,8 @@ typedef enum {
 struct mst_unit {
     int32_t priority; /* or the importance that a rule gives it (cluster/victim_rule.h) */
     uint8_t rank, upstream_rank; /* mst_unit_rank; upstream ranks a single member as a group */
-    bool counts;                 /* towards `minimum` */
+    bool counts : 1;             /* towards `minimum` */
+    bool stuck : 1;              /* None of its pods does any work. */
     bool spare;                  /* its gang keeps its minimum without it; of a candidate: it may */
     uint32_t group;              /* row when it is a whole group, else MST_ROW_NONE */
     uint32_t n;
@@ -32,10 +33,10 @@ struct mst_unit {
     /* Of a candidate: the gang that may lose it, or that may be lost with it (minimums.c). */
     struct mst_minimum *minimum;
 };
-/* Spare members rank below everything else of their priority. */
+/* Within a priority, stuck units rank lowest, and then spare members. */
 static inline int64_t mst_unit_level(const struct mst_unit *unit)
 {
-    return 2 * (int64_t)unit->priority + !unit->spare;
+    return 4 * (int64_t)unit->priority + (unit->stuck ? 0 : 2) + !unit->spare;
 }
 struct mst_units {
     struct mst_unit *v;

@@ -172,7 +172,7 @@ static void secure_path(struct pass *p, struct mst_minimum *m)
     secure(p, m);
 }
 
-/* The units [from, to), which have one priority. */
+/* The units [from, to), which have one priority and are all stuck or all not. */
 static void reprieve_level(struct pass *p, uint32_t from, uint32_t to)
 {
     struct core *cores = MST_NEW_N(p->x->arena, struct core, to - from);
@@ -207,7 +207,8 @@ void mst_units_reprieve(const struct mst_preempt *x, const struct mst_units *uni
     begin(&p);
     secure_protected(&p);
     for (uint32_t from = 0, to = 0; from < p.n; from = to) {
-        while (to < p.n && p.v[to].priority == p.v[from].priority)
+        while (to < p.n && p.v[to].priority == p.v[from].priority &&
+               p.v[to].stuck == p.v[from].stuck)
             to++;
         reprieve_level(&p, from, to);
     }

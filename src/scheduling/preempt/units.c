@@ -99,6 +99,7 @@ static inline struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod,
     const struct mst_cluster *c = x->fw->view.cluster;
     struct mst_unit unit = {
         .priority = mst_pod_victim_priority(c, pod),
+        .stuck = true,
         .group = group,
         .start_ns = INT64_MAX,
     };
@@ -110,6 +111,7 @@ static inline struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod,
     for (uint32_t i = 0; i < unit.n; i++) {
         int64_t start_ns = mst_start_ns(x, unit.pods[i]);
         unit.start_ns = MST_MIN(unit.start_ns, start_ns);
+        unit.stuck &= c->pods.v[unit.pods[i]].stuck;
     }
     find_gang(x, pod, &unit);
     return unit;
@@ -321,6 +323,8 @@ static inline int weigh(const struct mst_preempt *x, mst_manner manner, const st
     mst_unit_rank b = upstream ? v->upstream_rank : v->rank;
     if (u->priority != v->priority)
         return u->priority > v->priority ? -1 : 1;
+    if (u->stuck != v->stuck)
+        return u->stuck ? 1 : -1;
     if (u->spare != v->spare)
         return u->spare ? 1 : -1;
     if (a != b)

@@ -89,7 +89,7 @@ struct mst_lease *mst_lease_new(const struct mst_lease_options *options)
     mst_assert(lease->timer && lease->deadline);
     mst_log(options->log, 0, "Attempting to acquire leader lease...",
             MST_KSTR("lock", lease->path));
-    arm(lease->timer, 0);
+    arm(lease->timer, options->first_try_ms);
     return lease;
 }
 

@@ -22,6 +22,7 @@ struct mst_lease_options {
     struct mst_str ns, name; /* copied */
     struct mst_str identity; /* "<hostname>_<uuid>"; copied */
     int64_t lease_ms, renew_deadline_ms, retry_ms;
+    int64_t first_try_ms;              /* The election is joined after this time. */
     uint64_t seed;                     /* of the jitter */
     int64_t (*now_unix_ns)(void *ctx); /* wall clock: what is written into the Lease */
     void (*started)(void *ctx);

@@ -11,6 +11,7 @@
 #include "api/kinds.h"
 #include "base/rng.h"
 #include "client/clock.h"
+#include "cluster/eligible.h"
 #include "config/adapter_args.h"
 #include "config/gang_options.h"
 #include "config/queue_args.h"
@@ -114,6 +115,21 @@ static void print_uuid(struct mst_rng *rng, struct mst_buf *out)
                    (unsigned long long)(b & UINT64_C(0xffffffffffff)));
 }
 
+/*
+ * A drain that evicts the leader starts a new process at once. Only the standby has seen which pods
+ * went with the leader (restart/standby.c), so it gets the time for its next try first.
+ */
+static int64_t standby_lead_ns(const struct mst_process *p)
+{
+    enum { RETRIES = 3 }; /* With jitter, tries are up to 2.2 periods apart. */
+    const struct mst_cluster *c = mst_engine_cluster(mst_scheduler_engine(p->scheduler));
+    const bool holds = c->members_keep_class;
+    for (uint32_t row = 0; row < c->nodes.count; row++)
+        if (mst_node_is_withdrawn(&c->nodes, row))
+            return holds ? RETRIES * p->options->config->leader.retry_ns : 0;
+    return 0;
+}
+
 static void elect(struct mst_process *p)
 {
     const struct mst_cfg_leader_election *election = &p->options->config->leader;
@@ -128,6 +144,7 @@ static void elect(struct mst_process *p)
         .lease_ms = election->lease_ns / MST_NS_PER_MS,
         .renew_deadline_ms = election->renew_ns / MST_NS_PER_MS,
         .retry_ms = election->retry_ns / MST_NS_PER_MS,
+        .first_try_ms = standby_lead_ns(p) / MST_NS_PER_MS,
         .seed = mst_rng_next(&p->rng),
     };
     mst_control_elect(p->control, &options);

@@ -258,6 +258,9 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
     [MST_FAM_RESTART_HOLDS] =
         { .name = "muster_restart_held_pods", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "Number of lost members of gangs whose place is held for a replacement." },
+    [MST_FAM_STUCK] =
+        { .name = "muster_stuck_accelerators", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "Number of accelerators held by jobs whose containers cannot run." },
     [MST_FAM_MOVED_PODS] =
         { .name = "muster_moved_pods_total", .stability = "ALPHA", .type = MST_COUNTER,
           .help = "Pods that consolidation has chosen to move." },

@@ -7,11 +7,13 @@
 
 #include "backlog/reservation.h"
 #include "consolidate/consolidate.h"
+#include "dra/cards.h"
 #include "engine/census.h"
 #include "engine/engine.h"
 #include "explain/idle.h"
 #include "health/health.h"
 #include "health/incomplete.h"
+#include "health/stuck.h"
 #include "metrics/metrics_families.h"
 #include "metrics/metrics_jobs.h"
 #include "metrics/metrics_marks.h"
@@ -460,6 +462,7 @@ static void look_at_reservations(struct mst_sched_metrics *m, struct mst_engine 
         return;
     set(m, MST_FAM_RESERVATIONS, none, now.active);
     set(m, MST_FAM_RESTART_HOLDS, none, mst_engine_cluster(engine)->restart_holds);
+    set(m, MST_FAM_STUCK, none, (double)mst_stuck_cards(engine) / MST_CARD);
     add_more(m, MST_FAM_BACKFILLED, none, now.backfilled_pods, m->reservations.backfilled_pods);
     for (uint32_t i = 0; i < MST_RESERVATION_ENDS; i++)
         add_more(m, MST_FAM_RESERVATIONS_ENDED, MST_LABEL_VALUES(mst_str_of(ends[i])), now.ended[i],

@@ -29,6 +29,13 @@ struct mst_race {
     bool spares_foreign;  /* It may evict no more such pods. */
 };
 
+/* Why a pod may not preempt for a while. */
+typedef enum {
+    MST_SETBACK_EVICTIONS, /* They did not let it start. */
+    MST_SETBACK_WRITES,
+    MST_SETBACK_FALSE_STARTS, /* of earlier pods of its job (health/false_starts.h) */
+} mst_setback;
+
 /* What has kept a pending pod from starting (effects/setbacks.h). The counts saturate. */
 struct mst_setbacks {
     int64_t resume_ns; /* with `suspensions`: it may not preempt before then */
@@ -36,7 +43,7 @@ struct mst_setbacks {
     uint8_t write_failures; /* of its binding and PreBind */
     uint8_t preemptions;    /* whose victims were all evicted */
     bool preempted;         /* since its last suspension */
-    bool by_writes;         /* the cause of that */
+    uint8_t cause;          /* the mst_setback of that */
 };
 
 /* This says what a pod's nomination stands for (nominees.h). */
@@ -71,6 +78,8 @@ struct mst_pod_row {
 
     bool given_up;  /* It got a stand-in when its node was deleted. */
     bool succeeded; /* see mst_member_set_succeeded */
+    bool stuck;     /* The pod, or its gang, cannot run (health/stuck.h). */
+    bool early;     /* The member of this stand-in still runs (restart/surge.h). */
     bool never_preempts;
     bool adapted;         /* priority and never_preempts are its adapter's, not the spec's */
     bool per_node;        /* of a DaemonSet, or a static pod */
@@ -119,7 +128,8 @@ struct mst_pod_row {
     int64_t generation;
     uint64_t run; /* of a native group's member; see mst_pod_run */
     struct mst_time created, start_time;
-    uint64_t lineage; /* The policy `refusals` sets it to mst_pod_lineage. */
+    uint64_t lineage;      /* The policies that read it set it to mst_pod_lineage. */
+    uint64_t left_kubelet; /* Its job has just lost a node with this mst_nodes.kubelet, or 0. */
     struct mst_job_clock clock;
     struct mst_runtime runtime;
     struct mst_setbacks setbacks;
@@ -303,6 +313,7 @@ struct mst_cluster {
     bool scheduled_is_final;
     bool quorum_of_live_members; /* as in struct mst_behaviour */
     bool newer_pod_fields;       /* likewise */
+    bool prefers_attached_disks; /* likewise */
     bool reads_movable;          /* profile muster, likewise: see movable.h */
     bool members_keep_class; /* A stand-in for a lost member needs the class of its replacement. */
     int32_t lent_priority_max; /* see mst_group_lends_priority */

@@ -3,6 +3,7 @@
  */
 #include "cluster/eligible.h"
 
+#include "api/unmodelled.h"
 #include "cluster/tree.h"
 
 bool mst_class_selects(const struct mst_class *class, const struct mst_nodes *nodes, uint32_t row)
@@ -54,4 +55,14 @@ bool mst_job_may_use(const struct mst_cluster *c, struct mst_ref job, uint32_t n
             return true;
     }
     return false;
+}
+
+bool mst_node_is_withdrawn(const struct mst_nodes *nodes, uint32_t row)
+{
+    const struct mst_taint_set taints = nodes->taint_sets.v[nodes->taint_set[row]];
+    for (uint32_t i = 0; i < taints.n; i++)
+        if (mst_word_in(mst_sym_str(nodes->syms, taints.v[i].key),
+                        "karpenter.sh/disrupted ToBeDeletedByClusterAutoscaler"))
+            return true;
+    return nodes->unschedulable[row] || nodes->unready[row];
 }

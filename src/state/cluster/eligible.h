@@ -13,5 +13,9 @@ bool mst_class_tolerates(const struct mst_class *class, const struct mst_nodes *
                          bool compares);
 /* Returns whether both admit a pending pod of the pod or root group. `node` may be MST_ROW_NONE. */
 bool mst_job_may_use(const struct mst_cluster *c, struct mst_ref job, uint32_t node);
+/*
+ * Returns whether the node is cordoned, unready or about to be removed, which no tenant can cause.
+ */
+bool mst_node_is_withdrawn(const struct mst_nodes *nodes, uint32_t row);
 
 #endif

@@ -41,6 +41,7 @@ enum { CHANGES_MIN = 4096 };
     X(lost_devices)                                                                                \
     X(maintenance)                                                                                 \
     X(closes_s)                                                                                    \
+    X(kubelet)                                                                                     \
     X(overhead_once)                                                                               \
     X(taint_set)                                                                                   \
     X(label_set)                                                                                   \

@@ -65,6 +65,15 @@ static void effect(struct sim *s, const struct mst_effect *e)
     if (!w->release_after_s || s->forbidden)
         sim_fail(s, "%.*s is released although %s", MST_ARG(e->name),
                  s->forbidden ? "budgets cannot be listed" : "release is off");
+    if (mst_str_contains(e->note, "cannot run")) {
+        if (!mst_str_is(e->type, "Warning")) /* The Event of an eviction may come late. */
+            return;
+        const struct sim_pod *culprit = &w->pods[sim_index(e->note)];
+        if (!culprit->waiting || !strcmp(culprit->waiting, "ContainerCreating"))
+            sim_fail(s, "%.*s is released although it can run", MST_ARG(e->name));
+        s->counts[SIM_COUNT_STUCK_RELEASE]++;
+        return;
+    }
     const struct sim_group *g = sim_group_of(s, e);
     for (int group = 0; group < SIM_GROUPS; group++) {
         if (g != &w->groups[group] || sim_parent(w, group) != SIM_NONE)

@@ -121,6 +121,8 @@ static void sending(struct sim *s, int pod)
 
 static void node_changing(struct sim *s, int node)
 {
+    if (!s->world.nodes[node].live || s->world.nodes[node].unschedulable)
+        sim_note_withdrawal(s, node);
     if (!s->sent_nodes[node].live || s->sent_nodes[node].zone == s->world.nodes[node].zone)
         return;
     for (int group = 0; group < SIM_GROUPS; group++)
@@ -129,7 +131,7 @@ static void node_changing(struct sim *s, int node)
 
 static void check_domain(struct sim *s, const struct sim_hold *h)
 {
-    if (h->move || h->node == SIM_NONE || h->group == SIM_NONE ||
+    if (h->move || h->early || h->node == SIM_NONE || h->group == SIM_NONE ||
         !needs_one_zone(&s->world, h->group))
         return;
     const struct sim_hold_domain *d = &s->hold_domains[h->group];
@@ -169,7 +171,7 @@ static void check_size(struct sim *s, uint32_t service)
 {
     int64_t held = 0, running = 0;
     SIM_EACH_HOLD (h, &s->holds)
-        held += h->service == service ? h->amounts.n[SIM_POD_COUNT] : 0;
+        held += h->service == service && !h->early ? h->amounts.n[SIM_POD_COUNT] : 0;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *p = &s->world.pods[i];
         running += p->live && p->controller == service && p->node != SIM_NONE &&

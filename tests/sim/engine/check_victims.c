@@ -103,7 +103,7 @@ static void check_alternatives(struct sim *s, int victim)
     const struct sim_world *w = &s->world;
     const struct sim_pod *v = &w->pods[victim];
     const bool violates = is_covered(w, v) && !w->budgets[v->extras.budget - 1].allowed;
-    const bool breaks = surplus_of(s, victim) == 0 && !w->queues.on;
+    const bool breaks = surplus_of(s, victim) == 0 && !w->queues.on && !sim_has_stalled(w, victim);
     if ((!violates && !breaks) || v->deleting ||
         sim_excuse(s, SIM_EXCUSE_VICTIM_UNJUDGED, !can_judge(s)))
         return;

@@ -8,7 +8,7 @@
 #include "script.h"
 
 enum { NODE_CPU = 4000, SMALL_CPU = 1000, GANG = 5, NEXT_GANG = 3, ROUNDS = 6 };
-enum { PATIENCE_S = 120, HOLD_MAX_S = 900, SLACK_S = 3, HOUR_S = 3600 };
+enum { PATIENCE_S = 120, HOLD_MAX_S = 900, SLACK_S = 3 };
 
 static void add_members(struct sim *s, int group, int count)
 {
@@ -17,7 +17,7 @@ static void add_members(struct sim *s, int group, int count)
 }
 
 /* Members fail, are deleted, or lose their node. Returns how many, once all are gone. */
-static int crash(struct sim *s, bool *ret_with_node)
+static int crash(struct sim *s, int node_percent, bool *ret_with_node)
 {
     struct sim_world *w = &s->world;
     int lost = 0;
@@ -29,7 +29,7 @@ static int crash(struct sim *s, bool *ret_with_node)
             sim_terminate(s, i);
             continue;
         }
-        if (sim_chance(w, 30)) {
+        if (sim_chance(w, node_percent)) {
             int fresh = 0;
             while (w->nodes[fresh].live)
                 fresh++;
@@ -77,18 +77,21 @@ static int populate(struct sim *s)
     return size;
 }
 
-/* The gang is down for longer than it runs. Only the sums of both times are judged. */
+/* The gang is down for longer than it runs. Each lost node gives it the longest hold anew. */
 static void run_loop(struct sim *s)
 {
     struct sim_world *w = &s->world;
-    int64_t ran_s = 1, held_s = 0;
+    int64_t ran_s = 1, held_s = 0, allowed_s = 1;
     bool lost_node = false;
     (void)populate(s);
     while (!s->failed && !sim_running(w, SIM_NONE)) {
         const int run_s = 5 + sim_draw(w, ran_s == 1 ? 2 * PATIENCE_S : 20);
         sim_wait(s, run_s * SIM_SECOND);
         ran_s += run_s;
-        const int lost = crash(s, &lost_node);
+        bool with_node = false;
+        const int lost = crash(s, held_s < HOLD_MAX_S ? 30 : 0, &with_node);
+        lost_node |= with_node;
+        allowed_s = with_node ? held_s + HOLD_MAX_S : allowed_s + run_s;
         const int64_t crashed_s = s->now / SIM_SECOND;
         sim_wait(s, (PATIENCE_S - SLACK_S - sim_draw(w, 40)) * SIM_SECOND);
         int64_t freed_s = s->now / SIM_SECOND;
@@ -96,8 +99,7 @@ static void run_loop(struct sim *s)
             if (p->live && p->group == SIM_NONE && p->started_s)
                 freed_s = p->started_s;
         held_s += freed_s - crashed_s;
-        const int64_t advances = lost_node ? 1 + (freed_s - SIM_START_S) / HOUR_S : 0;
-        if (held_s > ran_s + advances * HOLD_MAX_S + SLACK_S)
+        if (held_s > allowed_s + SLACK_S)
             sim_fail(s, "a gang has run for %lld s, and held its nodes for %lld s",
                      (long long)ran_s, (long long)held_s);
         add_members(s, GANG, lost);
@@ -113,18 +115,15 @@ void sim_run_crashes(struct sim *s)
 {
     struct sim_world *w = &s->world;
     const int size = populate(s);
-    int64_t advanced_ns = 0;
     for (int round = sim_draw(w, ROUNDS), credit_s = 0; !s->failed; round--) {
         const int run_s = 10 + sim_draw(w, sim_chance(w, 50) ? PATIENCE_S : 3600);
         credit_s = MST_MIN(credit_s + run_s, HOLD_MAX_S);
         sim_wait(s, (run_s - 1) * SIM_SECOND);
         bool with_node = false;
         s->grace_s = sim_chance(w, 30) ? 1 + sim_draw(w, 2 * PATIENCE_S) : 0;
-        const int lost = crash(s, &with_node);
-        if (with_node && s->now - advanced_ns >= HOUR_S * SIM_SECOND) {
-            advanced_ns = s->now;
+        const int lost = crash(s, 30, &with_node);
+        if (with_node)
             credit_s = HOLD_MAX_S;
-        }
         const int hold_s = MST_MIN(credit_s, PATIENCE_S);
         if (!round) {
             let_expire(s, hold_s, lost);

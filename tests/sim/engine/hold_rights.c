@@ -6,6 +6,8 @@
 bool sim_hold_is_for(const struct sim *s, const struct sim_hold *h, int pod)
 {
     const int group = s->world.pods[pod].group;
+    if (h->early)
+        return false;
     if (h->pod != SIM_NONE || h->service)
         return h->pod == pod && h->taken;
     if (h->group != group || sim_parent(&s->world, group) != SIM_NONE ||

@@ -7,7 +7,7 @@
 #include "cluster/movable.h"
 #include "cluster/nominees.h"
 
-enum { HOLD_MAX_S = 900, BACKOFF_S = 3, CAUSE_S = 2 };
+enum { HOLD_MAX_S = 900, BACKOFF_S = 3, CAUSE_S = 2, SURGE_S = 600 };
 
 /* Returns the clock of the pod's gang or service, or NULL. */
 static struct sim_hold_clock *clock_of(struct sim *s, int group, uint32_t controller)
@@ -47,6 +47,8 @@ void sim_note_termination(struct sim *s, const struct sim_pod *p)
 int64_t sim_hold_deadline(struct sim *s, const struct sim_hold *h)
 {
     const struct sim_hold_clock *clock = clock_of(s, h->group, h->service);
+    if (h->early)
+        return (s->world.nodes[h->node].created_s + SURGE_S) * SIM_SECOND;
     if (!clock)
         return 0;
     /* A stand-in that has left its terminating pod lasts from when an engine saw that. */
@@ -68,6 +70,8 @@ void sim_note_loss(struct sim *s, int pod)
     if (!restarts)
         return;
     struct sim_hold_clock *clock = clock_of(s, p->group, p->controller);
+    if (s->world.nodes[p->node].unschedulable)
+        sim_note_advance(s, p);
     clock->until_ns = end_after(s, clock->advanced);
     s->restart_holds_until_ns = end_after(s, s->any_advance);
 }
@@ -90,6 +94,20 @@ static struct sim_hold hold_of(const struct sim_world *w, struct mst_str holder,
                               .priority = priority };
 }
 
+void sim_note_withdrawal(struct sim *s, int node)
+{
+    const struct mst_cluster *c = mst_engine_cluster(s->engine);
+    const mst_sym name = sim_node_sym(&s->world, node);
+    for (uint32_t row = 0; row < c->pods.n; row++) {
+        const struct mst_pod_row *p = &c->pods.v[row];
+        if (p->nominee != MST_NOMINEE_RESTART || p->early || p->nominated != name)
+            continue;
+        const struct sim_hold h = hold_of(&s->world, mst_stand_in_holder(p), false, 0);
+        sim_note_advance(s, &(struct sim_pod){ .group = h.group });
+        s->restart_holds_until_ns = end_after(s, true);
+    }
+}
+
 /* Returns the most that one of the hold's pods requests. */
 static struct sim_amounts largest_model(const struct sim *s, const struct sim_hold *h)
 {
@@ -99,6 +117,18 @@ static struct sim_amounts largest_model(const struct sim *s, const struct sim_ho
         for (int r = 0; r < SIM_COUNTERS; r++)
             most.n[r] = MST_MAX(most.n[r], sim_request_of(&s->world, p).high.n[r]);
     return most;
+}
+
+static bool is_early(const struct mst_cluster *c, const struct mst_holding *of, struct mst_str node)
+{
+    uint32_t row =
+        mst_cluster_nominated_first(c, mst_nodes_row(&c->nodes, mst_sym_find(c->syms, node)));
+    for (; row != MST_ROW_NONE; row = c->pods.v[row].nominated_next)
+        if (c->pods.v[row].early && of->kind == MST_HOLDING_RESTART &&
+            mst_str_eq(mst_stand_in_holder(&c->pods.v[row]),
+                       mst_stand_in_holder(&c->pods.v[of->nominee])))
+            return true;
+    return false;
 }
 
 static void add_holding(const struct sim *s, const struct mst_holding *from, sim_holds *out)
@@ -118,6 +148,7 @@ static void add_holding(const struct sim *s, const struct mst_holding *from, sim
                        mst_str_eq(mst_stand_in_holder(&c->pods.v[row]),
                                   mst_stand_in_holder(&c->pods.v[from->nominee])) &&
                        mst_old_pod_remains(c, row) && !mst_nominee_is_dormant(c, row);
+        h.early = is_early(c, from, node->name);
         for (uint32_t k = 0; k < node->amounts.n; k++)
             for (int r = 0; r < SIM_RESOURCES; r++)
                 if (mst_str_is(node->amounts.v[k].resource, sim_counter_names[r]))
@@ -252,6 +283,8 @@ const struct sim_pod *sim_hold_model(const struct sim *s, const struct sim_hold 
 
 struct sim_charge sim_hold_charge(const struct sim *s, const struct sim_hold *h)
 {
+    if (h->early)
+        return (struct sim_charge){ 0 };
     unsigned labels = 0;
     const struct sim_pod *p;
     for (uint32_t at = 0; (p = sim_hold_model(s, h, &at));)

@@ -155,6 +155,10 @@ struct mst_object *sim_node_object(struct sim_world *w, int i)
         node->taints.v[node->taints.n++] =
             (struct mst_taint){ sim_sym(w, "node.kubernetes.io/unreachable"), MST_SYM_EMPTY,
                                 sim_sym(w, "NoSchedule") };
+    if (n->kubelet) {
+        node->kubelet_version = mst_arena_printf(&w->event, "v1.37.%d", n->kubelet);
+        sim_label(w, &node->meta, "node.kubernetes.io/instance-type", MST_STR("any"));
+    }
     node->allocatable_set = true;
     node->allocatable.v = MST_NEW_N(&w->event, struct mst_resource, 4);
     node->allocatable.v[0] = sim_amount(w, "cpu", n->cpu);
@@ -261,6 +265,12 @@ static void sim_pod_status(struct sim_world *w, const struct sim_pod *p,
             (struct mst_condition){ .type = MST_STR("DisruptionTarget"),
                                     .status = MST_STR("True"),
                                     .reason = MST_STR("DeletionByTaintManager") };
+    else if (p->drained && !p->disrupted)
+        status->conditions.v[status->conditions.n++] =
+            (struct mst_condition){ .type = MST_STR("DisruptionTarget"),
+                                    .status = MST_STR("True"),
+                                    .reason = MST_STR("EvictionByEvictionAPI"),
+                                    .last_transition = { .unix_s = p->disrupted_s, .set = true } };
     if (p->disrupted)
         status->conditions.v[status->conditions.n++] = (struct mst_condition){
             .type = MST_STR("DisruptionTarget"),
@@ -269,12 +279,14 @@ static void sim_pod_status(struct sim_world *w, const struct sim_pod *p,
             .message = MST_STR("default-scheduler: preempting"),
             .last_transition = { .unix_s = p->disrupted_s, .set = true }
         };
-    if (p->allocated) {
+    if (p->allocated || p->waiting) {
         status->container_statuses.v = MST_NEW_N(&w->event, struct mst_container_status, 1);
-        status->container_statuses.v[0] =
-            (struct mst_container_status){ .name = MST_STR("c"),
-                                           .allocated_set = true,
-                                           .allocated = sim_requests(w, p->allocated, p) };
+        status->container_statuses.v[0] = (struct mst_container_status){
+            .name = MST_STR("c"),
+            .waiting_reason = p->waiting ? mst_str_of(p->waiting) : MST_STR_NONE,
+            .allocated_set = true,
+            .allocated = sim_requests(w, p->allocated ? p->allocated : p->cpu, p)
+        };
         status->container_statuses.n = 1;
     }
 }

@@ -14,7 +14,7 @@ struct rank {
     int64_t start_s; /* of the job's oldest bound member; INT64_MAX: it has none */
     bool minimum;    /* the pod is part of its job's minimum, and the scheduler knows that start */
     int64_t first_s; /* After a restart or a move, the job may rank by this earlier start. */
-    bool reclaimed, expired;
+    bool reclaimed, expired, stalled;
 };
 
 static bool is_flat_gang(const struct sim *s, int group)
@@ -43,7 +43,8 @@ static struct rank rank_of(const struct sim *s, int pod)
                          p->group == SIM_NONE || !sim_spare_members(s, p->group),
                          INT64_MAX,
                          false,
-                         sim_has_expired(s, pod) };
+                         sim_has_expired(s, pod),
+                         false };
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
         if (!o->live || !sim_together(w, i, pod))
@@ -51,6 +52,7 @@ static struct rank rank_of(const struct sim *s, int pod)
         rank.priority_high = MST_MAX(rank.priority_high, o->priority);
         rank.start_s = o->node == SIM_NONE ? rank.start_s : MST_MIN(rank.start_s, o->started_s);
         rank.first_s = o->first_start_s ? MST_MIN(rank.first_s, o->first_start_s) : rank.first_s;
+        rank.stalled |= o->stalled;
         rank.reclaimed |= o->evicted_others;
         rank.minimum &= o->charge.pinned && !o->deleting && !s->attempts[i].victim &&
                         sim_leaf_of(o) == sim_leaf_of(p);
@@ -63,8 +65,8 @@ static struct rank rank_of(const struct sim *s, int pod)
 
 static bool precedes(struct rank a, struct rank b)
 {
-    return a.priority_low > b.priority_high ||
-           (a.priority_low == b.priority_high && a.minimum && !a.expired && a.start_s < b.first_s);
+    return a.priority_low > b.priority_high || (a.priority_low == b.priority_high && a.minimum &&
+                                                !a.expired && !a.stalled && a.start_s < b.first_s);
 }
 
 /* At most: the usage of the pod's leaf down to its unit. */

@@ -126,6 +126,7 @@ struct sim_loss {
 struct sim_hold {
     uint32_t service; /* This is the controller of a lost replica, or else 0. */
     bool move;
+    bool early;     /* It keeps a node with a newer kubelet, and is charged to no queue. */
     bool taken;     /* The pod that it waits for exists. */
     bool dormant;   /* The lost pod still terminates, so the hold has no node and no amounts. */
     bool apart;     /* The lost pod still terminates, but its stand-in has left that node. */
@@ -423,6 +424,9 @@ void sim_wait(struct sim *s, int64_t ns);
 const struct mst_log *sim_checked_log(struct sim *s);
 void sim_new_engine(struct sim *s);
 void sim_restart(struct sim *s);
+/* The two halves of sim_restart. In between, the new engine only watches. */
+void sim_start_standby(struct sim *s);
+void sim_take_over(struct sim *s);
 
 /* ---- ops.c ---- */
 
@@ -487,6 +491,10 @@ int sim_add_rival(struct sim *s, struct sim_pod shape);
 void sim_note_loss(struct sim *s, int pod);
 /* Notes that the pod is lost through no fault of its job, or that an engine sees it terminate. */
 void sim_note_advance(struct sim *s, const struct sim_pod *p);
+/* Returns whether a container of the pod's job has had an error (gen_stalls.c). */
+bool sim_has_stalled(const struct sim_world *w, int pod);
+/* Notes that the stand-ins on a deleted or cordoned node get their time anew. */
+void sim_note_withdrawal(struct sim *s, int node);
 void sim_note_termination(struct sim *s, const struct sim_pod *p);
 /* check_cache.c: explains something at random; checks that no parked group could start. */
 void sim_pry(struct sim *s);

@@ -133,7 +133,7 @@ static bool lose_success(struct sim *s, int group)
 }
 
 /* All that the next engine knows is what the API server has. */
-void sim_restart(struct sim *s)
+static void replace_engine(struct sim *s, bool loses_patches)
 {
     sim_trace(s, "  --- the process dies ---\n");
     s->counts[SIM_COUNT_RESTART]++;
@@ -144,10 +144,25 @@ void sim_restart(struct sim *s)
     sim_new_engine(s);
     memset(s->attempts, 0, sizeof(s->attempts));
     for (int i = 0; i < SIM_GROUPS; i++)
-        s->lost_success[i] = lose_success(s, i);
+        s->lost_success[i] = loses_patches && lose_success(s, i);
     SIM_CHECKS(s, restarted);
     sim_list(s);
+}
+
+void sim_start_standby(struct sim *s)
+{
+    replace_engine(s, false);
+}
+
+void sim_take_over(struct sim *s)
+{
     s->first_attempt_id = UINT64_MAX;
     (void)sim_step(s);
     SIM_CHECKS(s, taken_over);
+}
+
+void sim_restart(struct sim *s)
+{
+    replace_engine(s, true);
+    sim_take_over(s);
 }

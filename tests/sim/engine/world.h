@@ -32,6 +32,7 @@ struct sim_node {
     int64_t closes_s; /* This is its label for maintenance, or 0. */
     bool silent;      /* If it is unschedulable, that is because it does not answer. */
     int lost_gpus;
+    int kubelet;   /* its patch release; 0: it shows no version */
     bool draining; /* The node has the condition DrainInProgress. */
 };
 
@@ -123,6 +124,9 @@ struct sim_pod {
     bool evicted_others;      /* of any queue */
     bool disrupted, released; /* evicted; and that for a broken gang */
     bool unreachable;         /* evicted from a node that does not answer */
+    bool drained;             /* evicted through the Eviction API */
+    bool stalled;             /* Its container has had an error at some time. */
+    const char *waiting;      /* why its container waits, or NULL */
     int64_t disrupted_s;
     struct mst_str moved; /* the message of its eviction, if that was a move */
     uint32_t controller;  /* of a standalone pod; 0: none */
