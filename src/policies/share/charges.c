@@ -5,6 +5,7 @@
 #include "cluster/affinity.h"
 #include "cluster/job_queue.h"
 #include "dra/cards.h"
+#include "dra/gpus.h"
 #include "share/holds.h"
 #include "share/share_internal.h"
 
@@ -93,6 +94,8 @@ mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod)
 {
     const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
     const bool placed = p->assigned || p->assumed, leaving = p->deleting || p->evictions;
+    if (p->early) /* Its member is still charged. */
+        return MST_CHARGE_NONE;
     if (p->nominee >= MST_NOMINEE_MOVE && mst_charged_for(&s->engine->cluster, pod) == pod &&
         p->priority <= MST_USER_PRIORITY_MAX && !is_exempted(s, p))
         return MST_CHARGE_NOMINATED;
@@ -138,10 +141,14 @@ void mst_pod_amounts_of(const struct mst_share *s, uint32_t pod, bool in_trial, 
             const struct mst_device_rule rule = mst_counter_rule(s, counter);
             sum += mst_devices_charged(c->devices, &rule, pod, in_trial);
         }
-        for (uint32_t i = 0; i < usage->amounts.n; i++)
-            sum = MST_MIN(sum, MST_POD_AMOUNT_MAX) +
-                  mst_counter_weight(s, counter, usage->amounts.v[i].name) *
-                      MST_MIN(usage->amounts.v[i].amount, MST_POD_AMOUNT_MAX);
+        for (uint32_t i = 0; i < usage->amounts.n; i++) {
+            const struct mst_amount *a = &usage->amounts.v[i];
+            int64_t weight = mst_counter_weight(s, counter, a->name);
+            if (weight && mst_weight_depends_on_card(s, counter, a->name))
+                weight = mst_gpu_for_pod(c, a->name, pod);
+            sum =
+                MST_MIN(sum, MST_POD_AMOUNT_MAX) + weight * MST_MIN(a->amount, MST_POD_AMOUNT_MAX);
+        }
         out[r] = MST_MIN(sum, MST_POD_AMOUNT_MAX);
     }
 }
@@ -205,7 +212,7 @@ static uint64_t key_of(const struct mst_share *s, uint32_t pod)
         p->priority,
         p->non_preemptible | p->never_preempts << 1 | p->lost << 2 | (p->gates.n > 0) << 3 |
             p->deleting << 4 | (p->evictions > 0) << 5 | p->inherits << 6 |
-            is_written_off(s, pod) << 7,
+            is_written_off(s, pod) << 7 | p->stuck << 8,
         p->started_in,
         p->foreign_queue,
         s->pods.v[pod].label,
