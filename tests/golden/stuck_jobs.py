@@ -47,6 +47,15 @@ class Victims(Case):
                       gang("a/good", None, None, first=2, hour=12), urgent, teams=[team("a", 16), team("b", 16)])
             self.expect(run, {"bad": [60]})
 
+    def test_a_cycle_of_groups_above_a_stuck_pod_does_not_hang(self):
+        def group(kind, name, parent, count):
+            spec = {"workloadRef": {"workloadName": "w", "templateName": "t"}, "schedulingPolicy": {"gang": {count: 1}}}
+            return make(kind, name, "scheduling.k8s.io/v1beta1", spec=spec | {"parentCompositePodGroupName": parent})
+
+        cycle = [group("CompositePodGroup", *pair, "minGroupCount") for pair in ("ab", "ba")]
+        bad = bound(pod("bad", schedulingGroup={"podGroupName": "g"}), 0, PULL)
+        self.expect(Run(nodes(2), cycle, group("PodGroup", "g", "a", "minCount"), bad, pod("next", at=60)), next=[60])
+
 
 class Release(Case):
     def test_the_next_job_starts_and_a_slow_pull_goes_on(self):

@@ -92,8 +92,8 @@ static const struct sim_script *const scripts[] = {
     [CRASH_LOOP] = &sim_crash_loop, [RELOCATION] = &sim_relocation,
     [DEPARTMENT] = &sim_department, [SLOTS] = &sim_slots,
     [TRICKLE] = &sim_trickle,       [LINE] = &sim_line,
-    [UPGRADE] = &sim_upgrade,
-    [COLLEAGUES] = &sim_colleagues, [CONTEST] = &sim_contest,
+    [UPGRADE] = &sim_upgrade,       [COLLEAGUES] = &sim_colleagues,
+    [CONTEST] = &sim_contest,
 };
 
 /* Turning off either kind of report, or both, must change no decision. */

@@ -277,7 +277,7 @@ static void review_gang(struct mst_engine *engine, uint32_t root)
 static uint32_t gang_of(const struct mst_cluster *c, uint32_t pod)
 {
     uint32_t gang = MST_ROW_NONE;
-    if (mst_pod_root(c, pod) == MST_ROW_NONE)
+    if (c->pods.v[pod].group == MST_ROW_NONE || c->groups.v[c->pods.v[pod].group].tree.cyclic)
         return gang;
     for (uint32_t g = c->pods.v[pod].group; g != MST_ROW_NONE; g = c->groups.v[g].tree.parent)
         if (c->groups.v[g].policy == MST_POLICY_GANG)

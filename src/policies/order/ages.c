@@ -10,6 +10,7 @@
  */
 #include "adapters/inference.h"
 #include "api/refusal.h"
+#include "cluster/eligible.h"
 #include "cluster/journal.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
@@ -142,7 +143,8 @@ static void note_leaving(struct mst_engine *engine, struct workload *w, uint32_t
         if (mst_queue_group(engine->queue, root).queued) /* Its replacements had gone ahead. */
             mst_queue_set_since(engine->queue, root, engine->now_ns);
     }
-    const bool displaced = disrupted || p->node == MST_ROW_NONE || c->nodes.unschedulable[p->node];
+    const bool displaced =
+        disrupted || p->node == MST_ROW_NONE || mst_node_is_withdrawn(&c->nodes, p->node);
     note_loss(engine, w, started_s, !displaced);
 }
 
