@@ -184,6 +184,10 @@ static void note_failure(struct sim *s, const struct mst_effect *e)
         return;
     struct sim_attempt *a = &s->attempts[sim_index(e->name)];
     if (a->preparing && a->step < s->steps) {
+        /* A gang without an object has its Events on a member, which may be in PreBind. */
+        if (e->kind == MST_EFFECT_EVENT &&
+            mst_str_has_prefix(e->note, "pod group is unschedulable"))
+            return;
         sim_changed(s, SIM_NONE, pod_of(s, e)->group);
         a->stopped_step = s->steps;
     }
