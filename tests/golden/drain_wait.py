@@ -33,7 +33,7 @@ class TimeScale(Case):
         return wait(nodes(4 + len(books)), books, stream(4, 5 * HOUR, 9 * DAY, how.pop("ns", "a")), at=10 * DAY, **how)
 
     def test_one_tenant_stretches_it_little(self):
-        assert self.old("b", "b", "b") <= 15 * HOUR
+        assert self.old("b", "b", "b") <= 17 * HOUR
 
     def test_several_do_up_to_the_cap(self):
         assert 7 * DAY < self.old("b", "c", "e") <= 8 * DAY

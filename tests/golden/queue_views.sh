@@ -240,10 +240,10 @@ echo "[{name: a, limit: {$GPU: 8}, namespaces: ['*']}, {name: b, namespaces: ['*
 {
     object scheduling.k8s.io/v1 PriorityClass 'name: high' 'value: 9, preemptionPolicy: Never'
     pod runs a 'nodeName: node-0'
-    gang fresh a -
     pod newer a '' 'namespace: other' "$(refused 2)" # Its user runs nothing.
     pod older a '' '' "$(refused 1)"
     pod urgent a 'priorityClassName: high' '' "$(refused 3)"
+    gang fresh a -
     pod gated a 'schedulingGates: [{name: wait}]'
     pod held missing
     for n in $(seq 12); do pod "b$n" b; done
