@@ -87,7 +87,7 @@ static mst_rc bad(struct mst_str text, const char *why, struct mst_err *err)
 }
 
 /* Adds one number with its unit at *at. The sum stops growing beyond 64 bits. */
-static const char *term(struct mst_str text, size_t *at, __int128 *sum)
+static const char *term(struct mst_str text, bool days, size_t *at, __int128 *sum)
 {
     size_t i = *at, begin = i;
     __int128 whole = 0, fraction = 0, scale = 1;
@@ -110,17 +110,19 @@ static const char *term(struct mst_str text, size_t *at, __int128 *sum)
         i++;
     if (i == unit)
         return "missing unit: write it like 90s, 1h30m or 1.5s";
-    int64_t ns = unit_of((struct mst_str){ text.p + unit, i - unit });
+    const struct mst_str name = { text.p + unit, i - unit };
+    const int64_t ns = days && mst_str_is(name, "d") ? 24 * unit_of(MST_STR("h")) : unit_of(name);
     if (!ns)
-        return "unknown unit: the units are ns, us, ms, s, m and h";
+        return days ? "unknown unit: the units are ns, us, ms, s, m, h and d"
+                    : "unknown unit: the units are ns, us, ms, s, m and h";
     if (*sum <= UINT64_MAX)
         *sum += whole * ns + fraction * ns / scale;
     *at = i;
     return NULL;
 }
 
-/* Returns the reason for a failure, or NULL. */
-static const char *sum_terms(struct mst_str text, __int128 *sum)
+/* Returns the reason for a failure, or NULL. Go has no unit for `days`. */
+static const char *sum_terms(struct mst_str text, bool days, __int128 *sum)
 {
     size_t at = text.n && (text.p[0] == '+' || text.p[0] == '-');
     *sum = 0;
@@ -128,7 +130,7 @@ static const char *sum_terms(struct mst_str text, __int128 *sum)
         return NULL;
     const char *why;
     do
-        why = term(text, &at, sum);
+        why = term(text, days, &at, sum);
     while (!why && at < text.n);
     if (mst_str_has_prefix(text, "-"))
         *sum = -*sum;
@@ -140,7 +142,7 @@ mst_rc mst_duration_parse(struct mst_str text, int64_t *ret_ns, struct mst_err *
     if (text.n && text.p[0] == '-')
         return bad(text, "must not be negative", err);
     __int128 sum;
-    const char *why = sum_terms(text, &sum);
+    const char *why = sum_terms(text, true, &sum);
     if (why || sum > MST_DURATION_MAX_NS)
         return bad(text, why ? why : "too long: at most a hundred years", err);
     *ret_ns = (int64_t)sum;
@@ -150,7 +152,7 @@ mst_rc mst_duration_parse(struct mst_str text, int64_t *ret_ns, struct mst_err *
 mst_rc mst_duration_parse_signed(struct mst_str text, int64_t *ret_ns, struct mst_err *err)
 {
     __int128 sum;
-    const char *why = sum_terms(text, &sum);
+    const char *why = sum_terms(text, false, &sum);
     if (why || sum != (int64_t)sum)
         return bad(text, why ? why : "too long: at most 292 years", err);
     *ret_ns = (int64_t)sum;

@@ -22,13 +22,13 @@ void mst_time_print(int64_t unix_s, int32_t nanos, struct mst_buf *out);
 #define MST_DURATION_MAX_NS (100LL * 366 * 86400 * MST_NS_PER_S)
 
 /*
- * A duration as Go writes it: "1h30m", "1.5s", "250ms", "0".
+ * A duration as Go writes it: "1h30m", "1.5s", "250ms", "0". A "d" is 24 hours.
  *
  * Errors   MST_EINVAL: not a duration, negative, or longer than MST_DURATION_MAX_NS.
  */
 mst_rc mst_duration_parse(struct mst_str text, int64_t *ret_ns, struct mst_err *err)
     MST_WARN_UNUSED;
-/* The same with either sign, in the whole range of int64. */
+/* The same without days, with either sign, and in the whole range of int64. */
 mst_rc mst_duration_parse_signed(struct mst_str text, int64_t *ret_ns, struct mst_err *err)
     MST_WARN_UNUSED;
 /* As Go prints it: "1h30m0s", "1.5s", "250ms", "0s". */
