@@ -14,6 +14,7 @@
 
 /* The labels in the prose. */
 #define MST_SAYS_ESTIMATE "estimated start "
+#define MST_SAYS_DECLARED "(declared run times)"
 #define MST_SAYS_PARTIAL "waiting for provisioned nodes"
 #define MST_SAYS_NEW_ONLY "keeping new nodes"
 #define MST_SAYS_HELD_UNTIL "held until "
