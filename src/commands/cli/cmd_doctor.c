@@ -148,6 +148,7 @@ const struct mst_command mst_command_doctor = {
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .positional_max = 1,
+    .names_job = true,
     .examples = "  muster doctor -A\n"
                 "  muster doctor train -n team-a\n"
                 "  muster doctor -f manifests/ -o json\n",

@@ -8,7 +8,7 @@
 
 #include "adapters/adapters.h"
 #include "base/sort.h"
-#include "cli/explain_target.h"
+#include "cli/job_argument.h"
 #include "cli/snapshot_run.h"
 #include "cluster/tree.h"
 #include "inspect/report.h"
@@ -26,7 +26,8 @@ struct explaining {
     struct mst_extender_client *client;
     struct mst_run run;
     struct mst_diagnosis diagnosis;
-    bool *hold_shown; /* by index of the diagnosis' holds */
+    struct mst_job_list jobs; /* only with a target, or with the rights of one namespace */
+    bool *hold_shown;         /* by index of the diagnosis' holds */
     bool running, json, wide, colours;
     struct mst_job_printing how;
     struct mst_explain_target target;
@@ -56,6 +57,8 @@ static int load(struct explaining *x)
         return MST_EXIT_BAD_INPUT;
     x->setup.live.workload = x->target.other.name ? NULL : x->target.workload;
     x->setup.live.diagnoses = true;
+    x->setup.live.may_confine =
+        !mst_args_has(x->args, "scores") && !mst_args_has(x->args, "preemption");
     const int loaded = mst_setup_load(&x->setup, x->args, true);
     /* What the target's namespace is without -n, the context says. */
     if (loaded ||
@@ -560,6 +563,54 @@ static void resolve_part(struct explaining *x)
     }
 }
 
+/* A name without a kind stands for its job. Returns an exit code. */
+static int resolve_name(struct explaining *x)
+{
+    const int code = mst_job_argument_select(x->args, &x->jobs, &x->scope);
+    if (code)
+        return code;
+    x->target = (struct mst_explain_target){ .ns = x->scope.ns };
+    return mst_explain_target_parse(x->scope.job.p, &x->target)
+               ? MST_EXIT_OK
+               : mst_explain_target_invalid(x->args);
+}
+
+static int finish(struct explaining *x)
+{
+    flush(x);
+    return x->write_code ? x->write_code : x->pending ? MST_EXIT_PENDING : MST_EXIT_OK;
+}
+
+/* Without nodes nothing can be tried, so the Events on the jobs stand in for the trials. */
+static int answer_from_events(struct explaining *x)
+{
+    struct mst_hold *hold = x->target.any || x->target.bare ? NULL : hold_of_target(x);
+    x->hold_shown = MST_NEW_N(&x->arena, bool, x->diagnosis.holds.n + 1);
+    if (hold && hold->deliberate) /* A job that has failed is in no list. */
+        explain_hold(x, hold);
+    else if (!x->target.any && !x->target.workload && x->target.kind == MST_ENTITY_POD)
+        explain_ended(x);
+    if (x->shown)
+        return finish(x);
+    const int code = mst_job_argument_select(x->args, &x->jobs, &x->scope);
+    if (code)
+        return code;
+    mst_job_list_filter(&x->jobs, &(struct mst_job_filter){ .scope = x->scope });
+    mst_job_list_read_events(&x->jobs);
+    MST_EACH_ITEM (row, x->jobs.rows) {
+        const bool pending = row->state > MST_JOB_ENDING && row->state != MST_JOB_SUSPENDED;
+        struct mst_explanation e;
+        if (!pending && x->target.any)
+            continue;
+        mst_job_row_explain(&x->jobs, row, &e);
+        print_explanation(x, &e, &x->how);
+        x->pending += pending;
+    }
+    if (!x->shown && !x->json)
+        say_nothing(x);
+    return finish(x);
+}
+
 static int answer(struct explaining *x)
 {
     bool scores = mst_args_has(x->args, "scores"), preempts = mst_args_has(x->args, "preemption");
@@ -571,6 +622,13 @@ static int answer(struct explaining *x)
                                                         .now_s = x->setup.scenario.start_s,
                                                         .forecasts = true,
                                                         .named = !x->target.any });
+    if (!x->target.any || x->setup.live.confined)
+        mst_job_list_init(&x->jobs, &x->diagnosis);
+    if (x->setup.live.confined)
+        return answer_from_events(x);
+    if (x->target.bare && resolve_name(x))
+        return MST_EXIT_BAD_INPUT;
+    const char *hint = mst_job_argument_hint(&x->target, &x->jobs);
     if (!scores && !preempts)
         mst_diagnosis_attempt(&x->diagnosis);
     if (!x->target.any && x->target.kind == MST_ENTITY_GROUP)
@@ -599,17 +657,16 @@ static int answer(struct explaining *x)
     if (!x->shown && !x->target.any && !x->members.found) {
         if (x->target.other.name)
             return mst_explain_target_invalid(x->args);
-        fprintf(stderr, "muster explain: no %s%s \"%.*s\" in namespace \"%.*s\"\n",
-                scores || preempts ? "pending " : "", target_kind(&x->target),
-                MST_ARG(x->target.name), MST_ARG(x->target.ns));
+        mst_print_error("muster explain: no %s%s \"%.*s\" in namespace \"%.*s\"%s\n",
+                        scores || preempts ? "pending " : "", target_kind(&x->target),
+                        MST_ARG(x->target.name), MST_ARG(x->target.ns), hint);
         return MST_EXIT_BAD_INPUT;
     }
     if (x->target.any || filter.kind)
         summarise(x, &filter, !scores && !preempts);
     if (x->shown && x->pending && x->how.brief && !x->json && !scores && !preempts)
         mst_buf_text(&x->out, x->out.n ? HINT : "\n" HINT);
-    flush(x);
-    return x->write_code ? x->write_code : x->pending ? MST_EXIT_PENDING : MST_EXIT_OK;
+    return finish(x);
 }
 
 static int run(const struct mst_args *args)
@@ -624,6 +681,7 @@ static int run(const struct mst_args *args)
     int code = load(&x);
     if (!code)
         code = answer(&x);
+    mst_job_list_done(&x.jobs);
     mst_diagnosis_done(&x.diagnosis);
     if (x.running)
         mst_run_done(&x.run);
@@ -661,7 +719,7 @@ static const struct mst_flag flags[] = {
 const struct mst_command mst_command_explain = {
     .name = "explain",
     .summary = "why a pod or a group is pending, and what would change that",
-    .usage = "[-f FILE|DIR|- ...] [pod/NAME|podgroup/NAME|cpg/NAME|job/NAME] [flags]",
+    .usage = "[-f FILE|DIR|- ...] [NAME|job/NAME|pod/NAME|podgroup/NAME|cpg/NAME] [flags]",
     .about =
         "Prints the cause, the expected start (see muster forecast) and up to three remedies,\n"
         "least disruptive first. -o wide adds all remedies, the queue, and each node's reason.\n"
@@ -686,6 +744,7 @@ const struct mst_command mst_command_explain = {
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .positional_max = 1,
+    .names_job = true,
     .examples = "  muster explain podgroup/train -n team-a\n"
                 "  muster explain job/train\n"
                 "  muster explain podgroup.scheduling.volcano.sh/train\n"

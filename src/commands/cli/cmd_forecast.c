@@ -1,7 +1,9 @@
 /*
  * cmd_forecast.c - muster forecast: when each waiting job is expected to start.
  */
-#include "cli/snapshot_run.h"
+#include "cli/job_view.h"
+#include "cli/publish.h"
+#include "cli/watch.h"
 #include "inspect/forecast_list.h"
 #include "view/table.h"
 
@@ -21,44 +23,66 @@ static int print(const struct mst_forecast_list *list, const struct mst_args *ar
     return code ? code : list->timed < list->jobs.n ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
 
-static int answer(struct mst_setup *setup, const struct mst_args *args, int64_t until_ns)
+static int answer_from_events(struct mst_job_view *view)
 {
-    const struct mst_ns_scope scope = mst_scope_of(&setup->live, args);
-    struct mst_extender_client *client = NULL;
-    struct mst_diagnosis diagnosis;
-    struct mst_run world;
-    int code = mst_snapshot_run_init(&world, setup, args, &client);
-    if (!code) {
-        MST_AUTO(mst_arena) arena = { 0 };
-        mst_run_load(&world);
-        mst_diagnosis_init(&diagnosis, &(struct mst_diagnosis_options){
-                                           .run = &world, .now_s = setup->scenario.start_s });
-        struct mst_starts *starts = mst_starts_new(&(struct mst_starts_options){
-            .like = &world.options, .until_ns = until_ns, .effort = EFFORT });
-        const struct mst_forecast_list list = mst_forecast_list(&diagnosis, starts, &scope, &arena);
-        code = print(&list, args);
-        mst_starts_free(starts);
-        mst_diagnosis_done(&diagnosis);
-        mst_run_done(&world);
-        setup->now_ns = NULL;
+    mst_job_list_read_events(&view->list);
+    const int code = mst_job_view_print(view);
+    MST_EACH_ITEM (row, view->list.rows)
+        if (!code && !row->prospect.start_s)
+            return MST_EXIT_PENDING;
+    return code;
+}
+
+static int answer_from_starts(struct mst_job_view *view, struct mst_starts *starts)
+{
+    if (mst_args_has(view->args, "publish")) {
+        mst_job_list_forecast(&view->list, starts);
+        return mst_publish_starts(&view->setup->live, &view->list);
     }
-    mst_extender_client_free(client);
+    const struct mst_forecast_list list =
+        mst_forecast_list(&view->diagnosis, starts, &view->scope, &view->list.arena);
+    return print(&list, view->args);
+}
+
+static int answer(struct mst_job_view *view)
+{
+    struct mst_starts_options options = { .like = &view->run.options,
+                                          .until_ns = MST_NEVER,
+                                          .effort = EFFORT };
+    mst_job_list_filter(&view->list,
+                        &(struct mst_job_filter){ .scope = view->scope, .only_waiting = true });
+    if (view->setup->live.confined)
+        return answer_from_events(view);
+    (void)mst_args_duration(view->args, "until", &options.until_ns); /* `run` has checked it. */
+    struct mst_starts *starts = mst_starts_new(&options);
+    const int code = answer_from_starts(view, starts);
+    mst_starts_free(starts);
+    return code;
+}
+
+static int run_once(const struct mst_args *args)
+{
+    struct mst_setup setup;
+    const bool valid = mst_setup_init(&setup, args);
+    setup.live.publishes = mst_args_has(args, "publish");
+    setup.live.may_confine = !setup.live.publishes && !mst_args_has(args, "until");
+    setup.no_extenders |= setup.live.publishes; /* The search for causes would call them. */
+    const int code = valid ? mst_job_view_answer(&setup, args, answer) : MST_EXIT_BAD_INPUT;
+    mst_setup_done(&setup);
     return code;
 }
 
 static int run(const struct mst_args *args)
 {
-    struct mst_setup setup;
-    int64_t until_ns = MST_NEVER;
+    int64_t until_ns;
     if (!mst_scope_check(args) || !mst_args_duration(args, "until", &until_ns))
         return MST_EXIT_BAD_INPUT;
-    const bool valid = mst_setup_init(&setup, args);
-    setup.live.diagnoses = true;
-    int code = valid ? mst_setup_load(&setup, args, true) : MST_EXIT_BAD_INPUT;
-    if (!code)
-        code = answer(&setup, args, until_ns);
-    mst_setup_done(&setup);
-    return code;
+    if (mst_args_has(args, "publish") &&
+        (mst_live_asks_what_if(args) || mst_args_has(args, "output")))
+        return mst_usage_error(args->command,
+                               "flag --publish: writes Events about the cluster as it is, so it "
+                               "takes no -f, --nodes, --queues, --reclaim or -o");
+    return mst_watch(args, run_once);
 }
 
 static const struct mst_flag flags[] = {
@@ -66,8 +90,12 @@ static const struct mst_flag flags[] = {
     MST_NAMESPACE_FLAGS,
     { .name = "until",
       .arg = "DURATION",
-      .help = "look this far ahead, such as 48h, however long that takes; by default the\n"
+      .help = "look this far ahead, such as 2d, however long that takes; by default the\n"
               "forecast stops after a fixed amount of work" },
+    { .name = "publish",
+      .help = "write each waiting job's place, cause and start as the Event ExpectedStart on\n"
+              "its workload, if they have changed notably; at most 200 Events in one round" },
+    MST_WATCH_FLAGS,
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
@@ -78,7 +106,7 @@ static const struct mst_flag flags[] = {
 const struct mst_command mst_command_forecast = {
     .name = "forecast",
     .summary = "when each waiting job is expected to start",
-    .usage = "[-n NAMESPACE|-A] [-f FILE|DIR|- ...] [flags]",
+    .usage = "[JOB] [-n NAMESPACE|-A] [-f FILE|DIR|- ...] [flags]",
     .about =
         "Runs the scheduler forward from the present on a copy of the cluster, and lists the\n"
         "waiting jobs in the order of their starts. No new job arrives, services do not end,\n"
@@ -86,13 +114,18 @@ const struct mst_command mst_command_forecast = {
         "deadlines and from finished jobs, or else from the ages of the running ones.\n"
         "\n"
         "Reads the kubeconfig's cluster, or the files of -f, or both if -f is combined with\n"
-        "--kubeconfig or --context. Nothing is written, and no extender is called.\n"
+        "--kubeconfig or --context. No extender is called, and only --publish writes. If you\n"
+        "may read only your namespace, the answer comes from its Events.\n"
         "\n"
         "Exit code 0: every waiting job has a time. 3: one has none. 2: invalid input. 1: the\n"
         "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .positional_max = 1,
+    .names_job = true,
     .examples = "  muster forecast -A\n"
+                "  muster forecast job/train\n"
+                "  muster forecast -A --publish --watch --interval 3m\n"
                 "  muster forecast --context prod -f job.yaml\n"
                 "  muster forecast -A --queues new-queues.yaml\n"
                 "  muster forecast -A --nodes 4:like=gpu-00\n"

@@ -3,7 +3,8 @@
  */
 #include <stdio.h>
 
-#include "cli/snapshot_run.h"
+#include "cli/job_view.h"
+#include "cli/watch.h"
 #include "inspect/status.h"
 #include "inspect/workload_notes.h"
 #include "restart/stored.h"
@@ -35,7 +36,8 @@ static int show(struct mst_status_list *list, const struct mst_setup *setup,
                 const struct mst_args *args)
 {
     const struct mst_workload_filter filter = { .scope = mst_scope_of(&setup->live, args) };
-    uint32_t incomplete = mst_workload_notes_beside(list->diagnosis, &filter, NULL);
+    uint32_t incomplete =
+        args->words.n ? 0 : mst_workload_notes_beside(list->diagnosis, &filter, NULL);
     for (uint32_t i = 0; i < list->blocked.n; i++) {
         const struct mst_hold *hold = list->blocked.v[i];
         incomplete += !hold->deliberate &&
@@ -82,27 +84,54 @@ static int show_with_engine(struct mst_setup *setup, const struct mst_args *args
     return code;
 }
 
-static int run(const struct mst_args *args)
+static bool shows_details(const struct mst_args *args)
+{
+    return strcmp(mst_args_text(args, "output", "table"), "table") != 0;
+}
+
+static int show_all(struct mst_setup *setup, const struct mst_args *args)
+{
+    setup->live.diagnoses = true;
+    const int code = mst_setup_load(setup, args, true);
+    if (code)
+        return code;
+    if (shows_details(args) || needs_run(setup))
+        return show_with_engine(setup, args, shows_details(args));
+    struct mst_status_list list = { 0 };
+    const struct mst_ns_scope scope = mst_scope_of(&setup->live, args);
+    mst_status_collect(&list, &setup->scenario, &scope, setup->scenario.start_s);
+    return show(&list, setup, args);
+}
+
+static int show_job(struct mst_job_view *view)
+{
+    struct mst_status_list list = { .run = &view->run };
+    mst_status_collect_facts(&list, &view->diagnosis, &view->scope);
+    if (list.groups.n || list.pending || list.blocked.n ||
+        mst_is_alternative("json|yaml", mst_args_text(view->args, "output", "table")))
+        return show(&list, view->setup, view->args);
+    /* No table of status has the running pods without a group. */
+    mst_status_done(&list);
+    mst_job_list_filter(&view->list, &(struct mst_job_filter){ .scope = view->scope });
+    return mst_job_view_print(view);
+}
+
+static int run_once(const struct mst_args *args)
 {
     struct mst_setup setup;
     const struct mst_setup_words words = { .level = -1,
                                            .config = mst_args_text(args, "config", NULL) };
-    if (!mst_scope_check(args))
-        return MST_EXIT_BAD_INPUT;
-    const bool valid = mst_setup_read(&setup, &words);
-    setup.live.diagnoses = true;
-    int code = valid ? mst_setup_load(&setup, args, true) : MST_EXIT_BAD_INPUT;
-    const bool shows_domains = strcmp(mst_args_text(args, "output", "table"), "table") != 0;
-    if (!code && (shows_domains || needs_run(&setup))) {
-        code = show_with_engine(&setup, args, shows_domains);
-    } else if (!code) {
-        struct mst_status_list list = { 0 };
-        const struct mst_ns_scope scope = mst_scope_of(&setup.live, args);
-        mst_status_collect(&list, &setup.scenario, &scope, setup.scenario.start_s);
-        code = show(&list, &setup, args);
-    }
+    int code = mst_setup_read(&setup, &words) ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
+    setup.live.may_confine = true;
+    if (!code)
+        code = args->words.n ? mst_job_view_answer(&setup, args, show_job) : show_all(&setup, args);
     mst_setup_done(&setup);
     return code;
+}
+
+static int run(const struct mst_args *args)
+{
+    return mst_scope_check(args) ? mst_watch(args, run_once) : MST_EXIT_BAD_INPUT;
 }
 
 static const struct mst_flag flags[] = {
@@ -112,6 +141,7 @@ static const struct mst_flag flags[] = {
     MST_LIVE_FLAGS,
     MST_QUEUE_FLAGS,
     MST_VIEW_CONFIG_FLAG,
+    MST_WATCH_FLAGS,
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
@@ -123,7 +153,7 @@ static const struct mst_flag flags[] = {
 const struct mst_command mst_command_status = {
     .name = "status",
     .summary = "show the state of PodGroups and pending pods",
-    .usage = "[-n NAMESPACE|-A] [flags]",
+    .usage = "[JOB] [-n NAMESPACE|-A] [flags]",
     .about =
         "Prints one line per PodGroup with its member counts and state, then the pending\n"
         "standalone pods. The state comes from the API objects; to run a scheduling attempt,\n"
@@ -159,7 +189,10 @@ const struct mst_command mst_command_status = {
         "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .positional_max = 1,
+    .names_job = true,
     .examples = "  muster status\n"
+                "  muster status job/train -w\n"
                 "  muster status -A -o wide\n"
                 "  muster status -f snapshot.yaml -o json\n",
     .plugin = true,

@@ -112,8 +112,30 @@ static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_a
     return code;
 }
 
+/* Hands the flags to `muster jobs`, which refuses those that it lacks. */
+static int show_jobs(const struct mst_args *args)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_buf) errors = { 0 };
+    struct mst_args passed = { .plugin = args->plugin };
+    char **words = MST_NEW_N(&arena, char *, args->given.n + 1);
+    for (uint32_t i = 0; i < args->given.n; i++) {
+        const char *name = args->given.v[i].flag->name, *value = args->given.v[i].value;
+        words[i] =
+            (char *)mst_arena_printf(&arena, "--%s%s%s", name, value ? "=" : "", value ? value : "")
+                .p;
+    }
+    const int code = mst_args_parse(&mst_command_jobs, (int)args->given.n, words, &passed, &errors)
+                         ? mst_command_jobs.run(&passed)
+                         : mst_usage_errors(&mst_command_jobs, mst_buf_span(&errors));
+    mst_args_done(&passed);
+    return code;
+}
+
 static int run(const struct mst_args *args)
 {
+    if (shows(args, "jobs"))
+        return show_jobs(args);
     struct mst_setup setup;
     struct mst_run world;
     struct mst_err err;
@@ -182,7 +204,7 @@ static const struct mst_flag flags[] = {
 const struct mst_command mst_command_top = {
     .name = "top",
     .summary = "show resource requests by node, PodGroup, namespace or team queue",
-    .usage = "[nodes|groups|namespaces|queues] [flags]",
+    .usage = "[nodes|groups|namespaces|queues|jobs] [flags]",
     .about =
         "Shows resource requests, which the scheduler counts, rather than actual usage.\n"
         "\n"
@@ -197,15 +219,16 @@ const struct mst_command mst_command_top = {
         "  namespaces       the same for all pods of each namespace, in a group or not\n"
         "  queues           each team queue's usage, guarantee, present share and limit, what\n"
         "                   it borrows, and its running and pending jobs\n"
+        "  jobs             the same as muster jobs\n"
         "\n"
-        "Except for queues, placeholders, nominations and reservations follow, each with\n"
-        "its holder.\n"
+        "Except for queues and jobs, placeholders, nominations and reservations follow, each\n"
+        "with its holder.\n"
         "\n"
         "Exit code 0: success. 2: bad input. 1: the cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .positional_max = 1,
-    .words = "nodes|groups|namespaces|queues",
+    .words = "nodes|groups|namespaces|queues|jobs",
     .examples = "  muster top\n"
                 "  muster top nodes --sort-by nvidia.com/gpu\n"
                 "  muster top --by topology.kubernetes.io/zone\n"

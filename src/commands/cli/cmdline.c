@@ -136,7 +136,10 @@ static int take_flag(struct mst_args *args, int argc, char *const *argv, int at,
 static void take_word(struct mst_args *args, const char *word, struct mst_buf *errors)
 {
     const char *words = args->command->words;
-    if (args->words.n >= args->command->positional_max) {
+    if (args->command->names_job && args->words.n == 1 && !strchr(args->words.v[0], '/')) {
+        mst_buf_printf(&args->joined, "%s/%s%c", args->words.v[0], word, 0);
+        args->words.v[0] = args->joined.p;
+    } else if (args->words.n >= args->command->positional_max) {
         mst_buf_printf(errors, "unexpected argument \"%s\"", word);
         if (by_name(args->command, MST_STR("filename")))
             mst_buf_printf(errors, "; files are given with -f %s", word);
@@ -174,6 +177,7 @@ void mst_args_done(struct mst_args *args)
 {
     mst_vec_done(&args->given);
     mst_vec_done(&args->words);
+    mst_buf_done(&args->joined);
 }
 
 static const struct mst_given *last_given(const struct mst_args *args, const char *name)

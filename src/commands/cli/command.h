@@ -38,6 +38,7 @@ struct mst_command {
     const struct mst_flag *flags;
     uint32_t flag_count;
     uint32_t positional_max; /* words that are no flags */
+    bool names_job;          /* Its one word may be typed as two: "job train" is "job/train". */
     const char *words;       /* "bash|zsh": what the first word may be; NULL: anything */
     const char *file_after;  /* the one of them that a path follows, for completion; NULL: none */
     const char *examples;    /* lines */
@@ -55,8 +56,9 @@ struct mst_args {
     const struct mst_command *command;
     MST_VEC(struct mst_given) given;
     MST_VEC(const char *) words;
-    bool help;   /* --help or -h */
-    bool plugin; /* run by kubectl, as kubectl-muster */
+    struct mst_buf joined; /* the text of a word that was typed as two */
+    bool help;             /* --help or -h */
+    bool plugin;           /* run by kubectl, as kubectl-muster */
 };
 
 #define MST_COMMAND(name) extern const struct mst_command mst_command_##name;

@@ -15,8 +15,7 @@ int mst_explain_target_invalid(const struct mst_args *args)
         args->words.v[0]);
 }
 
-bool mst_explain_target_read(const struct mst_args *args, struct mst_str context_ns,
-                             struct mst_explain_target *out)
+bool mst_explain_target_parse(const char *text, struct mst_explain_target *out)
 {
     static const struct {
         const char *prefix;
@@ -30,12 +29,12 @@ bool mst_explain_target_read(const struct mst_args *args, struct mst_str context
                   { "compositepodgroup/", MST_ENTITY_COMPOSITE },
                   { "compositepodgroups/", MST_ENTITY_COMPOSITE },
                   { "cpg/", MST_ENTITY_COMPOSITE } };
-    const char *ns = mst_args_text(args, "namespace", NULL);
-    out->ns = ns ? mst_str_of(ns) : context_ns.n ? context_ns : MST_STR("default");
-    out->any = args->words.n == 0;
-    if (out->any)
-        return true;
-    struct mst_str word = mst_str_of(args->words.v[0]);
+    const struct mst_str word = mst_str_of(text);
+    out->bare = !strchr(text, '/');
+    if (out->bare) {
+        out->name = word;
+        return word.n > 0;
+    }
     const size_t skip = strcspn(word.p, "/") + 1;
     out->workload = mst_workload_kind_named((struct mst_str){ word.p, skip - 1 });
     out->adapter = mst_adapter_of_resource((struct mst_str){ word.p, skip - 1 });
@@ -56,6 +55,7 @@ bool mst_explain_target_read(const struct mst_args *args, struct mst_str context
         struct mst_str rest = { word.p + skip, word.n - skip };
         const char *slash = rest.n ? memchr(rest.p, '/', rest.n) : NULL;
         out->name = rest;
+        out->qualified = slash != NULL;
         if (slash) {
             out->ns = (struct mst_str){ rest.p, (size_t)(slash - rest.p) };
             out->name = (struct mst_str){ slash + 1, rest.n - out->ns.n - 1 };
@@ -63,6 +63,31 @@ bool mst_explain_target_read(const struct mst_args *args, struct mst_str context
         if (out->ns.n && out->name.n && !memchr(out->name.p, '/', out->name.n))
             return true;
     }
-    mst_explain_target_invalid(args);
     return false;
+}
+
+static bool is_manifest_name(const char *word)
+{
+    const char *dot = strrchr(word, '.');
+    return dot && mst_is_alternative("yaml|yml|json", dot + 1);
+}
+
+bool mst_explain_target_read(const struct mst_args *args, struct mst_str context_ns,
+                             struct mst_explain_target *out)
+{
+    const char *ns = mst_args_text(args, "namespace", NULL);
+    out->ns = ns ? mst_str_of(ns) : context_ns.n ? context_ns : MST_STR("default");
+    out->any = args->words.n == 0;
+    if (out->any)
+        return true;
+    const char *word = args->words.v[0];
+    const bool valid = mst_explain_target_parse(word, out);
+    if ((!valid || out->bare || out->other.name) && is_manifest_name(word)) {
+        mst_usage_error(args->command, "unexpected argument \"%s\"; files are given with -f %s",
+                        word, word);
+        return false;
+    }
+    if (!valid)
+        mst_explain_target_invalid(args);
+    return valid;
 }

@@ -9,7 +9,9 @@
 #include "controllers/plan.h"
 
 struct mst_explain_target {
-    bool any; /* no target: everything that is pending */
+    bool any;       /* no target: everything that is pending */
+    bool bare;      /* The argument has only a name; job_argument.h finds its kind. */
+    bool qualified; /* The argument names a namespace. */
     mst_entity_kind kind;
     const struct mst_workload_kind *workload; /* if set, instead of `kind` */
     struct mst_workload_kind other; /* the `workload` of an owner that cannot be expanded */
@@ -21,6 +23,8 @@ struct mst_explain_target {
 /* Reads "pod/NAME" or "podgroup/NS/NAME". False after a usage error was printed. */
 bool mst_explain_target_read(const struct mst_args *args, struct mst_str context_ns,
                              struct mst_explain_target *out);
+/* Reads `text` into a target whose namespace is set. Returns false if the text is invalid. */
+bool mst_explain_target_parse(const char *text, struct mst_explain_target *out);
 /* Prints that usage error, and returns its exit code. */
 int mst_explain_target_invalid(const struct mst_args *args);
 

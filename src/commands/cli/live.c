@@ -9,6 +9,7 @@
 #include "api/installation.h"
 #include "api/kinds.h"
 #include "api/queue_objects.h"
+#include "cli/explain_target.h"
 #include "controllers/plan.h"
 #include "manifest/evidence.h"
 #include "view/status_line.h"
@@ -90,11 +91,13 @@ int mst_live_connect(struct mst_live *live, const struct mst_args *args, const s
 /* ---- reading ---- */
 
 enum {
-    ALWAYS = 1,
+    SETTINGS = 1,
     DIAGNOSIS = 2,
     ADDITIONS = 4, /* The command adds objects to those of the cluster. */
     HOLDS = 8,
     HISTORY = 16,
+    PUBLISHING = 32,
+    CONFINED = 64,
 };
 
 #define KUEUE                                                                                      \
@@ -111,9 +114,9 @@ static const struct extra {
     unsigned needed, warns; /* Each is a set of the purposes above. */
     const char *group, *versions[2], *plural, *query;
 } extras[] = {
-    { ALWAYS, 0, CONFIG_MAP(MST_INSTALLATION_NAME) },
-    { ALWAYS, 0, CONFIG_MAP(MST_QUEUES_NAME) },
-    { ALWAYS, 0, CONFIG_MAP(MST_QUEUE_USAGE_NAME) },
+    { SETTINGS, 0, CONFIG_MAP(MST_INSTALLATION_NAME) },
+    { SETTINGS, 0, CONFIG_MAP(MST_QUEUES_NAME) },
+    { SETTINGS, 0, CONFIG_MAP(MST_QUEUE_USAGE_NAME) },
     { DIAGNOSIS, 0, CONFIG_MAP(MST_AUTOSCALER_STATUS_NAME) },
     { DIAGNOSIS, 0, KUEUE, "clusterqueues", NULL },
     { DIAGNOSIS, 0, KUEUE, "localqueues", NULL },
@@ -126,6 +129,8 @@ static const struct extra {
     { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPod,source%3Dcluster-autoscaler") },
     { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPod,reason%3DPreempted") },
     { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPersistentVolumeClaim") },
+    { CONFINED, 0, OTHER_EVENTS("reason%3DWaitingToStart") },
+    { CONFINED | PUBLISHING, PUBLISHING, OTHER_EVENTS("reason%3D" MST_REASON_EXPECTED_START) },
     { DIAGNOSIS, DIAGNOSIS, CORE("events", "type%3DWarning") },
     { DIAGNOSIS | HISTORY, DIAGNOSIS | HISTORY, CORE("pods", "status.phase%3DSucceeded") },
     { DIAGNOSIS | HOLDS | HISTORY, DIAGNOSIS | HISTORY, CORE("pods", "status.phase%3DFailed") },
@@ -143,6 +148,11 @@ static bool adds_objects(const struct mst_args *args)
             strcmp(args->given.v[i].flag->name, "nodes") == 0)
             return true;
     return false;
+}
+
+bool mst_live_asks_what_if(const struct mst_args *args)
+{
+    return adds_objects(args) || mst_args_has(args, "queues") || mst_args_has(args, "reclaim");
 }
 
 static void add_extras(struct mst_live *live, unsigned purposes, struct mst_snapshot_options *to)
@@ -181,6 +191,26 @@ static void add_extras(struct mst_live *live, unsigned purposes, struct mst_snap
     to->extra_count = n;
 }
 
+static unsigned purposes_of(const struct mst_live *live, const struct mst_args *args)
+{
+    unsigned purposes = live->confined ? CONFINED : SETTINGS;
+    purposes |= live->shows_holds ? HOLDS : 0U;
+    purposes |= live->diagnoses ? DIAGNOSIS : 0U;
+    purposes |= live->wants_history ? HISTORY : 0U;
+    purposes |= live->publishes ? PUBLISHING : 0U;
+    return purposes | (adds_objects(args) ? ADDITIONS : 0U);
+}
+
+/* Returns the one namespace that the command is about, or an absent span. */
+static struct mst_str namespace_of(const struct mst_live *live, const struct mst_args *args)
+{
+    struct mst_explain_target target = { 0 };
+    if (mst_args_has(args, "all-namespaces"))
+        return MST_STR_NONE;
+    (void)mst_explain_target_read(args, live->connection.namespace_, &target);
+    return target.ns;
+}
+
 void mst_live_list(struct mst_live *live, const struct mst_args *args,
                    void (*done)(void *ctx, const struct mst_err *err), void *ctx)
 {
@@ -189,14 +219,13 @@ void mst_live_list(struct mst_live *live, const struct mst_args *args,
     };
     mst_snapshot_free(live->snapshot);
     mst_arena_reset(&live->arena);
-    add_extras(live,
-               ALWAYS | (live->shows_holds ? HOLDS : 0U) | (live->diagnoses ? DIAGNOSIS : 0U) |
-                   (live->wants_history ? HISTORY : 0U) | (adds_objects(args) ? ADDITIONS : 0U),
-               &options);
+    add_extras(live, purposes_of(live, args), &options);
+    options.confined = live->confined;
+    options.ns = live->confined ? namespace_of(live, args) : MST_STR_NONE;
     live->snapshot = mst_snapshot_new(&options);
 }
 
-static int list_all(struct mst_live *live, const struct mst_args *args)
+static bool list_once(struct mst_live *live, const struct mst_args *args, struct mst_err *err)
 {
     struct reading r = { .live = live };
     mst_live_list(live, args, on_done, &r);
@@ -208,10 +237,29 @@ static int list_all(struct mst_live *live, const struct mst_args *args)
     event_base_dispatch(live->loop);
     event_free(r.timer);
     mst_status_line_done(&r.progress);
-    if (!r.failed)
+    *err = r.err;
+    return !r.failed;
+}
+
+static int list_all(struct mst_live *live, const struct mst_args *args)
+{
+    struct mst_err err, ignored;
+    if (list_once(live, args, &err))
         return MST_EXIT_OK;
+    const char *denied = mst_snapshot_denied(live->snapshot);
+    live->confined = denied && live->may_confine && !mst_live_asks_what_if(args);
+    if (live->confined && list_once(live, args, &ignored)) {
+        const struct mst_str ns = namespace_of(live, args);
+        mst_print_error("muster: you may not list the cluster's %s, so this answer comes from the "
+                        "objects and Events of %s%.*s\n",
+                        denied, ns.n ? "namespace " : "the namespaces", MST_ARG(ns));
+        return MST_EXIT_OK;
+    }
     mst_print_error("muster %s: %.*s: %s\n", args->command->name, MST_ARG(live->connection.server),
-                    r.err.text);
+                    err.text);
+    if (denied)
+        mst_print_error("The chart's ClusterRole muster-reader has all such rules. Without it, use "
+                        "muster jobs -n NAMESPACE or kubectl describe job NAME.\n");
     return MST_EXIT_FAILED;
 }
 

@@ -43,6 +43,9 @@ struct mst_live {
     bool shows_holds;   /* Failed pods are read, because one may carry a restart hold. */
     bool wants_history; /* All finished pods are read. */
     bool watches;       /* likewise: connections that fall silent are probed and closed */
+    bool publishes;     /* likewise: the Events ExpectedStart are read */
+    bool may_confine;   /* likewise: the command can answer from one namespace, without nodes */
+    bool confined;      /* The cluster may not be listed, so that is what was read. */
     int64_t read_s;     /* the server's time when `snapshot` was read */
     struct mst_connection connection;
     struct event_base *loop;
@@ -64,6 +67,9 @@ void mst_live_list(struct mst_live *live, const struct mst_args *args,
 /* Only the first step of mst_live_read: the loop and the client, without any request. */
 int mst_live_connect(struct mst_live *live, const struct mst_args *args, const struct mst_log *log);
 void mst_live_done(struct mst_live *live);
+
+/* Whether the flags add objects to the cluster, or change its queues. */
+bool mst_live_asks_what_if(const struct mst_args *args);
 
 /* By MST_NAMESPACE_FLAGS; without one of them the context's, or all when no cluster was read. */
 struct mst_ns_scope mst_scope_of(const struct mst_live *live, const struct mst_args *args);

@@ -210,7 +210,8 @@ static int load_files(struct mst_setup *setup, const struct mst_args *args)
     }
     if (ok && args->command != &mst_command_doctor) /* which lists them as findings */
         mst_markers_warn(&setup->scenario, setup->configured, &setup->diags);
-    if (ok && args->command != &mst_command_status) /* status does not look at nodes */
+    const bool needs_nodes = args->command != &mst_command_status && !setup->live.confined;
+    if (ok && needs_nodes)
         mst_check_node_capacity(&setup->scenario, &setup->diags);
     const struct mst_str empty = mst_no_pods_warning(&setup->scenario, &setup->diags.arena);
     if (ok && empty.n && !setup->nodes_suffice && args->command != &mst_command_doctor)
@@ -246,7 +247,8 @@ int mst_setup_load(struct mst_setup *setup, const struct mst_args *args, bool by
     int code = load_files(setup, args);
     if (!code && !setup->configured)
         mst_name_profiles(&setup->config, &setup->registry, &setup->scenario, &setup->config_text);
-    code = code ? code : mst_setup_queues_apply(setup, args);
+    if (!code && !setup->live.confined)
+        code = mst_setup_queues_apply(setup, args);
     if (setup->no_extenders) /* The step above may have read the configuration again. */
         setup->config.extenders.n = 0;
     return code;

@@ -74,9 +74,10 @@ struct mst_setup {
     struct mst_syms *syms;
     struct mst_registry registry;
     struct mst_config config;
-    bool queues_use_pools;      /* The file of --queues does. */
-    bool configured;            /* --config was given */
-    bool no_extenders;          /* Loading removes them from `config`. */
+    bool queues_use_pools;                 /* The file of --queues does. */
+    const struct mst_value *queues_config; /* from the chart's values in --queues, or NULL */
+    bool configured;                       /* --config was given */
+    bool no_extenders;                     /* Loading removes them from `config`. */
     struct mst_buf config_text; /* the file of --config, or name_profiles.h; p == NULL: none */
     struct mst_log log;
     const int64_t *now_ns; /* virtual time for the log, once there is a run; may be NULL */

@@ -58,6 +58,22 @@ static void apply_values(struct mst_setup *setup, bool with_list)
     mst_doc_write(mst_doc_of(&a, values), &(struct mst_json_writer){ .out = text });
 }
 
+/* Replaces the chart's values by their list of queues. Returns false if they are invalid. */
+static bool unwrap_values(struct mst_setup *setup, struct mst_buf *text)
+{
+    struct mst_arena *a = &setup->scenario.arena;
+    const struct mst_value *values = mst_chart_values(mst_arena_str(a, mst_buf_span(text)), a);
+    const struct mst_value *list = mst_value_at(values, "queues.list");
+    if (!list)
+        return true;
+    setup->queues_config = mst_chart_config(values, false, a, &setup->diags);
+    mst_setup_show_diags(setup);
+    text->n = 0;
+    mst_doc_write(mst_doc_of(a, list), &(struct mst_json_writer){ .out = text });
+    setup->diags.file = mst_arena_printf(a, "%.*s (queues.list)", MST_ARG(setup->diags.file));
+    return setup->queues_config != NULL;
+}
+
 int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args)
 {
     const char *path = mst_setup_queues_file(args);
@@ -81,6 +97,8 @@ int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args)
                                err.text);
     setup->diags.file = mst_str_of(path);
     setup->diags.object = MST_STR_NONE;
+    if (!unwrap_values(setup, &text))
+        return MST_EXIT_BAD_INPUT;
     struct mst_team_tree *tree =
         mst_team_document_read(setup->syms, mst_buf_span(&text), &setup->diags);
     mst_setup_show_diags(setup);
@@ -272,6 +290,8 @@ static int configure(struct mst_setup *setup, const struct mst_args *args)
               &arena);
     mst_assert(root); /* it was read before */
     struct mst_doc *queues = take_argument(root);
+    if (setup->queues_config)
+        queues = take_argument(mst_doc_of(&arena, setup->queues_config));
     queues = queues ? queues : observed ? observed : mst_doc_new(&arena, MST_OBJECT);
     if (source)
         mst_doc_set_str(&arena, queues, "source", mst_str_of(source));

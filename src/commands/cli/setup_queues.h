@@ -13,9 +13,9 @@
     { .name = "queues",                                                                            \
       .arg = "FILE|SOURCE",                                                                        \
       .file = true,                                                                                \
-      .help = "apply team queues: those of a queues.yaml, or the input's from the source\n"        \
-              "ConfigMap, Volcano or KAI; none turns them off (default: as configured,\n"          \
-              "or else as the input shows)" },                                                     \
+      .help = "apply team queues: those of a queues.yaml or the chart's values.yaml, or the\n"     \
+              "input's from the source ConfigMap, Volcano or KAI; none turns them off\n"           \
+              "(default: as configured, or else as the input shows)" },                            \
         { .name = "scheduler-namespace",                                                           \
           .arg = "NAMESPACE",                                                                      \
           .help = "where the cluster's scheduler has its Lease and its queues (default "           \

@@ -7,8 +7,7 @@
 #include "manifest/job_names.h"
 #include "view/table.h"
 
-/* Returns what blocks the job before its team queue, or NULL. */
-static const struct mst_hold *blocker_of(struct mst_diagnosis *d, const struct mst_start *start)
+const struct mst_hold *mst_start_blocker(struct mst_diagnosis *d, const struct mst_start *start)
 {
     const struct mst_ref entity = mst_start_entity(start, d->cluster);
     const struct mst_hold *hold = entity.row == MST_ROW_NONE ? NULL : mst_hold_of_entity(d, entity);
@@ -21,7 +20,7 @@ static void add_podless(struct mst_diagnosis *d, const bool *listed, struct mst_
     for (uint32_t i = 0; i < d->holds.n; i++) {
         const struct mst_hold *hold = &d->holds.v[i];
         if (listed[i] || hold->layer >= MST_LAYER_TEAM_QUEUE || hold->deliberate || hold->dormant ||
-            !mst_scope_has(&list->scope, hold->ns))
+            !mst_scope_has_job(&list->scope, hold->ns, hold->job))
             continue;
         list->jobs.v[list->jobs.n++] = (struct mst_listed_job){
             { .ns = hold->ns, .job = hold->job, .queue = hold->queue, .at_ns = MST_NEVER },
@@ -40,10 +39,10 @@ struct mst_forecast_list mst_forecast_list(struct mst_diagnosis *d, struct mst_s
     list.jobs.v = MST_NEW_N(arena, struct mst_listed_job, all.n + d->holds.n + 1);
     for (uint32_t i = 0; i < 2 * all.n; i++) { /* The first round takes those with a time. */
         const struct mst_start *start = all.v[i < all.n ? i : i - all.n];
-        const struct mst_hold *hold = blocker_of(d, start);
+        const struct mst_hold *hold = mst_start_blocker(d, start);
         const bool timed = !hold && start->at_ns != MST_NEVER;
         const struct mst_hold *of_job = mst_hold_of_job(d, start->ns, start->job);
-        if (timed != (i < all.n) || !mst_scope_has(scope, start->ns))
+        if (timed != (i < all.n) || !mst_scope_has_job(scope, start->ns, start->job))
             continue;
         struct mst_listed_job *job = &list.jobs.v[list.jobs.n++];
         job->start = *start;
@@ -120,7 +119,9 @@ void mst_forecast_list_print(const struct mst_forecast_list *list, bool wide, bo
     };
     struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
     if (!list->jobs.n) {
-        if (list->scope.all)
+        if (list->scope.job.n)
+            mst_buf_printf(out, "%.*s does not wait\n", MST_ARG(list->scope.job));
+        else if (list->scope.all)
             mst_buf_text(out, "no job waits\n");
         else
             mst_buf_printf(out, "no job waits in namespace %.*s; -A looks in all\n",

@@ -125,6 +125,14 @@ static void add_blocker(struct mst_group_status *group, const struct mst_hold *h
         group->blocker = hold;
 }
 
+static bool is_selected(const struct counting *c, mst_sym ns, struct mst_str pod)
+{
+    if (!c->scope->job.n)
+        return true;
+    const uint32_t index = mst_facts_find(&c->list->diagnosis->facts, ns, pod);
+    return index != UINT32_MAX && c->scope->pods[index];
+}
+
 static void assign_pod(struct counting *c, uint32_t id, const struct mst_pod *pod)
 {
     struct mst_status_list *list = c->list;
@@ -132,10 +140,11 @@ static void assign_pod(struct counting *c, uint32_t id, const struct mst_pod *po
     if (!mst_scope_has(c->scope, ns))
         return;
     const bool waits = is_waiting(mst_gangs_state_of(&c->gangs, pod));
-    list->pending += waits;
+    const bool selected = is_selected(c, pod->meta.namespace_, pod->meta.name);
+    list->pending += waits && selected;
     const struct mst_str name = mst_gang_listing_group(&c->adapted, id, pod);
     if (!name.n) {
-        if (waits)
+        if (waits && selected)
             count_lone(c, pod, c->holds.v[id]);
         return;
     }
@@ -143,6 +152,7 @@ static void assign_pod(struct counting *c, uint32_t id, const struct mst_pod *po
         group_of(c, false, ns, pod->spec.group_name)->yielded = true;
     add_member(c, group_of(c, false, ns, name), pod);
     add_blocker(group_of(c, false, ns, name), c->holds.v[id]);
+    group_of(c, false, ns, name)->selected |= selected;
 }
 
 /* It may outlive its group, which is then not missing. */
@@ -420,13 +430,42 @@ static void count_pods(struct counting *c)
     mst_gang_listing_done(&c->adapted);
 }
 
-/* With gate WorkloadWithJob, the Job of a label gang also has a basic PodGroup. */
-static void drop_yielded(struct mst_status_list *list)
+static void group_done(struct mst_group_status *group)
 {
+    mst_vec_done(&group->nodes);
+    mst_vec_done(&group->accelerator_rows);
+}
+
+/* A tree is judged as a whole, so one selected group selects the others. */
+static void select_trees(struct counting *c)
+{
+    for (bool changed = true; changed;) {
+        changed = false;
+        MST_EACH_ITEM (group, c->list->groups) {
+            if (!group->object || !group->object->u.group.spec.parent.n)
+                continue;
+            struct mst_group_status *parent =
+                group_of(c, true, group->ns, group->object->u.group.spec.parent);
+            changed |= parent->selected != group->selected;
+            parent->selected = group->selected = parent->selected || group->selected;
+        }
+    }
+}
+
+/* With gate WorkloadWithJob, the Job of a label gang also has a basic PodGroup, which yields. */
+static void drop_hidden(struct counting *c)
+{
+    struct mst_status_list *list = c->list;
     uint32_t kept = 0;
-    for (uint32_t i = 0; i < list->groups.n; i++)
-        if (!list->groups.v[i].yielded || mst_gang_present(&list->groups.v[i].gang))
-            list->groups.v[kept++] = list->groups.v[i];
+    if (c->scope->job.n)
+        select_trees(c);
+    MST_EACH_ITEM (group, list->groups) {
+        const bool yields = group->yielded && !mst_gang_present(&group->gang);
+        if (yields || (c->scope->job.n && !group->selected))
+            group_done(group);
+        else
+            list->groups.v[kept++] = *group;
+    }
     list->groups.n = kept;
 }
 
@@ -498,7 +537,7 @@ static void finish(struct counting *c)
 {
     struct mst_status_list *list = c->list;
     count_pods(c);
-    drop_yielded(list);
+    drop_hidden(c);
     arrange(c);
     mst_map_done(&c->ids);
     mst_map_done(&c->lone);
@@ -533,9 +572,9 @@ static void finish(struct counting *c)
     mst_gangs_done(&c->gangs);
 }
 
-static void collect_teams(struct mst_status_list *list, const struct mst_run *run,
-                          const struct mst_ns_scope *scope)
+static void collect_teams(const struct counting *counting, const struct mst_run *run)
 {
+    struct mst_status_list *list = counting->list;
     const struct mst_cluster *c = mst_engine_cluster(run->engine);
     const mst_share_positions all = list->diagnosis->positions;
     list->teams = mst_queues_view_of(run->engine, run->options.config, &list->arena);
@@ -549,7 +588,8 @@ static void collect_teams(struct mst_status_list *list, const struct mst_run *ru
             .queue = list->teams.report.queues.v[all.v[i].leaf].name,
             .place = all.v[i],
         };
-        if (mst_scope_has(scope, job.ns))
+        const struct mst_pod_row *pod = &c->pods.v[group ? mst_tree_first_pod(c, row) : row];
+        if (mst_scope_has(counting->scope, job.ns) && is_selected(counting, pod->ns, pod->name))
             list->waiting.v[list->waiting.n++] = job;
     }
 }
@@ -581,7 +621,7 @@ void mst_status_collect_facts(struct mst_status_list *list, struct mst_diagnosis
     list->diagnosis = d;
     list->levels = list->run ? mst_run_levels(list->run) : NULL;
     if (d->options.run)
-        collect_teams(list, d->options.run, scope);
+        collect_teams(&c, d->options.run);
     mst_gang_listing_init(&c.adapted, list->syms, mst_spark_executors,
                           server->scenario->queue_kind != MST_KIND_UNKNOWN, &list->arena);
     c.gangs = (struct mst_gangs){ .syms = list->syms, .arena = &list->arena };
@@ -595,7 +635,8 @@ void mst_status_collect_facts(struct mst_status_list *list, struct mst_diagnosis
     finish(&c);
     for (uint32_t i = 0; i < d->holds.n; i++) {
         const struct mst_hold *hold = &d->holds.v[i];
-        if (!hold->dormant && hold->layer != MST_LAYER_GATES && mst_scope_has(scope, hold->ns))
+        if (!hold->dormant && hold->layer != MST_LAYER_GATES &&
+            mst_scope_has_job(scope, hold->ns, hold->job))
             mst_vec_push(&list->blocked, hold);
     }
     collect_starts(list, scope);
@@ -622,10 +663,8 @@ void mst_status_collect(struct mst_status_list *list, struct mst_scenario *scena
 
 void mst_status_done(struct mst_status_list *list)
 {
-    for (uint32_t i = 0; i < list->groups.n; i++) {
-        mst_vec_done(&list->groups.v[i].nodes);
-        mst_vec_done(&list->groups.v[i].accelerator_rows);
-    }
+    MST_EACH_ITEM (group, list->groups)
+        group_done(group);
     mst_vec_done(&list->groups);
     mst_vec_done(&list->queues);
     mst_vec_done(&list->blocked);

@@ -23,6 +23,7 @@ struct mst_group_status {
     const struct mst_object *object; /* NULL: pods or groups name it, but it is not there */
     struct mst_str ns, name;
     bool composite;
+    bool selected;        /* The job of the scope has pods in this group or below. */
     bool yielded;         /* a pod that names it belongs to an adapted gang instead */
     int64_t gang_min;     /* See mst_gang_jobs_min. */
     struct mst_gang gang; /* its pods, at any depth */

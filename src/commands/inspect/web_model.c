@@ -3,6 +3,7 @@
  */
 #include "inspect/web_model.h"
 
+#include "inspect/job_list.h"
 #include "inspect/report_internal.h"
 #include "inspect/status.h"
 #include "inspect/web_json.h"
@@ -247,6 +248,16 @@ static void status_json(const struct mst_web_model *m, struct mst_diagnosis *dia
     mst_status_done(&list);
 }
 
+/* The page takes causes and starts from `causes` and `status`. */
+static void job_list_json(struct mst_diagnosis *diagnosis, struct mst_json_writer *w)
+{
+    struct mst_job_list list;
+    mst_job_list_init(&list, diagnosis);
+    mst_jw_key(w, "jobList");
+    mst_job_list_json(&list, w);
+    mst_job_list_done(&list);
+}
+
 void mst_web_model_json(const struct mst_web_model *m, struct mst_buf *out)
 {
     static const char *const modes[] = { "cluster", "files", "simulation" };
@@ -274,6 +285,7 @@ void mst_web_model_json(const struct mst_web_model *m, struct mst_buf *out)
     nodes_json(m, &w);
     resources_json(m->history, &w);
     status_json(m, diagnosis, &w);
+    job_list_json(diagnosis, &w);
     tracks_json(m, &w);
     mst_web_pending_json(m, diagnosis, &w);
     mst_jw_object_end(&w);

@@ -88,6 +88,10 @@ struct mst_failure_event *mst_evidence_add_event(struct mst_evidence *evidence,
              : pod && mst_str_is(e.reason, "FailedScheduling") ? MST_SAID_UNSCHEDULED
              : e.failed                                        ? MST_SAID_WARNING
                                                                : MST_SAID_NORMAL;
+    if (!e.failed && mst_str_is(e.reason, "WaitingToStart"))
+        e.said = MST_SAID_WAITS;
+    if (!e.failed && mst_str_is(e.reason, MST_REASON_EXPECTED_START))
+        e.said = MST_SAID_START;
     return add(evidence, syms, subject, e);
 }
 

@@ -11,6 +11,7 @@
 #include "base/map.h"
 
 #define MST_AUTOSCALER_STATUS_NAME "cluster-autoscaler-status"
+#define MST_REASON_EXPECTED_START "ExpectedStart"
 /* A snapshot marks its Events with this annotation: an object that it lacks has been deleted. */
 #define MST_ANN_LISTED "scheduling.muster/listed"
 
@@ -21,6 +22,8 @@ enum {
     MST_SAID_WARNING = 1 << 2,     /* It is any other Warning. */
     MST_SAID_CONDITION = 1 << 3,
     MST_SAID_NORMAL = 1 << 4,
+    MST_SAID_WAITS = 1 << 5, /* muster's scheduler says why a workload waits. */
+    MST_SAID_START = 1 << 6, /* A forecast says when it starts. */
 };
 
 struct mst_failure_event {

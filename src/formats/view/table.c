@@ -97,6 +97,69 @@ void mst_table_addf(struct mst_table *table, mst_style style, const char *format
     mst_free(text);
 }
 
+static uint32_t gap_of(const struct mst_table *table)
+{
+    return table->gap ? table->gap : 3;
+}
+
+/* The caller frees the result. */
+static uint32_t *widths_of(const struct mst_table *table)
+{
+    const uint32_t columns = table->column_count;
+    mst_assert(columns && table->cells.n % columns == 0);
+    uint32_t *widths = mst_calloc(columns, sizeof(uint32_t));
+    for (uint32_t i = 0; i < columns; i++)
+        widths[i] = width_of(mst_str_of(table->columns[i].title));
+    for (uint32_t i = 0; i < table->cells.n; i++)
+        widths[i % columns] = MST_MAX(widths[i % columns], width_of(table->cells.v[i].text));
+    return widths;
+}
+
+/* The jobs of a sweep differ only at the end of their names. */
+static struct mst_str cut_middle(struct mst_arena *arena, struct mst_str text, uint32_t max)
+{
+    if (width_of(text) <= max)
+        return text;
+    const uint32_t kept = (max - 3) / 2;
+    struct mst_str tail = { text.p + text.n, 0 };
+    while (width_of(tail) < kept)
+        tail = (struct mst_str){ tail.p - 1, tail.n + 1 };
+    return mst_arena_printf(arena, "%s%.*s", cut(arena, text, max - kept).p, MST_ARG(tail));
+}
+
+/* Returns the column that is widest for its weight and can shrink, or the number of columns. */
+static uint32_t roomiest(const struct mst_table *table, const uint32_t *widths,
+                         const uint32_t *weights)
+{
+    enum { WIDTH_MIN = 9 };
+    uint32_t best = table->column_count;
+    for (uint32_t i = 0; i < table->column_count; i++) {
+        if (!weights[i] || widths[i] <= WIDTH_MIN || widths[i] <= strlen(table->columns[i].title))
+            continue;
+        if (best == table->column_count || widths[i] * weights[best] > widths[best] * weights[i])
+            best = i;
+    }
+    return best;
+}
+
+void mst_table_fit(struct mst_table *table, uint32_t width, const uint32_t *weights)
+{
+    const uint32_t columns = table->column_count;
+    uint32_t *widths = widths_of(table);
+    uint32_t total = (columns - 1) * gap_of(table);
+    for (uint32_t i = 0; i < columns; i++)
+        total += widths[i];
+    for (uint32_t i; total > width && (i = roomiest(table, widths, weights)) < columns; total--)
+        widths[i]--;
+    for (uint32_t i = 0; i < table->cells.n; i++) {
+        struct mst_str *text = &table->cells.v[i].text;
+        const uint32_t column = i % columns;
+        *text = column + 1 == columns ? cut(&table->arena, *text, widths[column])
+                                      : cut_middle(&table->arena, *text, widths[column]);
+    }
+    mst_free(widths);
+}
+
 struct layout {
     const struct mst_table *table;
     uint32_t *widths;
@@ -113,7 +176,7 @@ static void print_cell(const struct layout *layout, uint32_t column, const struc
         mst_buf_printf(out, "%*s", (int)pad, "");
     mst_styled(out, layout->colours, cell->style, cell->text);
     if (!last)
-        mst_buf_printf(out, "%*s", (int)((right ? 0 : pad) + 3), "");
+        mst_buf_printf(out, "%*s", (int)((right ? 0 : pad) + gap_of(layout->table)), "");
     else
         mst_buf_char(out, '\n');
 }
@@ -121,15 +184,7 @@ static void print_cell(const struct layout *layout, uint32_t column, const struc
 void mst_table_print(const struct mst_table *table, bool colours, struct mst_buf *out)
 {
     uint32_t columns = table->column_count;
-    mst_assert(columns && table->cells.n % columns == 0);
-    struct layout layout = { .table = table,
-                             .colours = colours,
-                             .widths = mst_calloc(columns, sizeof(uint32_t)) };
-    for (uint32_t i = 0; i < columns; i++)
-        layout.widths[i] = width_of(mst_str_of(table->columns[i].title));
-    for (uint32_t i = 0; i < table->cells.n; i++)
-        layout.widths[i % columns] =
-            MST_MAX(layout.widths[i % columns], width_of(table->cells.v[i].text));
+    struct layout layout = { .table = table, .colours = colours, .widths = widths_of(table) };
     for (uint32_t i = 0; i < columns; i++)
         print_cell(&layout, i,
                    &(struct mst_cell){ mst_str_of(table->columns[i].title), MST_STYLE_BOLD }, out);

@@ -13,7 +13,7 @@ static const char keys[] =
     MAPS " " LISTS
          " mode profile adoptNamespaces enabled image imagePullSecrets architectures verbosity "
          "provisioningRBAC replicas priorityClassName resources nodeSelector tolerations affinity "
-         "podAnnotations podSecurityContext flowSchema priorityQuota monitoring global";
+         "podAnnotations podSecurityContext flowSchema priorityQuota monitoring forecast global";
 
 const struct mst_value *mst_chart_values(struct mst_str text, struct mst_arena *arena)
 {

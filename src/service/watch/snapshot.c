@@ -50,6 +50,7 @@ struct mst_snapshot {
     MST_VEC(struct mst_snapshot_list) answered;
     MST_VEC(struct mst_str) notes;
     struct mst_snapshot_stats stats;
+    const char *denied;
     bool over;
 };
 
@@ -359,7 +360,10 @@ static void refused(struct list *list, const struct mst_reply *reply)
     const bool absent = reply->status == 404, denied = reply->status == 403;
     /* The core group fails only with the whole server. */
     const bool failing = reply->status >= 500 && *info_of(list)->group;
-    if (!info_of(list)->optional || (!absent && !denied && !failing)) {
+    const bool confined = list->snapshot->options.confined;
+    const bool optional = confined ? list->kind != MST_KIND_POD : info_of(list)->optional;
+    if (!optional || (!absent && !denied && !failing)) {
+        list->snapshot->denied = denied ? info_of(list)->plural : NULL;
         explain(list, reply, &err);
         end(list->snapshot, &err);
         return;
@@ -374,7 +378,7 @@ static void refused(struct list *list, const struct mst_reply *reply)
     list->availability = failing  ? MST_API_NOT_LISTED
                          : denied ? MST_API_FORBIDDEN
                                   : MST_API_NOT_SERVED;
-    if (failing || (denied && !list->quiet))
+    if (failing || (denied && !list->quiet && !confined))
         note_refusal(list, reply);
     list_is_done(list);
 }
@@ -421,6 +425,12 @@ static void ask(struct list *list)
     const struct mst_kind_info *f = info_of(list);
     MST_AUTO(mst_buf) path = { 0 };
     mst_snapshot_path(f, f->versions[list->version_i], &path);
+    if (list->snapshot->options.ns.n && (f->namespaced || list->kind == MST_KIND_UNKNOWN)) {
+        path.n -= strlen(f->plural);
+        mst_buf_text(&path, "namespaces/");
+        add_escaped(&path, list->snapshot->options.ns);
+        mst_buf_printf(&path, "/%s", f->plural);
+    }
     mst_buf_printf(&path, "?limit=%d", PAGE);
     if (f->query)
         mst_buf_printf(&path, "&%s", f->query);
@@ -473,7 +483,8 @@ struct mst_snapshot *mst_snapshot_new(const struct mst_snapshot_options *options
     struct mst_snapshot *s = mst_calloc(1, sizeof(*s));
     s->options = *options;
     MST_EACH_KIND (kind)
-        if (mst_kind_info(kind)->fetch != MST_FETCH_NEVER)
+        if (mst_kind_info(kind)->fetch != MST_FETCH_NEVER &&
+            !(options->confined && kind == MST_KIND_NODE))
             mst_vec_push(&s->lists,
                          (struct list){ .snapshot = s, .info = mst_kind_info(kind), .kind = kind });
     for (uint32_t i = 0; i < options->extra_count; i++)
@@ -555,6 +566,11 @@ const struct mst_str *mst_snapshot_notes(const struct mst_snapshot *s, uint32_t 
 {
     *ret_count = s->notes.n;
     return s->notes.v;
+}
+
+const char *mst_snapshot_denied(const struct mst_snapshot *s)
+{
+    return s->denied;
 }
 
 struct mst_snapshot_stats mst_snapshot_stats_of(const struct mst_snapshot *s)

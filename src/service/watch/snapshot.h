@@ -28,6 +28,9 @@ struct mst_snapshot_options {
     const struct mst_kind_info *extra;
     uint32_t extra_count;
     uint32_t quiet_count; /* so many of them, from the first, get no note if they are forbidden */
+    /* For a reader with few rights: only pods are required, and nodes are not listed. */
+    bool confined;
+    struct mst_str ns;    /* With `confined`: the one namespace to list; absent: all. Borrowed. */
     int64_t retry_min_ms; /* before a question is asked again; doubled each time; 0: 500 */
     /*
      * Everything is there, or `err` says why not. What was not listed since it is not served or
@@ -67,6 +70,9 @@ void mst_snapshot_add(struct mst_snapshot *snapshot, struct mst_snapshot_documen
 void mst_snapshot_add_page(struct mst_snapshot *snapshot, const char *plural, uint32_t index,
                            struct mst_str text);
 void mst_snapshot_add_note(struct mst_snapshot *snapshot, struct mst_str note);
+
+/* Returns the plural of the required kind whose refusal with 403 has ended the list, or NULL. */
+const char *mst_snapshot_denied(const struct mst_snapshot *snapshot);
 
 struct mst_snapshot_stats {
     uint64_t objects, bytes;

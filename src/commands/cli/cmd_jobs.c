@@ -1,0 +1,100 @@
+/*
+ * cmd_jobs.c - muster jobs: one row for each job that runs or waits.
+ */
+#include "cli/job_view.h"
+#include "cli/watch.h"
+
+static bool any_waits(const struct mst_job_list *list)
+{
+    MST_EACH_ITEM (row, list->rows)
+        if (row->waiting)
+            return true;
+    return false;
+}
+
+static int answer(struct mst_job_view *view)
+{
+    const struct mst_job_filter filter = { .scope = view->scope,
+                                           .team = mst_args_text(view->args, "team", NULL),
+                                           .user = mst_args_text(view->args, "user", NULL) };
+    const bool has_nodes = mst_engine_cluster(view->run.engine)->nodes.count > 0;
+    if (filter.team && !mst_share_is_on(view->run.engine))
+        return mst_usage_error(view->args->command,
+                               "flag --team: there are no team queues, or you may not read them; "
+                               "select a namespace with -n");
+    mst_job_list_filter(&view->list, &filter);
+    if (!has_nodes)
+        mst_job_list_read_events(&view->list);
+    else if (any_waits(&view->list))
+        mst_job_list_forecast(&view->list, mst_diagnosis_starts(&view->diagnosis));
+    else
+        mst_job_list_sort(&view->list);
+    return mst_job_view_print(view);
+}
+
+static int run_once(const struct mst_args *args)
+{
+    struct mst_setup setup;
+    const bool valid = mst_setup_init(&setup, args);
+    setup.live.may_confine = true;
+    const int code = valid ? mst_job_view_answer(&setup, args, answer) : MST_EXIT_BAD_INPUT;
+    mst_setup_done(&setup);
+    return code;
+}
+
+static int run(const struct mst_args *args)
+{
+    return mst_scope_check(args) ? mst_watch(args, run_once) : MST_EXIT_BAD_INPUT;
+}
+
+static const struct mst_flag flags[] = {
+    MST_NAMESPACE_FLAGS,
+    { .name = "team",
+      .arg = "NAME",
+      .help = "only the jobs of this team queue and those below it" },
+    { .name = "user",
+      .letter = 'u',
+      .arg = "NAME",
+      .help = "only the jobs of this user: the label scheduling.muster/user, or else the\n"
+              "namespace" },
+    MST_WATCH_FLAGS,
+    { .name = "output",
+      .letter = 'o',
+      .arg = "FORMAT",
+      .values = "table|wide|json",
+      .help = "output format (default table); wide adds pods, priority, the time of the\n"
+              "start and what it waits for, and cuts no text" },
+    MST_SETUP_FLAGS,
+};
+
+const struct mst_command mst_command_jobs = {
+    .name = "jobs",
+    .summary = "list the jobs that run or wait, with their places and expected starts",
+    .usage = "[JOB] [-n NAMESPACE|-A] [flags]",
+    .about =
+        "Prints one row for each unfinished job. JOB selects one: train, job/train or job train.\n"
+        "\n"
+        "  GPUS   in use, or asked for; 8+24 means that 8 are in use and 24 more are awaited\n"
+        "  STATE  Running, Ending, Starting, Failing, Partial, Waiting or Suspended\n"
+        "  TIME   how long the job has run, or waited\n"
+        "  PLACE  its place in the line of its team, or of the cluster\n"
+        "  START  the wait that remains if no other job arrives (see muster forecast)\n"
+        "  CAUSE  why it waits; muster explain JOB has the details and remedies\n"
+        "\n"
+        "If you may read only your namespace, places, starts and causes come from its Events.\n"
+        "Nothing is written to the cluster.\n"
+        "\n"
+        "Exit code 0: success, also while jobs wait. 2: invalid input, or no such job. 1: the\n"
+        "cluster is unreachable or denies access.",
+    .flags = flags,
+    .flag_count = MST_COUNT(flags),
+    .positional_max = 1,
+    .names_job = true,
+    .examples = "  muster jobs\n"
+                "  muster jobs train -w\n"
+                "  muster jobs -A --team vision\n"
+                "  muster jobs -A --user alice -o json\n"
+                "  muster jobs -f examples/busy-cluster\n",
+    .plugin = true,
+    .run = run,
+};

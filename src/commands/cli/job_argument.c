@@ -1,0 +1,104 @@
+/*
+ * job_argument.c - see job_argument.h.
+ */
+#include "cli/job_argument.h"
+
+#include "adapters/adapters.h"
+#include "manifest/job_names.h"
+
+static bool names_job(const struct mst_explain_target *t, const struct mst_job_row *row)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_str name = { t->name.p, strcspn(t->name.p, "+") };
+    const struct mst_str own = mst_job_own_name(row->job);
+    if (t->workload)
+        return mst_str_eq(row->job, mst_workload_argument(t->workload, name, &arena));
+    if (!t->bare && mst_str_has_prefix(row->job, "pod/") != (t->kind == MST_ENTITY_POD))
+        return false;
+    const char *colon = strchr(row->job.p, ':'); /* A foreign gang has its system as a prefix. */
+    return mst_str_eq(own, name) || (colon && mst_str_is(name, colon + 1));
+}
+
+static bool names_part(const struct mst_explain_target *t, const struct mst_job_list *list,
+                       const struct mst_job_row *row)
+{
+    MST_EACH_ITEM (index, row->pods) {
+        const struct mst_pod *pod = mst_job_list_pod(list, *index);
+        if (t->workload) {
+            if (mst_workload_owns(list->diagnosis->syms, t->workload, t->name, &pod->meta))
+                return true;
+            continue;
+        }
+        if ((t->bare || t->kind == MST_ENTITY_POD) && mst_str_eq(pod->meta.name, t->name))
+            return true;
+        if ((t->bare || t->kind == MST_ENTITY_GROUP) && mst_str_eq(pod->spec.group_name, t->name))
+            return true;
+    }
+    return false;
+}
+
+const char *mst_job_argument_hint(const struct mst_explain_target *target,
+                                  struct mst_job_list *list)
+{
+    MST_EACH_ITEM (row, list->rows)
+        if (!mst_str_eq(row->ns, target->ns) &&
+            (names_job(target, row) || names_part(target, list, row)))
+            return mst_arena_printf(&list->arena, "; did you mean -n %s?", row->ns.p).p;
+    return "";
+}
+
+typedef MST_LIST(const struct mst_job_row *) matches;
+
+/* The name of a job wins over that of a pod or group in another job. */
+static matches find(const struct mst_explain_target *target, struct mst_job_list *list,
+                    const struct mst_ns_scope *scope)
+{
+    matches found = { MST_NEW_N(&list->arena, const struct mst_job_row *, list->rows.n + 1), 0 };
+    MST_EACH_ITEM (row, list->rows)
+        if (mst_scope_has(scope, row->ns) && names_job(target, row))
+            found.v[found.n++] = row;
+    if (found.n)
+        return found;
+    MST_EACH_ITEM (row, list->rows)
+        if (mst_scope_has(scope, row->ns) && names_part(target, list, row))
+            found.v[found.n++] = row;
+    return found;
+}
+
+static int report_unknown(const struct mst_args *args, const struct mst_explain_target *target,
+                          struct mst_job_list *list, const struct mst_ns_scope *scope)
+{
+    if (scope->all)
+        mst_print_error("muster %s: no job \"%s\" runs or waits\n", args->command->name,
+                        args->words.v[0]);
+    else
+        mst_print_error("muster %s: no job \"%s\" runs or waits in namespace \"%.*s\"%s\n",
+                        args->command->name, args->words.v[0], MST_ARG(scope->ns),
+                        mst_job_argument_hint(target, list));
+    return MST_EXIT_BAD_INPUT;
+}
+
+int mst_job_argument_select(const struct mst_args *args, struct mst_job_list *list,
+                            struct mst_ns_scope *scope)
+{
+    struct mst_explain_target target = { 0 };
+    if (!args->words.n)
+        return MST_EXIT_OK;
+    if (!mst_explain_target_read(args, scope->ns, &target))
+        return MST_EXIT_BAD_INPUT;
+    if (target.qualified)
+        *scope = (struct mst_ns_scope){ .ns = target.ns };
+    const matches found = find(&target, list, scope);
+    if (!found.n)
+        return report_unknown(args, &target, list, scope);
+    const struct mst_job_row *row = found.v[0];
+    if (found.n > 1)
+        return mst_usage_error(args->command, "\"%s\" is ambiguous: choose %s -n %s, or %s -n %s",
+                               args->words.v[0], row->job.p, row->ns.p, found.v[1]->job.p,
+                               found.v[1]->ns.p);
+    bool *pods = MST_NEW_N(&list->arena, bool, list->diagnosis->server->served.n + 1);
+    MST_EACH_ITEM (index, row->pods)
+        pods[*index] = true;
+    *scope = (struct mst_ns_scope){ .ns = row->ns, .job = row->job, .pods = pods };
+    return MST_EXIT_OK;
+}

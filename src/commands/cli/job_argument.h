@@ -1,0 +1,22 @@
+/*
+ * job_argument.h - finds the job that a command line names, as "job/train", "job train" or "train".
+ */
+#ifndef MST_JOB_ARGUMENT_H
+#define MST_JOB_ARGUMENT_H
+
+#include "cli/explain_target.h"
+#include "inspect/job_list.h"
+
+/*
+ * Narrows `scope` to the job that the argument names, if there is an argument. A pod or a group
+ * stands for its job. The scope then borrows from the list.
+ *
+ * Returns  an exit code; an unknown or ambiguous name has been reported.
+ */
+int mst_job_argument_select(const struct mst_args *args, struct mst_job_list *list,
+                            struct mst_ns_scope *scope);
+/* Returns "; did you mean -n NAMESPACE?" if another namespace has such a job, or an empty text. */
+const char *mst_job_argument_hint(const struct mst_explain_target *target,
+                                  struct mst_job_list *list);
+
+#endif

@@ -1,0 +1,56 @@
+/*
+ * job_view.c - see job_view.h.
+ */
+#include "cli/job_view.h"
+
+#include "cli/job_argument.h"
+#include "view/table.h"
+
+static int answer_with_run(struct mst_job_view *v, int (*answer)(struct mst_job_view *view))
+{
+    mst_run_load(&v->run);
+    mst_diagnosis_init(&v->diagnosis,
+                       &(struct mst_diagnosis_options){ .run = &v->run,
+                                                        .now_s = v->setup->scenario.start_s,
+                                                        .forecasts = true });
+    mst_job_list_init(&v->list, &v->diagnosis);
+    v->scope = mst_scope_of(&v->setup->live, v->args);
+    int code = mst_job_argument_select(v->args, &v->list, &v->scope);
+    if (!code)
+        code = answer(v);
+    mst_job_list_done(&v->list);
+    mst_diagnosis_done(&v->diagnosis);
+    mst_run_done(&v->run);
+    v->setup->now_ns = NULL;
+    return code;
+}
+
+int mst_job_view_answer(struct mst_setup *setup, const struct mst_args *args,
+                        int (*answer)(struct mst_job_view *view))
+{
+    struct mst_job_view view = { .args = args, .setup = setup };
+    struct mst_extender_client *client = NULL;
+    if (!mst_explain_target_read(args, MST_STR_NONE, &(struct mst_explain_target){ 0 }))
+        return MST_EXIT_BAD_INPUT;
+    setup->live.diagnoses = true;
+    int code = mst_setup_load(setup, args, true);
+    if (!code)
+        code = mst_snapshot_run_init(&view.run, setup, args, &client);
+    if (!code)
+        code = answer_with_run(&view, answer);
+    mst_extender_client_free(client);
+    return code;
+}
+
+int mst_job_view_print(const struct mst_job_view *view)
+{
+    const char *format = mst_args_text(view->args, "output", "table");
+    MST_AUTO(mst_buf) out = { 0 };
+    if (strcmp(format, "json") == 0) {
+        mst_job_list_json(&view->list, &(struct mst_json_writer){ .out = &out, .indent = 2 });
+        mst_buf_char(&out, '\n');
+    } else {
+        mst_job_list_print(&view->list, strcmp(format, "wide") == 0, mst_colours_wanted(), &out);
+    }
+    return mst_print(&out);
+}

@@ -1,0 +1,64 @@
+/*
+ * watch.c - see watch.h.
+ */
+#include "cli/watch.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/time_text.h"
+
+#define DEFAULT_INTERVAL_NS (15 * MST_NS_PER_S)
+
+/* The first process of a container ignores the signals that it does not handle. */
+static void leave(int signal_number)
+{
+    (void)signal_number;
+    _exit(MST_EXIT_OK);
+}
+
+static bool reads_standard_input(const struct mst_args *args)
+{
+    MST_EACH_ITEM (given, args->given)
+        if (given->flag->file && strcmp(given->value, "-") == 0)
+            return true;
+    return false;
+}
+
+static void pause_for(int64_t ns)
+{
+    struct timespec left = { .tv_sec = ns / MST_NS_PER_S, .tv_nsec = ns % MST_NS_PER_S };
+    while (nanosleep(&left, &left) && errno == EINTR)
+        continue;
+}
+
+int mst_watch(const struct mst_args *args, int (*answer)(const struct mst_args *args))
+{
+    int64_t interval_ns = DEFAULT_INTERVAL_NS;
+    if (!mst_args_has(args, "watch") && mst_args_has(args, "interval"))
+        return mst_usage_error(args->command, "flag --interval: needs --watch");
+    if (!mst_args_has(args, "watch"))
+        return answer(args);
+    if (!mst_args_duration(args, "interval", &interval_ns))
+        return MST_EXIT_BAD_INPUT;
+    if (interval_ns < MST_NS_PER_S)
+        return mst_usage_error(args->command, "flag --interval: must be at least 1s");
+    if (reads_standard_input(args))
+        return mst_usage_error(args->command, "flag --watch: standard input can be read only "
+                                              "once; name a file or a cluster");
+    signal(SIGINT, leave);
+    signal(SIGTERM, leave);
+    const int code = answer(args);
+    if (code != MST_EXIT_OK && code != MST_EXIT_PENDING)
+        return code;
+    const bool yaml = strcmp(mst_args_text(args, "output", ""), "yaml") == 0;
+    while (!ferror(stdout)) {
+        pause_for(interval_ns);
+        fputs(yaml ? "---\n" : "\n", stdout);
+        (void)answer(args); /* The command has printed its error, and the next round may work. */
+    }
+    return MST_EXIT_FAILED;
+}

@@ -1,0 +1,331 @@
+/*
+ * job_list.c - gathers pods and holds into jobs, and gives each job its state.
+ */
+#include "inspect/job_list.h"
+
+#include "api/device_names.h"
+#include "base/sort.h"
+#include "cluster/tree.h"
+#include "codec/doc.h"
+#include "config/queue_args.h"
+#include "diagnosis/sums.h"
+#include "dra/cards.h"
+#include "effects/job_log.h"
+#include "inspect/gangs.h"
+#include "manifest/job_names.h"
+#include "share/users.h"
+#include "view/queue_print.h"
+
+struct gathering {
+    struct mst_job_list *list;
+    struct mst_diagnosis *d;
+    struct mst_engine *engine;
+    struct mst_gangs gangs;
+    struct mst_map rows; /* from "ns/job" to an index of the list */
+    mst_sym user_label;
+};
+
+const struct mst_pod *mst_job_list_pod(const struct mst_job_list *list, uint32_t index)
+{
+    return &mst_facts_object(&list->diagnosis->facts, index)->u.pod;
+}
+
+static struct mst_job_row *row_of(struct gathering *g, struct mst_str ns, struct mst_str job)
+{
+    struct mst_job_list *list = g->list;
+    MST_AUTO(mst_buf) key = { 0 };
+    uint64_t at = list->rows.n;
+    mst_buf_printf(&key, "%.*s/%.*s", MST_ARG(ns), MST_ARG(job));
+    if (!mst_map_get(&g->rows, mst_buf_span(&key), &at)) {
+        mst_map_set(&g->rows, mst_buf_span(&key), at);
+        mst_vec_push(&list->rows, (struct mst_job_row){ .ns = mst_arena_str(&list->arena, ns),
+                                                        .job = mst_arena_str(&list->arena, job),
+                                                        .entity = mst_pod_ref(MST_ROW_NONE) });
+    }
+    return &list->rows.v[at];
+}
+
+/* ---- pods ---- */
+
+static struct mst_str job_of(struct gathering *g, const struct mst_pod *pod, uint32_t pod_row)
+{
+    const struct mst_str job = mst_job_of_pod(g->d->scenario, &pod->meta);
+    if (job.n)
+        return job;
+    if (pod_row == MST_ROW_NONE)
+        return mst_arena_printf(&g->list->arena, "pod/%.*s", MST_ARG(pod->meta.name));
+    const struct mst_ref entity = mst_pod_entity(g->d->cluster, pod_row);
+    const struct mst_str name = mst_ref_meta(g->d->cluster, entity).name;
+    return mst_arena_printf(&g->list->arena, "%s/%.*s", mst_entity_label(entity.kind),
+                            MST_ARG(name));
+}
+
+static void keep_earliest(int64_t *earliest_s, int64_t unix_s)
+{
+    *earliest_s = *earliest_s ? MST_MIN(*earliest_s, unix_s) : unix_s;
+}
+
+/* Adds what only the engine knows about a pod. */
+static void add_engine_facts(struct gathering *g, uint32_t pod, mst_pod_state state,
+                             struct mst_job_row *row)
+{
+    const struct mst_cluster *c = g->d->cluster;
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    const int64_t cards = mst_job_pod_cards(g->engine, pod);
+    row->priority = p->priority;
+    row->grouped |= p->group != MST_ROW_NONE;
+    row->batch |= !p->runtime.service && !p->per_node;
+    if (!row->prospect.team.n)
+        row->prospect.team = mst_share_leaf_name(g->engine, mst_pod_entity(c, pod));
+    if (state == MST_STATE_PENDING || state == MST_STATE_GATED) {
+        row->asked_cards += cards;
+        if (row->entity.row == MST_ROW_NONE)
+            row->entity = mst_pod_entity(c, pod);
+    } else if (p->assigned && !(p->lost && g->gangs.knows_nodes)) {
+        row->held_cards += cards;
+        keep_earliest(&row->started_s,
+                      mst_runtime_start(c, pod, g->list->now_s * MST_NS_PER_S) / MST_NS_PER_S);
+    }
+}
+
+static void add_pod(struct gathering *g, uint32_t index, const struct mst_pod *pod)
+{
+    const mst_pod_state state = mst_gangs_state_of(&g->gangs, pod);
+    if (state >= MST_STATE_SUCCEEDED)
+        return;
+    const uint32_t pod_row = mst_cluster_pod(g->d->cluster, pod->meta.namespace_, pod->meta.name);
+    struct mst_job_row *row =
+        row_of(g, mst_sym_str(g->d->syms, pod->meta.namespace_), job_of(g, pod, pod_row));
+    mst_vec_push(&row->pods, index);
+    row->user = mst_sym_str(g->d->syms, mst_user_of(g->user_label, &pod->meta));
+    if (state == MST_STATE_PENDING || state == MST_STATE_GATED) {
+        const bool stored = mst_facts_stored(&g->d->facts, index);
+        row->waiting++;
+        keep_earliest(&row->waits_since_s, stored ? pod->meta.created.unix_s : g->list->now_s);
+    } else if (state == MST_STATE_LIVE) {
+        row->running++;
+    }
+    if (pod->spec.node_name > MST_SYM_EMPTY)
+        mst_vec_push(&row->nodes, pod->spec.node_name);
+    if (pod_row != MST_ROW_NONE)
+        add_engine_facts(g, pod_row, state, row);
+}
+
+/* ---- jobs without pods ---- */
+
+static int64_t container_cards(const struct mst_value *container)
+{
+    const struct mst_value *limits = mst_value_at(container, "resources.limits");
+    int64_t cards = 0;
+    if (!limits || limits->type != MST_OBJECT)
+        return 0;
+    MST_EACH_MEMBER (key, limits) {
+        const struct mst_str name = mst_value_str(key);
+        const int64_t amount = mst_sums_amount(name, key + 1);
+        if (amount > 0 && mst_str_contains(name, "/") && mst_are_cards(name, amount))
+            cards += amount * MST_CARD;
+    }
+    return cards;
+}
+
+static void add_templates(struct gathering *g, const struct mst_plan *plan, struct mst_job_row *row)
+{
+    const char *label = mst_sym_str(g->d->syms, g->user_label).p;
+    MST_EACH_ITEM (set, plan->sets) {
+        const struct mst_value *containers = mst_value_at(set->pod, "spec.containers");
+        const struct mst_value *labels = mst_value_at(set->pod, "metadata.labels");
+        const struct mst_value *user = labels ? mst_value_get(labels, label) : NULL;
+        if (user && user->type == MST_STRING)
+            row->user = mst_value_str(user);
+        if (!containers || containers->type != MST_ARRAY)
+            continue;
+        MST_EACH_ELEMENT (container, containers)
+            row->asked_cards += container_cards(container) * MST_MIN(set->parallelism, set->total);
+    }
+}
+
+static void add_podless(struct gathering *g, const struct mst_hold *hold)
+{
+    const struct mst_plan *plan =
+        hold->workload == MST_WORKLOAD_NONE
+            ? NULL
+            : mst_reconciler_status(g->d->server->reconciler, hold->workload).plan;
+    const bool has_failed = hold->deliberate && hold->check;
+    if (hold->pods.n || has_failed || hold->unsupported || (plan && plan->finished))
+        return;
+    const struct mst_str outer =
+        plan ? mst_job_of_pod(g->d->scenario, &plan->head.meta) : MST_STR_NONE;
+    struct mst_job_row *row = row_of(g, hold->ns, outer.n ? outer : hold->job);
+    row->batch = true;
+    if (!row->user.n)
+        row->user = row->ns;
+    if (plan && !row->running && !row->waiting && !row->asked_cards)
+        add_templates(g, plan, row);
+    if (plan && hold->layer == MST_LAYER_QUEUE && plan->head.meta.created.set)
+        keep_earliest(&row->waits_since_s, plan->head.meta.created.unix_s);
+}
+
+/* ---- states ---- */
+
+struct mst_hold *mst_job_row_hold(const struct mst_job_list *list, const struct mst_job_row *row)
+{
+    struct mst_hold *first = mst_hold_of_job(list->diagnosis, row->ns, row->job);
+    MST_EACH_ITEM (index, row->pods) {
+        struct mst_hold *hold = mst_hold_of_pod(list->diagnosis, *index);
+        if (hold && (!first || hold->layer < first->layer))
+            first = hold;
+    }
+    return first && !first->unsupported ? first : NULL;
+}
+
+static mst_job_state state_of(const struct mst_job_row *row, const struct mst_hold *hold)
+{
+    if (row->waiting)
+        return row->running ? MST_JOB_PARTIAL : MST_JOB_WAITING;
+    if (!hold || (hold->deliberate && row->pods.n))
+        return row->running ? MST_JOB_RUNNING : MST_JOB_ENDING;
+    if (hold->deliberate)
+        return MST_JOB_SUSPENDED;
+    if (hold->layer != MST_LAYER_START)
+        return row->running ? MST_JOB_PARTIAL : MST_JOB_WAITING;
+    if (!hold->passes)
+        return MST_JOB_FAILING;
+    return hold->check ? MST_JOB_RUNNING : MST_JOB_STARTING;
+}
+
+static void judge(struct mst_job_list *list, struct mst_job_row *row)
+{
+    const struct mst_hold *hold = mst_job_row_hold(list, row);
+    row->state = state_of(row, hold);
+    if (!hold || (hold->layer == MST_LAYER_START && row->waiting))
+        return;
+    row->blocked = hold->layer < MST_LAYER_TEAM_QUEUE;
+    row->prospect.cause = mst_arena_str(&list->arena, hold->short_cause);
+    row->note = mst_arena_str(&list->arena, hold->cause);
+}
+
+/* ---- the list ---- */
+
+static void row_done(struct mst_job_row *row)
+{
+    mst_vec_done(&row->pods);
+    mst_vec_done(&row->nodes);
+}
+
+static void keep_if(struct mst_job_list *list,
+                    bool (*keeps)(const struct mst_job_row *row, const void *ctx), const void *ctx)
+{
+    uint32_t kept = 0;
+    MST_EACH_ITEM (row, list->rows)
+        if (keeps(row, ctx))
+            list->rows.v[kept++] = *row;
+        else
+            row_done(row);
+    list->rows.n = kept;
+}
+
+static bool is_job(const struct mst_job_row *row, const void *ctx)
+{
+    (void)ctx;
+    return row->batch || row->grouped || row->waiting || row->held_cards;
+}
+
+void mst_job_list_init(struct mst_job_list *list, struct mst_diagnosis *d)
+{
+    *list = (struct mst_job_list){ .diagnosis = d, .scope.all = true, .now_s = d->options.now_s };
+    const struct mst_queue_args queues = mst_config_queues(d->options.run->options.config);
+    struct gathering g = { .list = list,
+                           .d = d,
+                           .engine = d->options.run->engine,
+                           .gangs = { .syms = d->syms, .arena = &list->arena },
+                           .user_label = mst_sym_of(d->syms, mst_user_label(&queues)) };
+    mst_gangs_add_served_nodes(&g.gangs, d->server);
+    for (uint32_t i = 0; i < d->server->served.n; i++) {
+        const struct mst_object *object = mst_facts_object(&d->facts, i);
+        if (object && object->kind == MST_KIND_POD)
+            add_pod(&g, i, &object->u.pod);
+    }
+    MST_EACH_ITEM (hold, d->holds)
+        add_podless(&g, hold);
+    mst_gangs_done(&g.gangs);
+    mst_map_done(&g.rows);
+    keep_if(list, is_job, NULL);
+    MST_EACH_ITEM (row, list->rows)
+        judge(list, row);
+}
+
+void mst_job_list_done(struct mst_job_list *list)
+{
+    MST_EACH_ITEM (row, list->rows)
+        row_done(row);
+    mst_vec_done(&list->rows);
+    mst_arena_done(&list->arena);
+}
+
+struct filtering {
+    const struct mst_job_filter *filter;
+    struct mst_map teams;
+};
+
+/* The report lists the queues depth first. */
+static void add_team_and_descendants(struct mst_job_list *list, const char *team,
+                                     struct mst_map *names)
+{
+    const struct mst_run *run = list->diagnosis->options.run;
+    const struct mst_queues_view view =
+        mst_queues_view_of(run->engine, run->options.config, &list->arena);
+    uint32_t top_depth = UINT32_MAX;
+    mst_map_set(names, mst_str_of(team), 0);
+    MST_EACH_ITEM (queue, view.report.queues)
+        if (queue->team->depth > top_depth)
+            mst_map_set(names, queue->name, 0);
+        else
+            top_depth = mst_str_is(queue->name, team) ? queue->team->depth : UINT32_MAX;
+}
+
+static bool passes(const struct mst_job_row *row, const void *ctx)
+{
+    const struct filtering *f = ctx;
+    if (f->filter->team && !(row->prospect.team.n && mst_map_has(&f->teams, row->prospect.team)))
+        return false;
+    if (f->filter->user && !mst_str_is(row->user, f->filter->user))
+        return false;
+    if (f->filter->only_waiting && row->state != MST_JOB_WAITING && row->state != MST_JOB_PARTIAL)
+        return false;
+    return mst_scope_has_job(&f->filter->scope, row->ns, row->job);
+}
+
+void mst_job_list_filter(struct mst_job_list *list, const struct mst_job_filter *filter)
+{
+    struct filtering f = { .filter = filter };
+    if (filter->team)
+        add_team_and_descendants(list, filter->team, &f.teams);
+    list->scope = filter->scope;
+    keep_if(list, passes, &f);
+    mst_map_done(&f.teams);
+}
+
+/* Zero stands for unknown, and comes last. */
+static int known_first(int64_t a, int64_t b)
+{
+    if (!a || !b)
+        return !a - !b;
+    return (a > b) - (a < b);
+}
+
+static int by_state_and_start(const void *a, const void *b, void *ctx)
+{
+    const struct mst_job_row *x = a, *y = b;
+    (void)ctx;
+    int order = (int)x->state - (int)y->state;
+    order = order ? order : known_first(x->prospect.start_s, y->prospect.start_s);
+    order = order ? order : known_first(x->prospect.place, y->prospect.place);
+    order = order ? order : mst_str_cmp(x->ns, y->ns);
+    order = order ? order : known_first(x->started_s, y->started_s);
+    return order ? order : mst_str_cmp(x->job, y->job);
+}
+
+void mst_job_list_sort(struct mst_job_list *list)
+{
+    mst_sort(list->rows.v, list->rows.n, sizeof(*list->rows.v), by_state_and_start, NULL);
+}

@@ -1,0 +1,95 @@
+/*
+ * job_list.h - one row for each unfinished job, whether it runs or waits.
+ *
+ * A job is the outermost owner of its pods, or else their root group, or else a pod. Services and
+ * daemons have a row only while they wait or use accelerators.
+ *
+ * Owns: the rows and their texts. Borrows the diagnosis.
+ */
+#ifndef MST_JOB_LIST_H
+#define MST_JOB_LIST_H
+
+#include "codec/json.h"
+#include "diagnosis/diagnosis.h"
+#include "inspect/scope.h"
+#include "inspect/start_event.h"
+
+/* The table is sorted in this order. */
+typedef enum {
+    MST_JOB_RUNNING,
+    MST_JOB_ENDING,   /* All its pods terminate. */
+    MST_JOB_STARTING, /* Its pods have nodes, but some containers do not run yet. */
+    MST_JOB_FAILING,
+    MST_JOB_PARTIAL, /* Some pods run, and others wait or are missing. */
+    MST_JOB_WAITING,
+    MST_JOB_SUSPENDED,
+} mst_job_state;
+
+struct mst_job_row {
+    struct mst_str ns, job, user;
+    mst_job_state state;
+    MST_VEC(uint32_t) pods; /* the unfinished ones, as indices of `served` */
+    MST_VEC(mst_sym) nodes; /* one for each pod that has a node */
+    uint32_t running, waiting;
+    int64_t held_cards, asked_cards; /* in units of MST_CARD */
+    int32_t priority;
+    int64_t started_s, waits_since_s; /* Each is 0 without such a pod. */
+    bool grouped;                     /* Some pod is in a group. */
+    bool batch;                       /* Some pod belongs to no service or daemon. */
+    bool blocked;                     /* A layer before the team queues gives the cause. */
+    struct mst_ref entity;            /* what starts next; its row may be MST_ROW_NONE */
+    struct mst_prospect prospect;
+    struct mst_str note; /* on what occasion the job starts, or why it has no time */
+};
+
+struct mst_job_list {
+    struct mst_diagnosis *diagnosis;
+    MST_VEC(struct mst_job_row) rows;
+    struct mst_ns_scope scope;
+    int64_t now_s;
+    bool from_events; /* The prospects were read from Events, and not computed. */
+    struct mst_arena arena;
+};
+
+/* Lists the jobs of all namespaces, without prospects. The diagnosis needs a run. */
+void mst_job_list_init(struct mst_job_list *list, struct mst_diagnosis *d);
+void mst_job_list_done(struct mst_job_list *list);
+
+struct mst_job_filter {
+    struct mst_ns_scope scope;
+    const char *team, *user; /* NULL: any */
+    bool only_waiting;
+};
+/* Drops the other rows. A team includes those below it. */
+void mst_job_list_filter(struct mst_job_list *list, const struct mst_job_filter *filter);
+void mst_job_list_sort(struct mst_job_list *list);
+
+/* Takes an entry of a row's `pods`. */
+const struct mst_pod *mst_job_list_pod(const struct mst_job_list *list, uint32_t index);
+/* Returns what blocks the job apart from placement, or NULL. */
+struct mst_hold *mst_job_row_hold(const struct mst_job_list *list, const struct mst_job_row *row);
+
+/* ---- job_prospects.c ---- */
+
+/* Takes places and starts from a forecast. Attempts the diagnosis to find the causes. */
+void mst_job_list_forecast(struct mst_job_list *list, struct mst_starts *starts);
+/* Takes them from the Events of the jobs, for an input that lacks the rest of the cluster. */
+void mst_job_list_read_events(struct mst_job_list *list);
+/* Returns the object whose Events describe a waiting pod: its workload, its PodGroup or itself. */
+struct mst_owner mst_job_event_subject(const struct mst_job_list *list, const struct mst_pod *pod);
+/* Returns the newest Event of the class `said` about the present wait of the job, or NULL. */
+const struct mst_failure_event *mst_job_row_event(const struct mst_job_list *list,
+                                                  const struct mst_job_row *row, unsigned said);
+/* After mst_job_list_read_events: explains a job without any trial. */
+void mst_job_row_explain(struct mst_job_list *list, const struct mst_job_row *row,
+                         struct mst_explanation *out);
+
+/* ---- job_list_print.c ---- */
+
+const char *mst_job_state_name(mst_job_state state);
+/* Unless `wide`, the table has at most 120 columns. */
+void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours,
+                        struct mst_buf *out);
+void mst_job_list_json(const struct mst_job_list *list, struct mst_json_writer *w);
+
+#endif

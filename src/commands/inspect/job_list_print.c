@@ -1,0 +1,241 @@
+/*
+ * job_list_print.c - the list of jobs as a table and as JSON.
+ */
+#include "dra/cards.h"
+#include "forecast/start_text.h"
+#include "inspect/job_list.h"
+#include "manifest/job_names.h"
+#include "view/table.h"
+
+enum { WIDTH_MAX = 120 };
+
+const char *mst_job_state_name(mst_job_state state)
+{
+    static const char *const names[] = {
+        [MST_JOB_RUNNING] = "Running",     [MST_JOB_ENDING] = "Ending",
+        [MST_JOB_STARTING] = "Starting",   [MST_JOB_FAILING] = "Failing",
+        [MST_JOB_PARTIAL] = "Partial",     [MST_JOB_WAITING] = "Waiting",
+        [MST_JOB_SUSPENDED] = "Suspended",
+    };
+    return names[state];
+}
+
+static int64_t seconds_since(const struct mst_job_list *list, int64_t unix_s)
+{
+    return MST_MAX(list->now_s - unix_s, (int64_t)0);
+}
+
+static int64_t seconds_to_start(const struct mst_job_list *list, const struct mst_job_row *row)
+{
+    return MST_MAX(row->prospect.start_s - list->now_s, (int64_t)0);
+}
+
+static bool awaits_start(const struct mst_job_row *row)
+{
+    return row->state == MST_JOB_WAITING || row->state == MST_JOB_PARTIAL;
+}
+
+static struct mst_str time_text(int64_t unix_s, struct mst_arena *arena)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_time_print(unix_s, 0, &text);
+    return mst_arena_str(arena, mst_buf_span(&text));
+}
+
+static mst_basis worst_basis(const struct mst_job_list *list)
+{
+    mst_basis worst = MST_BASIS_NONE;
+    MST_EACH_ITEM (row, list->rows)
+        if (row->prospect.start_s)
+            worst = MST_MAX(worst, row->prospect.basis);
+    return worst;
+}
+
+/* ---- the table ---- */
+
+static struct mst_str cards_cell(const struct mst_job_row *row, struct mst_arena *arena)
+{
+    if (!row->held_cards || !row->asked_cards)
+        return mst_cards_text(row->held_cards + row->asked_cards, arena);
+    return mst_arena_printf(arena, "%s+%s", mst_cards_text(row->held_cards, arena).p,
+                            mst_cards_text(row->asked_cards, arena).p);
+}
+
+static struct mst_str time_cell(const struct mst_job_list *list, const struct mst_job_row *row,
+                                struct mst_arena *arena)
+{
+    const int64_t since_s = row->state == MST_JOB_WAITING ? row->waits_since_s : row->started_s;
+    if (!since_s)
+        return MST_STR_NONE;
+    const int64_t seconds = seconds_since(list, since_s);
+    return seconds < 2 ? MST_STR("0s") : mst_wait_text(seconds, arena);
+}
+
+static struct mst_str start_cell(const struct mst_job_list *list, const struct mst_job_row *row,
+                                 struct mst_arena *arena)
+{
+    if (row->prospect.start_s)
+        return mst_wait_text(seconds_to_start(list, row), arena);
+    return awaits_start(row) ? MST_STR("unknown") : MST_STR_NONE;
+}
+
+static mst_style style_of(mst_job_state state)
+{
+    if (state == MST_JOB_RUNNING)
+        return MST_STYLE_GOOD;
+    return state == MST_JOB_FAILING ? MST_STYLE_BAD : MST_STYLE_PLAIN;
+}
+
+static void add_row(const struct mst_job_list *list, const struct mst_job_row *row, bool wide,
+                    struct mst_table *table)
+{
+    const struct mst_prospect *p = &row->prospect;
+    struct mst_arena *arena = &table->arena;
+    if (list->scope.all)
+        mst_table_add(table, MST_STYLE_PLAIN, row->ns);
+    mst_table_add(table, MST_STYLE_PLAIN, row->job);
+    mst_table_add(table, MST_STYLE_PLAIN, p->team);
+    mst_table_add(table, MST_STYLE_PLAIN, row->user);
+    mst_table_add(table, MST_STYLE_PLAIN, cards_cell(row, arena));
+    mst_table_add(table, style_of(row->state), mst_str_of(mst_job_state_name(row->state)));
+    mst_table_add(table, MST_STYLE_PLAIN, time_cell(list, row, arena));
+    mst_table_add(table, MST_STYLE_PLAIN,
+                  p->place ? mst_arena_printf(arena, "%u/%u", p->place, p->of) : MST_STR_NONE);
+    mst_table_add(table, MST_STYLE_PLAIN, start_cell(list, row, arena));
+    mst_table_add(table, MST_STYLE_PLAIN, p->cause);
+    if (!wide)
+        return;
+    mst_table_addf(table, MST_STYLE_PLAIN, "%u/%u", row->running, row->running + row->waiting);
+    mst_table_addf(table, MST_STYLE_PLAIN, "%d", row->priority);
+    mst_table_add(table, MST_STYLE_PLAIN, p->start_s ? time_text(p->start_s, arena) : MST_STR_NONE);
+    mst_table_add(table, MST_STYLE_PLAIN, row->note);
+}
+
+static void print_terms(const struct mst_job_list *list, struct mst_buf *out)
+{
+    bool unknown = false;
+    MST_EACH_ITEM (row, list->rows)
+        unknown |= awaits_start(row) && !row->prospect.start_s;
+    const mst_basis basis = worst_basis(list);
+    if (basis || unknown)
+        mst_buf_char(out, '\n');
+    if (basis)
+        mst_buf_printf(out, "START is the wait that remains if no other job arrives, %s.\n",
+                       mst_prospect_basis_text(basis));
+    if (unknown)
+        mst_buf_text(out, "-o wide says why a start is unknown.\n");
+}
+
+void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours,
+                        struct mst_buf *out)
+{
+    enum { WIDE_COLUMNS = 4 };
+    static const struct mst_column columns[] = {
+        { "NAMESPACE", false, 0 }, { "JOB", false, 0 },  { "TEAM", false, 0 },
+        { "USER", false, 0 },      { "GPUS", true, 0 },  { "STATE", false, 0 },
+        { "TIME", true, 0 },       { "PLACE", true, 0 }, { "START", true, 0 },
+        { "CAUSE", false, 0 },     { "PODS", true, 0 },  { "PRIORITY", true, 0 },
+        { "AT", false, 0 },        { "NOTE", false, 0 },
+    };
+    static const uint32_t weights[MST_COUNT(columns)] = { 1, 3, 1, 1, [9] = 3 };
+    if (!list->rows.n && list->scope.all) {
+        mst_buf_text(out, "no jobs found\n");
+        return;
+    }
+    if (!list->rows.n) {
+        mst_buf_printf(out, "no jobs found in namespace %.*s%s\n", MST_ARG(list->scope.ns),
+                       list->from_events ? "" : "; -A looks in all");
+        return;
+    }
+    const uint32_t first = list->scope.all ? 0 : 1;
+    const uint32_t end = MST_COUNT(columns) - (wide ? 0 : WIDE_COLUMNS);
+    struct mst_table table = { .columns = columns + first, .column_count = end - first, .gap = 2 };
+    MST_EACH_ITEM (row, list->rows)
+        add_row(list, row, wide, &table);
+    if (!wide)
+        mst_table_fit(&table, WIDTH_MAX, weights + first);
+    mst_table_print(&table, colours, out);
+    mst_table_done(&table);
+    if (!wide)
+        print_terms(list, out);
+}
+
+/* ---- JSON ---- */
+
+static void put_cards(struct mst_json_writer *w, const char *key, int64_t cards)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    mst_jw_key(w, key);
+    mst_jw_raw(w, mst_cards_text(cards, &arena));
+}
+
+static void put_nodes(const struct mst_job_list *list, const struct mst_job_row *row,
+                      struct mst_json_writer *w)
+{
+    MST_AUTO(mst_map) seen = { 0 };
+    mst_jw_put_array(w, "nodes");
+    MST_EACH_ITEM (node, row->nodes) {
+        const struct mst_str name = mst_sym_str(list->diagnosis->syms, *node);
+        if (mst_map_set(&seen, name, 0))
+            mst_jw_str(w, name);
+    }
+    mst_jw_array_end(w);
+}
+
+static void put_prospect(const struct mst_job_list *list, const struct mst_job_row *row,
+                         struct mst_json_writer *w)
+{
+    const struct mst_prospect *p = &row->prospect;
+    MST_AUTO(mst_arena) arena = { 0 };
+    if (p->place) {
+        mst_jw_put_int(w, "position", p->place);
+        mst_jw_put_int(w, "waitingJobs", p->of);
+    }
+    mst_jw_put_nonempty(w, "cause", p->cause);
+    if (!p->start_s) {
+        mst_jw_put_nonempty(w, "reason", row->note);
+        return;
+    }
+    mst_jw_put_str(w, "expectedStart", time_text(p->start_s, &arena));
+    mst_jw_put_int(w, "startsInSeconds", seconds_to_start(list, row));
+    mst_jw_put_text(w, "basis", mst_basis_name(p->basis));
+}
+
+static void row_json(const struct mst_job_list *list, const struct mst_job_row *row,
+                     struct mst_json_writer *w)
+{
+    mst_jw_object_begin(w);
+    mst_jw_put_str(w, "namespace", row->ns);
+    mst_jw_put_str(w, "name", mst_job_own_name(row->job));
+    mst_jw_put_str(w, "job", row->job);
+    mst_jw_put_nonempty(w, "team", row->prospect.team);
+    mst_jw_put_str(w, "user", row->user);
+    mst_jw_put_text(w, "state", mst_job_state_name(row->state));
+    mst_jw_put_bool(w, "grouped", row->grouped);
+    mst_jw_put_int(w, "priority", row->priority);
+    mst_jw_put_int(w, "pods", row->running + row->waiting);
+    mst_jw_put_int(w, "waitingPods", row->waiting);
+    put_cards(w, "gpus", row->held_cards + row->asked_cards);
+    put_cards(w, "gpusInUse", row->held_cards);
+    put_nodes(list, row, w);
+    if (row->started_s)
+        mst_jw_put_int(w, "ranSeconds", seconds_since(list, row->started_s));
+    if (row->waits_since_s)
+        mst_jw_put_int(w, "waitedSeconds", seconds_since(list, row->waits_since_s));
+    put_prospect(list, row, w);
+    mst_jw_object_end(w);
+}
+
+void mst_job_list_json(const struct mst_job_list *list, struct mst_json_writer *w)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    mst_jw_object_begin(w);
+    mst_jw_put_str(w, "now", time_text(list->now_s, &arena));
+    mst_jw_put_text(w, "source", list->from_events ? "events" : "forecast");
+    mst_jw_put_text(w, "basis", mst_basis_name(worst_basis(list)));
+    mst_jw_put_array(w, "items");
+    MST_EACH_ITEM (row, list->rows)
+        row_json(list, row, w);
+    mst_jw_array_end(w);
+    mst_jw_object_end(w);
+}

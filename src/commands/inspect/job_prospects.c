@@ -1,0 +1,236 @@
+/*
+ * job_prospects.c - gives each waiting job its place, cause and start, from a forecast or from the
+ * Events on its workload.
+ */
+#include "api/kinds.h"
+#include "cluster/tree.h"
+#include "effects/effects.h"
+#include "inspect/forecast_list.h"
+#include "inspect/job_list.h"
+#include "manifest/job_names.h"
+#include "view/job_words.h"
+
+enum { TRIALS_MAX = 1000 }; /* Each cause takes a trial, so only the next jobs to start get one. */
+enum { OVERDUE_S = 300 };   /* Until then, a published start that has passed reads as "now". */
+
+/* ---- from a forecast ---- */
+
+static const struct mst_start *start_of_pod(const struct mst_job_list *list,
+                                            struct mst_starts *starts, uint32_t index)
+{
+    const struct mst_cluster *c = list->diagnosis->cluster;
+    const struct mst_pod *pod = mst_facts_pending_pod(&list->diagnosis->facts, index);
+    const uint32_t row =
+        pod ? mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name) : MST_ROW_NONE;
+    if (row == MST_ROW_NONE)
+        return NULL;
+    const struct mst_ref entity = mst_pod_entity(c, row);
+    const struct mst_entity_meta meta = mst_ref_meta(c, entity);
+    return mst_start_of(starts, entity.kind, mst_sym_str(c->syms, meta.ns), meta.name);
+}
+
+/* A job of several groups or standalone pods has the best place and the first start of any. */
+static void add_start(struct mst_job_list *list, struct mst_starts *starts, struct mst_job_row *row)
+{
+    struct mst_prospect *p = &row->prospect;
+    const struct mst_start *first = NULL;
+    MST_EACH_ITEM (index, row->pods) {
+        const struct mst_start *start = start_of_pod(list, starts, *index);
+        if (!start || mst_start_blocker(list->diagnosis, start))
+            continue;
+        if (!first || start->at_ns < first->at_ns)
+            first = start;
+        if (start->place && (!p->place || start->place < p->place)) {
+            p->place = start->place;
+            p->of = start->of;
+        }
+    }
+    if (!first)
+        return;
+    row->entity = mst_start_entity(first, list->diagnosis->cluster);
+    if (first->at_ns == MST_NEVER) {
+        row->note = mst_no_start_text(starts, first, MST_STR_NONE, &list->arena);
+        return;
+    }
+    p->start_s = list->now_s + mst_start_seconds(starts, first);
+    p->basis = first->basis;
+    row->note = mst_start_occasion(first, &list->arena);
+}
+
+static void add_cause(struct mst_job_list *list, struct mst_job_row *row)
+{
+    struct mst_diagnosis *d = list->diagnosis;
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct mst_explanation e = { 0 };
+    mst_diagnosis_attempt(d);
+    if (!mst_diagnosis_is_pending(d, row->entity)) {
+        row->prospect.cause = MST_STR("fits now");
+        return;
+    }
+    mst_diagnosis_explain_cause(d, row->entity, &arena, &e);
+    row->prospect.cause =
+        mst_arena_str(&list->arena, mst_job_words(d->scenario, row->ns, e.short_cause, &arena));
+}
+
+void mst_job_list_forecast(struct mst_job_list *list, struct mst_starts *starts)
+{
+    uint32_t trials = 0;
+    MST_EACH_ITEM (row, list->rows)
+        add_start(list, starts, row);
+    mst_job_list_sort(list);
+    MST_EACH_ITEM (row, list->rows) {
+        if (row->prospect.cause.n || row->entity.row == MST_ROW_NONE)
+            continue;
+        if (trials++ < TRIALS_MAX)
+            add_cause(list, row);
+        else
+            row->prospect.cause = MST_STR("many jobs start earlier");
+    }
+}
+
+/* ---- from Events ---- */
+
+static struct mst_owner subject_of(mst_kind kind, struct mst_str name, struct mst_str uid)
+{
+    return (struct mst_owner){ .kind = mst_str_of(mst_kind_name(kind)), .name = name, .uid = uid };
+}
+
+struct mst_owner mst_job_event_subject(const struct mst_job_list *list, const struct mst_pod *pod)
+{
+    const struct mst_diagnosis *d = list->diagnosis;
+    const uint32_t row = mst_cluster_pod(d->cluster, pod->meta.namespace_, pod->meta.name);
+    if (row != MST_ROW_NONE && d->cluster->pods.v[row].workload_name.n) {
+        const struct mst_object_name on = mst_workload_of(d->options.run->engine, mst_pod_ref(row));
+        return subject_of(on.kind, on.name, on.uid);
+    }
+    if (!pod->spec.group_name.n)
+        return subject_of(MST_KIND_POD, pod->meta.name, pod->meta.uid);
+    const struct mst_served *group =
+        mst_apiserver_find(d->server, MST_KIND_POD_GROUP,
+                           mst_sym_str(d->syms, pod->meta.namespace_), pod->spec.group_name);
+    return subject_of(MST_KIND_POD_GROUP, pod->spec.group_name,
+                      group ? group->object.u.meta.uid : MST_STR_NONE);
+}
+
+const struct mst_failure_event *mst_job_row_event(const struct mst_job_list *list,
+                                                  const struct mst_job_row *row, unsigned said)
+{
+    const struct mst_diagnosis *d = list->diagnosis;
+    const struct mst_failure_event *newest = NULL;
+    MST_EACH_ITEM (index, row->pods) {
+        const struct mst_pod *pod = mst_facts_pending_pod(&d->facts, *index);
+        if (!pod)
+            continue;
+        const struct mst_owner on = mst_job_event_subject(list, pod);
+        const struct mst_meta meta = { .namespace_ = pod->meta.namespace_,
+                                       .name = on.name,
+                                       .uid = on.uid };
+        const struct mst_failure_event *event =
+            mst_evidence_about(&d->scenario->evidence, d->syms, on.kind, &meta, said);
+        if (event && event->at_s >= (newest ? newest->at_s : row->waits_since_s))
+            newest = event;
+    }
+    return newest;
+}
+
+/* Returns the message of a pod's condition, or an absent span. */
+static struct mst_str refusal_of(const struct mst_job_list *list, const struct mst_job_row *row)
+{
+    struct mst_str message = MST_STR_NONE;
+    MST_EACH_ITEM (index, row->pods) {
+        const struct mst_pod *pod = mst_facts_pending_pod(&list->diagnosis->facts, *index);
+        const struct mst_condition *refusal = pod ? mst_pod_refusal(pod) : NULL;
+        if (refusal && !mst_str_has_prefix(message, "0/")) /* Prefer a rejected member. */
+            message = refusal->message;
+    }
+    return message;
+}
+
+static void read_event(struct mst_job_list *list, struct mst_job_row *row)
+{
+    const struct mst_failure_event *forecast = mst_job_row_event(list, row, MST_SAID_START);
+    const struct mst_failure_event *event =
+        forecast ? forecast : mst_job_row_event(list, row, MST_SAID_WAITS);
+    const struct mst_str refusal = refusal_of(list, row);
+    if (event)
+        row->prospect = mst_prospect_read(event->message);
+    else
+        row->prospect.cause = refusal.n ? refusal : MST_STR("not attempted yet");
+    if (row->prospect.start_s && row->prospect.start_s < list->now_s - OVERDUE_S) {
+        row->prospect.start_s = 0;
+        row->note = MST_STR("the published start has passed");
+    } else if (!row->prospect.start_s) {
+        row->note = mst_str_of(forecast ? "the published forecast has found no start"
+                                        : "no forecast has been published for it");
+    }
+}
+
+void mst_job_list_read_events(struct mst_job_list *list)
+{
+    list->from_events = true;
+    MST_EACH_ITEM (row, list->rows)
+        if (row->waiting && !row->blocked)
+            read_event(list, row);
+    mst_job_list_sort(list);
+}
+
+static struct mst_expected_start expected_start(struct mst_job_list *list,
+                                                const struct mst_job_row *row)
+{
+    const struct mst_prospect *p = &row->prospect;
+    struct mst_arena *arena = &list->arena;
+    struct mst_expected_start start = { 0 };
+    MST_AUTO(mst_buf) time = { 0 };
+    if (!p->start_s) {
+        start.text = mst_arena_printf(arena, "no estimate: %.*s", MST_ARG(row->note));
+        return start;
+    }
+    mst_time_print(p->start_s, 0, &time);
+    start.time = mst_arena_str(arena, mst_buf_span(&time));
+    start.seconds = MST_MAX(p->start_s - list->now_s, (int64_t)0);
+    start.basis = mst_basis_name(p->basis);
+    const struct mst_str wait = mst_wait_text(start.seconds, arena);
+    start.text = mst_arena_printf(arena, "%s%s, at %s", mst_str_is(wait, "now") ? "" : "in about ",
+                                  wait.p, start.time.p);
+    start.terms =
+        mst_arena_printf(arena, "%s, if no other job arrives", mst_prospect_basis_text(p->basis));
+    return start;
+}
+
+void mst_job_row_explain(struct mst_job_list *list, const struct mst_job_row *row,
+                         struct mst_explanation *out)
+{
+    struct mst_diagnosis *d = list->diagnosis;
+    struct mst_hold *hold = mst_job_row_hold(list, row);
+    if (hold && (row->blocked || !row->waiting)) {
+        mst_diagnosis_explain_hold(d, hold, out);
+        return;
+    }
+    const struct mst_pod *pod = mst_job_list_pod(list, row->pods.v[0]);
+    const struct mst_prospect *p = &row->prospect;
+    const struct mst_owner subject = mst_job_event_subject(list, pod);
+    *out = (struct mst_explanation){
+        .ns = row->ns,
+        .name = subject.name,
+        .job = row->job,
+        .members = row->running + row->waiting,
+        .scheduled = row->running,
+        .queued = row->waiting,
+        .situation = { .diagnosed = true,
+                       .kind = subject.kind,
+                       .bound = row->running,
+                       .pending = row->waiting },
+    };
+    out->state = out->cause = out->short_cause = row->waiting ? p->cause : MST_STR("scheduled");
+    if (!row->waiting)
+        return;
+    if (p->place)
+        out->cause = mst_arena_printf(&list->arena, "%.*s; it has place %u of %u in its line",
+                                      MST_ARG(p->cause), p->place, p->of);
+    out->situation.layer = MST_LAYER_PLACEMENT;
+    out->situation.reporter = mst_sym_str(d->syms, pod->spec.scheduler_name);
+    out->situation.reported = refusal_of(list, row);
+    out->situation.start = expected_start(list, row);
+    out->situation.advice = MST_STR("remedies need a view of the whole cluster; ask an "
+                                    "administrator for the ClusterRole muster-reader");
+}
