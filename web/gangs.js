@@ -8,14 +8,20 @@ const EMPTY_BECAUSE = new Map([["suspended", "Suspended"], ["queue", "Queued"], 
 /** What a job is called by its failure, other than "Failing". @type {Map<string, string>} */
 const FAILURES = new Map([["failed-job", "Failed"], ["failed-pods", "Restarting"], ["device", "At risk"]]);
 
+/** Waiting for nodes is no fault, so the page does not use Kubernetes' word for it. @param {Gang} gang */
+function stateName({ state, cause }) {
+  if (cause?.failure) return FAILURES.get(cause.failure) ?? "Failing";
+  if (cause?.layer === "start") return "Not started";
+  if (state === "Empty") return EMPTY_BECAUSE.get(cause?.layer) ?? state;
+  return state === "Unschedulable" ? "Waiting" : state;
+}
+
 /** @param {Gang} gang */
 function stateLabel(gang) {
-  const layer = gang.cause?.layer;
-  const failure = gang.cause?.failure;
-  const state = failure ? FAILURES.get(failure) ?? "Failing"
-    : layer === "start" ? "Not started" : (gang.state === "Empty" && EMPTY_BECAUSE.get(layer)) || gang.state;
+  const state = stateName(gang);
   const good = ["Running", "Scheduled"].includes(state);
-  const neutral = ["Ended", "Empty", "Gated", "Pending", "Queued", "Suspended", "Terminating"].includes(state);
+  const neutral = ["Ended", "Ending", "Empty", "Gated", "Partial", "Pending", "Queued", "Suspended", "Terminating", "Waiting"]
+    .includes(state);
   return el("span", good ? "good" : neutral ? "dim" : "bad", state);
 }
 
@@ -33,10 +39,10 @@ function filterGangs(gangs) {
   const words = control("search").value.toLowerCase().split(/\s+/).filter(Boolean);
   /** @param {Gang} gang */
   const matches = (gang) => {
-    const text = [`${gang.namespace}/${gang.name}`, gang.label, stateLabel(gang).textContent, gang.health,
+    const text = [`${gang.namespace}/${gang.name}`, gang.label, stateName(gang), gang.health, gang.job?.team, gang.job?.user,
       isPending(gang) ? `pending ${gang.cause?.summary ?? ""} ${gang.cause?.text ?? gang.message ?? ""}` : ""].join(" ").toLowerCase();
     return (!namespace || gang.namespace === namespace) && words.every((word) =>
-      text.includes(word) || gang.tracks.some(({ phases }) => phases.some(({ nodes }) => nodes.includes(word))));
+      text.includes(word) || gang.nodes?.includes(word) || gang.tracks.some(({ phases }) => phases.some(({ nodes }) => nodes.includes(word))));
   };
   const roots = new Set(gangs.filter(matches).map(({ rootId }) => rootId));
   return gangs.filter(({ rootId }) => roots.has(rootId));
@@ -61,10 +67,12 @@ function causeParts({ summary, text, forecast, stored }) {
   return [plain, ...(stored ? details.reverse() : details)];
 }
 
-/** @param {Gang} gang */
+/** The table has one wording of the cause; selecting the job shows the others. @param {Gang} gang */
 function causeCell(gang) {
   const text = gang.cause?.text ?? (isPending(gang) || isUnhealthy(gang) || gang.state === "Restarting" ? gang.message : undefined);
-  return text ? el("div", "", ...causeParts({ ...gang.cause, text })) : undefined;
+  if (!text) return undefined;
+  const shown = gang.cause?.summary && !text.startsWith(gang.cause.summary) ? gang.cause.summary : text;
+  return Object.assign(el("div", "reason", shown), { title: text });
 }
 
 /** @param {Domains} domains */
@@ -91,6 +99,7 @@ function columnsOf(model) {
   return [
     { title: "Job", className: "name", cell: nameButton },
     { title: "Namespace", className: "namespace wide", cell: ({ namespace }) => namespace },
+    { title: "User", className: "wide", cell: ({ job, namespace }) => (job?.user === namespace ? undefined : job?.user) },
     { title: hasTimeline(model) ? "State at the end" : "State", className: "", cell: stateLabel },
     { title: "Health", className: "wide",
       cell: ({ health, state }) => (health === "Running" || health === state ? undefined : health) },
@@ -135,7 +144,7 @@ function renderRows({ model, gangs }, matching, limit) {
   rowButton(focused)?.focus({ preventScroll: true });
   byId("more").hidden = shown.length === matching.length;
   let count = `Showing ${formatNumber(shown.length)} of ${formatNumber(matching.length)}`;
-  if (!matching.length) count = gangs.length ? "No job matches." : "No gangs, and no pending pods.";
+  if (!matching.length) count = gangs.length ? "No job matches." : "No jobs.";
   update(byId("count"), [new Text(count)]);
 }
 

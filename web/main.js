@@ -144,6 +144,7 @@ function show(model) {
   byId("notes").hidden = !notes;
   update(byId("notes-text"), [new Text(notes)]);
   byId("clock").hidden = byId("history").hidden = byId("sizes").hidden = !hasTimeline(model);
+  byId("colour-menu").hidden = hasTimeline(model);
   byId("main").hidden = false;
   const namespaces = [...new Set(view.gangs.map(({ namespace }) => namespace))].sort(compareNames);
   setOptions("namespace", ["", ...namespaces], "", "All namespaces");
@@ -192,6 +193,7 @@ function listen() {
       paintMap(view);
     });
   }
+  byId("colour").addEventListener("change", () => paintMap(view));
   byId("search").addEventListener("input", filterChanged);
   byId("search").addEventListener("keydown", moveInRows);
   byId("rows").addEventListener("keydown", moveInRows);

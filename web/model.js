@@ -43,7 +43,13 @@
  * @typedef {{basis: "none" | "declared" | "finishedJobs" | "ages", finishedJobs: number, items: Start[]}} Forecast
  *   `muster forecast -o json`
  *
+ * @typedef {{
+ *   namespace: string, name: string, job: string, team?: string, user: string, state: string, grouped: boolean,
+ *   priority: number, pods: number, waitingPods: number, gpus: number, gpusInUse: number, nodes: string[],
+ * }} Job A row of `muster jobs -o json`.
+ *
  * @typedef {object} Model
+ * @property {{items: Job[]}} jobList
  * @property {"cluster" | "files" | "simulation"} mode
  * @property {string[]} sources
  * @property {string} notes
@@ -68,7 +74,7 @@
  * @typedef {{from: number, to: number, running: boolean}} Span
  * @typedef {Status & {
  *   id: string, kind: string, label: string, rootId: string, depth: number, tracks: Track[], spans: Span[],
- *   size: number, wait?: number, cause?: Cause, requests?: Amounts,
+ *   size: number, wait?: number, cause?: Cause, requests?: Amounts, job?: Job,
  * }} Gang A row of the table: a group, a tree, or an entry of `ungrouped`. `tracks` are those of all PodGroups in it.
  *
  * @typedef {object} View
@@ -103,6 +109,7 @@ function amountOf(amounts, resource) {
 
 /** @param {Gang} gang @param {string} resource */
 function requestOf(gang, resource) {
+  if (gang.job && !gang.job.grouped && gang.bound && unitName(resource) === "GPUs") return gang.job.gpus;
   return gang.tracks.reduce((sum, { requests }) => sum + amountOf(requests, resource), amountOf(gang.requests, resource));
 }
 
@@ -174,6 +181,27 @@ function completeGang(gang, model) {
   }
 }
 
+/** Adds the running pods without a group: to the row of their job, or as a row of their own. @param {Gang[]} gangs @param {Model} model */
+function addRunningPods(gangs, model) {
+  const rows = groupBy(gangs, ({ namespace, label }) => `${namespace}/${label.split("+")[0]}`);
+  for (const job of model.jobList.items) {
+    const own = rows.get(`${job.namespace}/${job.job}`) ?? [];
+    const running = job.pods - job.waitingPods;
+    for (const gang of own) gang.job = job;
+    if (job.grouped || (own.length && (!running || own.some(({ bound }) => bound)))) continue;
+    if (own.length) {
+      Object.assign(own[0], { state: job.state, bound: running, members: own[0].members + running, nodes: job.nodes });
+      continue;
+    }
+    if (job.waitingPods) continue; // The row of equal pods stands for this one.
+    const id = `Running/${job.namespace}/${job.job}`;
+    gangs.push({
+      id, rootId: id, kind: "Running", namespace: job.namespace, name: job.name, label: job.job, state: job.state, job,
+      members: running, bound: running, priority: job.priority, nodes: job.nodes, depth: 0, tracks: [], spans: [], size: 0,
+    });
+  }
+}
+
 /** Joins status and tracks. @param {Model} model */
 function collectGangs(model) {
   /** @type {Map<string, Gang>} */
@@ -205,6 +233,7 @@ function collectGangs(model) {
 function gangsOf(model) {
   const gangs = collectGangs(model);
   for (const gang of gangs) completeGang(gang, model);
+  if (model.mode !== "simulation") addRunningPods(gangs, model);
   /** @param {Gang} gang */
   const rank = (gang) => (isUnhealthy(gang) ? 0 : isPending(gang) ? 1 : gang.cause ? 2 : gang.members ? 3 : 4);
   gangs.sort((a, b) => rank(a) - rank(b) || (b.wait ?? 0) - (a.wait ?? 0) ||

@@ -10,6 +10,9 @@ const USUAL_CELL = 18;
 const NAMED_CELL = 64;
 /** More than this fit on no screen, so the style is not tried. */
 const CAPTIONS_MAX = 120;
+/** Hues that are this far apart stay distinct, however many teams there are. */
+const GOLDEN_ANGLE = 137.5;
+const FIRST_HUE = 212;
 /** The kinds of remedies that name occupied nodes. */
 const FREEING = ["waitForJobs", "freeResource"];
 /** Label keys that usually name topology levels, narrowest first. */
@@ -123,22 +126,56 @@ function nearestFit({ model, explanation, time }) {
   return { nodes, captions: [...new Set(captions)] };
 }
 
+/** Without team queues, each namespace is a team. @param {Job} job */
+function teamOf({ team, namespace }) {
+  return team ?? namespace;
+}
+
+/** The team that uses most of each node's GPUs, by the node's name. @param {Model} model */
+function teamsByNode(model) {
+  const uses = model.jobList.items.flatMap((job) => job.nodes.map((node) => ({ node, job })));
+  return new Map([...groupBy(uses, ({ node }) => node)].map(([node, own]) => {
+    const sums = [...groupBy(own, ({ job }) => teamOf(job))].map(([team, parts]) =>
+      ({ team, gpus: parts.reduce((sum, { job }) => sum + job.gpusInUse / job.nodes.length, 0) }));
+    return [node, sums.sort((a, b) => b.gpus - a.gpus || compareNames(a.team, b.team))[0].team];
+  }));
+}
+
+/** Shows the legend of the teams, and returns each node's colour. Both are empty for colours by use. @param {Model} model */
+function teamColours(model) {
+  const teams = control("colour").value === "team" ? teamsByNode(model) : new Map();
+  const names = [...new Set(teams.values())].sort(compareNames);
+  const colourOf = (/** @type {string} */ team) => `hsl(${(FIRST_HUE + GOLDEN_ANGLE * names.indexOf(team)) % 360} 55% 48%)`;
+  byId("use-legend").hidden = names.length > 0;
+  byId("team-legend").hidden = !names.length;
+  update(byId("team-legend"), names.map((team) => {
+    const sample = el("i", "");
+    sample.style.backgroundColor = colourOf(team);
+    return el("span", "", sample, ` ${team}`);
+  }));
+  return new Map([...teams].map(([node, team]) => [node, colourOf(team)]));
+}
+
 /** @param {View} view */
 function paintMap(view) {
   const { model, selected, time } = view;
   const wanted = nearestFit(view).nodes;
   const resource = chosenResource(model);
   const members = nodesAt(selected, view);
+  const colours = teamColours(model);
   for (const { use, cells } of domains) {
     const sum = { used: 0, capacity: 0 };
     for (const { node, element } of cells) {
       const { used, capacity } = useAt(resource.byNode[node], time);
       const { name, cordoned, fault, kept, lost } = model.nodes[node];
-      const mark = fault ? "unhealthy" : cordoned ? "cordoned" : time === model.end && kept;
+      const showsKept = time === model.end && (kept !== "reserved" || used < capacity);
+      const mark = fault ? "unhealthy" : cordoned ? "cordoned" : showsKept && kept;
       const shade = !capacity ? "absent" : `use${used >= capacity ? 4 : Math.ceil((3 * used) / capacity)}`;
       const className = shade + (mark ? ` ${mark}` : "") + (lost && time === model.end ? " lost" : "") +
         (members.has(name) ? " member" : wanted.has(name) ? " wanted" : "");
       if (element.className !== className) element.className = className;
+      element.style.backgroundColor = members.has(name) ? "" : colours.get(name) ?? "";
+      element.style.backgroundSize = mark === "reserved" ? `100% ${100 - (100 * used) / capacity}%` : "";
       sum.used += used;
       sum.capacity += capacity;
     }

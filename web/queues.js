@@ -55,6 +55,8 @@ function renderQueues(model) {
     .reduce((most, { usage, guarantee }) => Math.max(most, usage, guarantee), 1);
   byId("queues-title").textContent = hasTimeline(model) ? "Teams at the end" : "Teams";
   byId("queues-unit").textContent = `Amounts of ${resource}`;
+  byId("queues-note").hidden = !teams.queues.flatMap((queue) => shown.map((name) => queueAmounts(queue, name)))
+    .some(({ usage, guarantee, borrowed = 0 }) => borrowed > Math.max(usage - guarantee, 0));
   byId("queues-problem").hidden = !teams.error;
   update(byId("queues-problem"), [new Text(teams.error ?? "")]);
   update(byId("queue-rows"), teams.queues
