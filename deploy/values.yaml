@@ -105,6 +105,16 @@ flowSchema: true
 # Outside kube-system, adds the ResourceQuota that GKE requires for a system priority class.
 priorityQuota: true
 
+# A pod that writes each waiting job's place and expected start as an Event, for `kubectl describe`
+# and for users who may read only their namespace. It can only read, and write Events.
+forecast:
+  enabled: false
+  # The pause between two forecasts. Each lists the whole cluster once.
+  interval: 3m
+  resources:
+    requests: {cpu: 50m, memory: 128Mi}
+    limits: {memory: 4Gi}
+
 # Service, ServiceMonitor, alerts and Grafana dashboard. Needs the Prometheus operator.
 monitoring:
   enabled: false

@@ -44,4 +44,7 @@
 {{- range list $configMap $deployment (.Files.Get "base/pdb.yaml" | fromYaml) }}
   {{- include "muster.object" (list $ . $.Release.Namespace) }}
 {{- end }}
+{{- if (.Values.forecast | default dict).enabled }}
+  {{- include "muster.forecast" (list . $deployment) }}
+{{- end }}
 {{- end }}

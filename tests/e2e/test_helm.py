@@ -30,10 +30,10 @@ def helm_values(env):
         **{",".join(f"queues.list{field}" for field in f"[0].name=a {fields}".split()): text for fields, text in {
             "[1].name=a": "used twice", "[1].name=b/c": "name", "[0].parent=b": '"b" is not a queue',
             "[0].parent=b [1].name=b [1].parent=a": "cycle", "[0].limit.cpu=many": "cpu", "[0].limit.cpu=-1": "cpu",
-            "[0].guarantee.cpu=1 [0].limit.cpu=0": "above the limit of 0", "[0].maxRuntime=1d": "maxRuntime",
+            "[0].guarantee.cpu=1 [0].limit.cpu=0": "above the limit of 0", "[0].maxRuntime=1w": "maxRuntime",
             "[0].unlent.cpu=10 [0].guarantee.cpu=9": "above the guarantee of 9",
         }.items()},
-        "scheduling.reserveAftr=1m": "reserveAftr", "scheduling.drainAfter=7d": "drainAfter",
+        "scheduling.reserveAftr=1m": "reserveAftr", "scheduling.drainAfter=1w": "drainAfter",
         "scheduling.horizon=1h,profile=upstream": "scheduling needs profile=muster",
         "queues.reclaim=Share": "set queues.list", "queues.source=KAI,profile=upstream": "profile=muster",
     }.items():

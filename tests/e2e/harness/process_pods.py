@@ -70,10 +70,9 @@ class PodProcess:
         self.kubeconfig = plane.write_kubeconfig(
             os.path.join(self.directory, "kubeconfig"), f"tokenFile: {token}")
         mounts = self._mount(spec, meta["namespace"])
-        arguments = [self._map(a, mounts) for a in self.container.get("args") or []]
-        arguments += [f"--{what}-kubeconfig={self.kubeconfig}"
-                      for what in ("authentication", "authorization")]
-        argv = recordings.recorded([*command, *arguments], self.directory)
+        self.arguments = [self._map(a, mounts) for a in self.container.get("args") or []]
+        access = [f"--{what}-kubeconfig={self.kubeconfig}" for what in ("authentication", "authorization")]
+        argv = recordings.recorded([*command, *self.arguments, *access], self.directory)
         self.program = procs.Program(self.name, argv, os.path.join(self.directory, "log"))
 
     def _mount(self, spec, namespace):

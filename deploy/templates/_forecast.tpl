@@ -1,0 +1,50 @@
+{{/* The account of the forecast may read, and write Events. */}}
+{{- define "muster.forecastAccess" }}
+- apiVersion: v1
+  kind: ServiceAccount
+  metadata: {name: muster-forecast}
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: ClusterRole
+  metadata: {name: muster-forecast}
+  rules: [{apiGroups: [""], resources: [events], verbs: [create, patch]}]
+{{- range $binding, $role := dict "muster-forecast" "muster-forecast" "muster-forecast-reader" "muster-reader" }}
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: ClusterRoleBinding
+  metadata: {name: {{ $binding }}}
+  roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role }}}
+  subjects: [{kind: ServiceAccount, name: muster-forecast, namespace: {{ quote $.Release.Namespace }}}]
+{{- end }}
+{{- end }}
+
+{{/* Takes the root and the scheduler's Deployment. The forecast gets its image, settings and nodes. */}}
+{{- define "muster.forecast" }}
+{{- $root := index . 0 }}
+{{- $values := $root.Values.forecast }}
+{{- $deployment := deepCopy (index . 1) }}
+{{- $pod := $deployment.spec.template }}
+{{- $container := omit (first $pod.spec.containers) "ports" "startupProbe" "readinessProbe" "livenessProbe" }}
+
+{{- $args := list "--all-namespaces" "--publish" "--watch" (printf "--interval=%s" ($values.interval | default "3m")) }}
+{{- range $container.args }}
+  {{- if regexMatch "^--(config|profile|feature-gates)=" . }}
+    {{- $args = append $args . }}
+  {{- end }}
+{{- end }}
+{{- $_ := set $container "command" (list "muster" "forecast") }}
+{{- $_ = set $container "args" $args }}
+{{- $_ = set $container "resources" ($values.resources | default $container.resources) }}
+
+{{- /* Selectors for the scheduler's pods must not match this one. */}}
+{{- $labels := dict "app.kubernetes.io/name" "muster-forecast" "app.kubernetes.io/component" "forecast" }}
+{{- $_ = mergeOverwrite $pod.metadata.labels $labels }}
+{{- $_ = set $pod "spec" (omit $pod.spec "priorityClassName" "terminationGracePeriodSeconds") }}
+{{- $_ = unset $pod.spec.affinity "podAntiAffinity" }}
+{{- $_ = set $pod.spec "containers" (list $container) }}
+{{- $_ = set $pod.spec "serviceAccountName" "muster-forecast" }}
+{{- $_ = set $deployment "metadata" (dict "name" "muster-forecast" "labels" (deepCopy $labels)) }}
+{{- $_ = set $deployment.spec "selector" (dict "matchLabels" $labels) }}
+{{- $_ = set $deployment.spec "replicas" (min 1 $root.Values.replicas) }}
+{{- range append (include "muster.forecastAccess" $root | fromYamlArray) $deployment }}
+  {{- include "muster.object" (list $root . $root.Release.Namespace) }}
+{{- end }}
+{{- end }}
