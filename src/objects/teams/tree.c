@@ -170,7 +170,16 @@ struct mst_str mst_team_hold_text(const struct mst_team_tree *tree, struct mst_t
     case MST_TEAM_INVALID:
         return mst_arena_printf(arena, "queue %s cannot be used until this is corrected: %.*s",
                                 queue, MST_ARG(tree->teams.v[choice.leaf].invalid));
-    case MST_TEAM_CLOSED: return mst_arena_printf(arena, "queue %s is closed", queue);
+    case MST_TEAM_CLOSED: {
+        const struct mst_team *teams = tree->teams.v;
+        uint32_t top = choice.leaf;
+        while (teams[top].depth > 1 && teams[teams[top].parent].closed)
+            top = teams[top].parent;
+        if (top == choice.leaf)
+            return mst_arena_printf(arena, "queue %s is closed", queue);
+        return mst_arena_printf(arena, "queue %s is closed, because queue %s above it is", queue,
+                                mst_team_quote(&scratch, mst_sym_str(tree->syms, teams[top].name)));
+    }
     }
     return MST_STR_NONE;
 }
