@@ -81,10 +81,11 @@ expect 0 'same effects' simulate --replay run.jsonl
 # ---- explanations ----
 
 run 3 "$GPU requested 8, used 8, limit 8" explain -o wide
-has "remedy wait for pod/talk to end, or have the limit of queue speech raised to 16" \
+has "remedy free 8 $GPU on node-2: stop pod/talk; it then starts in about 30s" \
+    "or wait for pod/talk to end, or have the limit of queue speech raised to 16" \
     'then the pod would fit' "queue speech uses 8 $GPU (guarantee 8, share 8, limit 8)"
 run 3 '"layer":"teamQueue"' explain -o json
-has '"feasible":false' '"fixes":[]' \
+has '"feasible":false' '"fixes":[{"kind":"freeResource"' \
     '"stop":{"kind":"limit","queue":"speech","resource":"nvidia.com/gpu","requested":8,"used":8,"kept":0,"bound":8}'
 run 0 'Remedy: wait for pod/talk to end' doctor
 run 3 'have its limit raised to 16' simulate --explain

@@ -54,7 +54,7 @@ expect 3 '8 nvidia.com/gpu remain free, but no node has 8' explain -f "$dumps/05
 # Nothing has finished, so a job is expected to run as long again as it has.
 has '^  start +in about 2h30m, at 2026-12-26T08:00:00Z, when job/(probe|sweep)-. ends'
 expect 3 'not enough free nvidia.com/gpu' explain -f "$dumps/07-ranker.yaml" vcjob/ranker -n ml
-has '^  start +in about 9h30m, .* when vcjob/plots ends'
+has '^  start +in about 10h, .* when vcjob/plots ends'
 expect 3 'resources.limits: Required value' explain -f "$dumps/13-lora.yaml" trainjob/lora -n ml
 has 'correct that in trainjob/lora'
 replica aa 1 1 gpu-1 >in.yaml

@@ -62,7 +62,7 @@ absent 'block each other'
 
 situation 16
 expect 3 'stop job/moe' explain -f in.yaml -A -o wide
-first 'wait about 9h30m for job/moe to end' # It is expected to run as long again as it has.
+first 'wait about 10h for job/moe to end' # It is expected to run as long again as it has.
 has 'kubectl patch -n ml job/moe .*"suspend":true'
 absent 'pod of job/moe'
 absent 'PriorityClass'

@@ -14,8 +14,7 @@ static bool is_only_placed(const struct mst_diagnosis *d, struct mst_str pod)
     return mst_facts_stored(&d->facts, index) && mst_facts_pending_pod(&d->facts, index);
 }
 
-/* The first such pod among those that the remedy takes for running, or an absent span. */
-static struct mst_str first_ahead(const struct mst_diagnosis *d, const struct mst_fix *fix)
+struct mst_str mst_first_only_placed(const struct mst_diagnosis *d, const struct mst_fix *fix)
 {
     for (const struct mst_change *c = fix->changes.v; c < fix->changes.v + fix->changes.n; c++) {
         const bool running = c->kind == MST_FIX_WAIT_JOBS || c->kind == MST_FIX_MOVE ||
@@ -34,7 +33,7 @@ void mst_note_ahead(const struct mst_diagnosis *d, struct mst_arena *arena,
     struct mst_str ahead = MST_STR_NONE;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < e->fixes.n; i++) {
-        const struct mst_str pod = first_ahead(d, &e->fixes.v[i]);
+        const struct mst_str pod = mst_first_only_placed(d, &e->fixes.v[i]);
         ahead = ahead.n ? ahead : pod;
         if (!pod.n || e->fixes.v[i].kind == MST_FIX_WAIT_JOBS)
             e->fixes.v[kept++] = e->fixes.v[i];

@@ -13,6 +13,7 @@
 
 #include "diagnosis/facts.h"
 #include "forecast/starts.h"
+#include "manifest/markers.h"
 #include "manifest/stalls.h"
 #include "sim/run.h"
 
@@ -20,6 +21,7 @@
 #define MST_CAUSE_VOLUME "its volume cannot be provisioned"
 /* The prefix for a gang whose nodes are held until its lost pods are replaced. */
 #define MST_CAUSE_RESTART "restarting"
+#define MST_WAIT_IS_UNKNOWN "it is unknown whether waiting helps, since "
 
 struct mst_hold {
     mst_layer layer;
@@ -100,6 +102,9 @@ struct mst_diagnosis {
     struct mst_what_if *what_if;
     struct mst_starts *starts;
     struct mst_sums *sums;
+    int64_t trials_work; /* spent on forecasts of remedies */
+    mst_marker_findings markers;
+    bool has_markers;
     bool attempted;
 };
 
@@ -142,7 +147,7 @@ const struct mst_forecast *mst_hold_forecast(struct mst_diagnosis *d, struct mst
 
 /* Returns NULL without the option `forecasts`, or without nodes. The first call loads a copy. */
 struct mst_starts *mst_diagnosis_starts(struct mst_diagnosis *d);
-/* Returns NULL unless the job waits for a team queue or for nodes, and there is a forecast. */
+/* Returns NULL unless the job waits for a team queue, nodes or a back-off, and has a forecast. */
 const struct mst_start *mst_diagnosis_start(struct mst_diagnosis *d, struct mst_ref entity);
 
 /* mst_run_explain with the facts applied and out->situation set. After mst_diagnosis_attempt. */

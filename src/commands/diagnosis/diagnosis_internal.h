@@ -66,6 +66,13 @@ void mst_find_stopped(struct mst_diagnosis *d);    /* layer_teams.c */
 /* Adds the holders to the explanation of a job that a team queue stops, and judges its wait. */
 void mst_note_team_wait(struct mst_diagnosis *d, struct mst_ref entity, struct mst_explanation *e);
 
+/* Returns what doctor finds wrong with the queue label of the explained job, or NULL. */
+const struct mst_marker_finding *mst_ignored_queue_label(struct mst_diagnosis *d,
+                                                         const struct mst_explanation *e);
+/* Adds that a gang has run and lost members, if the cluster reports so (restarting.c). */
+void mst_note_broken(const struct mst_diagnosis *d, uint32_t root, struct mst_arena *arena,
+                     struct mst_explanation *e);
+
 /* Each adds to the explanation of pods that do not fit. `index` is that of a stored pending pod. */
 void mst_note_dedicated(const struct mst_diagnosis *d, mst_sym scheduler, struct mst_arena *arena,
                         struct mst_explanation *e); /* dedicated_nodes.c */
@@ -78,6 +85,8 @@ void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
                             struct mst_explanation *e);
 void mst_note_ahead(const struct mst_diagnosis *d, struct mst_arena *arena,
                     struct mst_explanation *e); /* ahead.c */
+/* Returns a pod that the remedy takes for running and only the run has placed, if any. */
+struct mst_str mst_first_only_placed(const struct mst_diagnosis *d, const struct mst_fix *fix);
 
 /* ---- start.c ---- */
 
@@ -86,6 +95,13 @@ mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *o
                               struct mst_arena *arena);
 void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, struct mst_arena *arena,
                     struct mst_explanation *e);
+
+/* ---- sooner.c ---- */
+
+struct mst_proposing mst_proposing_for(struct mst_diagnosis *d, const struct mst_start *start);
+/* After mst_note_start. */
+void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
+                     struct mst_arena *arena, struct mst_explanation *e);
 
 /* ---- rules.c ---- */
 
@@ -154,6 +170,8 @@ struct mst_str mst_last_eviction(const struct mst_diagnosis *d, uint32_t workloa
 void mst_victim_log_done(struct mst_victim_log *evictions);
 
 /* ---- forecast.c ---- */
+
+#define MST_THEN_NEEDS_NODES "; it then needs nodes that other jobs use now"
 
 void mst_what_if_free(struct mst_diagnosis *d);
 /* Tries the jobs that do not fit without those that the hold awaits, and corrects its advice. */

@@ -121,7 +121,7 @@ void mst_forecast_after_wait(struct mst_diagnosis *d, struct mst_run *run, struc
     hold->awaited.n = 0;
     hold->advice =
         mst_fits_without(run->engine, ending, jobs, count)
-            ? TEXT(d, "%s; it then needs nodes that other jobs use now", hold->advice.p)
+            ? TEXT(d, "%s" MST_THEN_NEEDS_NODES, hold->advice.p)
             : TEXT(d,
                    "waiting alone will not help, since its pods would not fit the nodes even then: "
                    "change the job or add nodes, and also %s",

@@ -89,6 +89,21 @@ static struct mst_wait judge(struct mst_diagnosis *d, struct mst_ref entity,
     return mst_wait_judge(d, &checks);
 }
 
+const struct mst_marker_finding *mst_ignored_queue_label(struct mst_diagnosis *d,
+                                                         const struct mst_explanation *e)
+{
+    if (!e->job.n)
+        return NULL;
+    if (!d->has_markers)
+        d->markers = mst_markers_check(d->scenario, true, &d->scenario->arena);
+    d->has_markers = true;
+    MST_EACH_ITEM (f, d->markers)
+        if (mst_str_eq(SYM_STR(d, f->ns), e->ns) && mst_str_eq(f->name, mst_job_own_name(e->job)) &&
+            mst_str_contains(f->message, MST_LABEL_QUEUE))
+            return f;
+    return NULL;
+}
+
 void mst_note_team_wait(struct mst_diagnosis *d, struct mst_ref entity, struct mst_explanation *e)
 {
     entity = mst_whole_of(d->cluster, entity);
@@ -96,6 +111,12 @@ void mst_note_team_wait(struct mst_diagnosis *d, struct mst_ref entity, struct m
     struct mst_hold hold = { .advice = wait.advice,
                              .awaited = wait.awaited,
                              .forecast = e->situation.forecast };
+    const struct mst_marker_finding *label =
+        e->team.verdict.hold == MST_TEAM_AMBIGUOUS ? mst_ignored_queue_label(d, e) : NULL;
+    if (label) {
+        e->cause = TEXT(d, "%.*s; on the job, %.*s", MST_ARG(e->cause), MST_ARG(label->message));
+        e->situation.advice = label->remedy;
+    }
     if (!wait.kind)
         return;
     if (hold.forecast.fit < hold.forecast.pods)

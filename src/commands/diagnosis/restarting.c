@@ -1,6 +1,7 @@
 /*
  * restarting.c - gangs and services whose nodes are held until their lost pods are replaced.
  */
+#include "api/conditions.h"
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "manifest/job_names.h"
@@ -66,4 +67,31 @@ void mst_find_restarting(struct mst_diagnosis *d)
     for (uint32_t i = 0; i < d->held.n; i++)
         if (d->held.v[i].kind == MST_HOLDING_RESTART && !d->held.v[i].early)
             add_hold(d, d->cluster, &d->held.v[i]);
+}
+
+/* Returns the message of a condition Healthy with the reason Broken, or an absent span. */
+static struct mst_str breakage_in(const mst_conditions *conditions)
+{
+    const struct mst_condition *health = mst_condition_find(conditions, MST_COND_HEALTHY);
+    return health && mst_str_is(health->reason, "Broken") ? health->message : MST_STR_NONE;
+}
+
+void mst_note_broken(const struct mst_diagnosis *d, uint32_t root, struct mst_arena *arena,
+                     struct mst_explanation *e)
+{
+    const struct mst_cluster *c = d->cluster;
+    const struct mst_group_row *g = &c->groups.v[root];
+    const struct mst_served *group =
+        mst_apiserver_find(d->server,
+                           g->composite ? MST_KIND_COMPOSITE_POD_GROUP : MST_KIND_POD_GROUP, e->ns,
+                           g->name);
+    struct mst_str why = group ? breakage_in(&group->object.u.group.conditions) : MST_STR_NONE;
+    MST_EACH_TREE_POD (row, c, root) {
+        const struct mst_object *pod =
+            mst_facts_object(&d->facts, mst_facts_find(&d->facts, g->ns, c->pods.v[row].name));
+        if (pod && !why.n)
+            why = breakage_in(&pod->u.pod.status.conditions);
+    }
+    if (why.n)
+        APPEND(arena, e->cause, "; the gang ran and is Broken: %.*s", MST_ARG(why));
 }

@@ -461,6 +461,8 @@ static void apply_with_evidence(struct mst_diagnosis *d, struct mst_ref entity,
         hold = &own;
     }
     apply(d, entity, hold, arena, e);
+    if (t.bound && t.stored && mst_ref_is_group(entity))
+        mst_note_broken(d, mst_group_root(d->cluster, entity.row), arena, e);
     for (uint32_t i = 0; e->situation.layer == MST_LAYER_PLACEMENT && i < e->classes.n; i++) {
         const struct mst_object *failing = failing_pod(d, e, &e->classes.v[i]);
         pod = pod ? pod : failing;
@@ -486,10 +488,13 @@ void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struc
     if (hold)
         (void)mst_hold_forecast(d, hold);
     const struct mst_start *start = mst_diagnosis_start(d, entity);
-    if (start)
+    if (start) {
         d->options.run->ahead = mst_find_ahead(d, start, arena);
+        d->options.run->proposing = mst_proposing_for(d, start);
+    }
     mst_run_explain(d->options.run, entity, arena, out);
     d->options.run->ahead.n = 0;
+    d->options.run->proposing.wanted = false;
     /* Attempts on the virtual clock have lost the order in which the cluster's jobs wait. */
     for (uint32_t i = 0; out->team.place.position && i < d->positions.n; i++) {
         const struct mst_ref job = d->positions.v[i].entity;
@@ -498,8 +503,10 @@ void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struc
     }
     apply_with_evidence(d, entity, hold, arena, out);
     mst_note_rules(d, entity, start, arena, out);
-    if (start)
+    if (start) {
         mst_note_start(d, start, arena, out);
+        mst_note_sooner(d, start, arena, out);
+    }
     mst_explain_unremedied(out);
 }
 

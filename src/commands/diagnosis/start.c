@@ -17,12 +17,15 @@ struct mst_starts *mst_diagnosis_starts(struct mst_diagnosis *d)
 const struct mst_start *mst_diagnosis_start(struct mst_diagnosis *d, struct mst_ref entity)
 {
     const struct mst_hold *hold = mst_hold_of_entity(d, entity);
-    if ((hold && hold->layer != MST_LAYER_TEAM_QUEUE) || !mst_diagnosis_is_pending(d, entity) ||
-        !mst_diagnosis_starts(d))
+    const bool recreates = hold && hold->layer == MST_LAYER_CREATION && hold->passes;
+    if ((hold && hold->layer != MST_LAYER_TEAM_QUEUE && !recreates) ||
+        !mst_diagnosis_is_pending(d, entity) || !mst_diagnosis_starts(d))
         return NULL;
     entity = mst_whole_of(d->cluster, entity);
     const struct mst_entity_meta meta = mst_ref_meta(d->cluster, entity);
-    return mst_start_of(d->starts, entity.kind, SYM_STR(d, meta.ns), meta.name);
+    const struct mst_start *start =
+        mst_start_of(d->starts, entity.kind, SYM_STR(d, meta.ns), meta.name);
+    return recreates && start && !start->timers.backoff_s ? NULL : start;
 }
 
 static bool starts_at_once(const struct mst_diagnosis *d, const struct mst_start *start)
@@ -38,24 +41,56 @@ static bool is_ahead(const struct mst_start *other, const struct mst_start *own)
     return !own->place || other->place < own->place;
 }
 
+static bool is_restarting(const struct mst_diagnosis *d, const struct mst_start *start)
+{
+    return start->kind != MST_ENTITY_POD && mst_restart_of(d, start->ns, start->name);
+}
+
+static void add_ahead(struct mst_diagnosis *d, struct mst_ref job, mst_jobs_ahead *ahead)
+{
+    MST_EACH_ITEM (known, *ahead)
+        if (known->kind == job.kind && known->row == job.row)
+            return;
+    if (job.row != MST_ROW_NONE && ahead->n <= MST_AHEAD_MAX &&
+        !mst_share_stops(d->options.run->engine, job))
+        ahead->v[ahead->n++] = job;
+}
+
+/* A gang that is held for its restart gets new nodes before the other jobs of its priority. */
 mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *own,
                               struct mst_arena *arena)
 {
     const mst_start_list all = mst_starts_so_far(d->starts);
+    const bool restarts = is_restarting(d, own);
     mst_jobs_ahead ahead = { MST_NEW_N(arena, struct mst_ref, MST_AHEAD_MAX + 1), 0 };
-    for (uint32_t i = 0; i < all.n && all.v[i] != own && ahead.n <= MST_AHEAD_MAX; i++) {
-        if (!is_ahead(all.v[i], own) || starts_at_once(d, all.v[i]))
+    MST_EACH_ITEM (held, d->held) {
+        if (restarts || held->holder.row == MST_ROW_NONE ||
+            held != mst_restart_of(d, held->ns, held->name))
             continue;
-        const struct mst_ref job = mst_start_entity(all.v[i], d->cluster);
-        if (job.row != MST_ROW_NONE && !mst_share_stops(d->options.run->engine, job))
-            ahead.v[ahead.n++] = job;
+        if (held->priority >= own->priority && mst_diagnosis_is_pending(d, held->holder))
+            add_ahead(d, held->holder, &ahead);
+    }
+    for (uint32_t i = 0; i < all.n && all.v[i] != own && ahead.n <= MST_AHEAD_MAX; i++) {
+        const struct mst_start *other = all.v[i];
+        const bool yields =
+            restarts && other->priority <= own->priority && !is_restarting(d, other);
+        if (!yields && is_ahead(other, own) && !starts_at_once(d, other))
+            add_ahead(d, mst_start_entity(other, d->cluster), &ahead);
     }
     return ahead;
 }
 
 static bool only_waits(const struct mst_fix *fix)
 {
-    return fix->kind == MST_FIX_WAIT_JOBS && fix->changes.n == 1;
+    return fix->kind >= MST_FIX_WAIT && fix->kind <= MST_FIX_WAIT_JOBS && fix->changes.n == 1;
+}
+
+static struct mst_str wait_advice(const struct mst_expected_start *said, struct mst_arena *arena)
+{
+    return mst_arena_printf(arena, "wait about %s%s%s%s",
+                            mst_wait_text(MST_MAX(said->seconds, INT64_C(2)), arena).p,
+                            said->after.n ? " for " : "", mst_some_names(said->after, arena),
+                            said->after.n ? " to end" : "");
 }
 
 static void reword_fix(const struct mst_start *start, const struct mst_expected_start *said,
@@ -63,10 +98,8 @@ static void reword_fix(const struct mst_start *start, const struct mst_expected_
 {
     struct mst_change *c = fix->changes.v;
     c->seconds = said->seconds;
-    c->text = fix->text =
-        mst_arena_printf(arena, "wait about %s%s%s%s", mst_wait_text(said->seconds, arena).p,
-                         said->after.n ? " for " : "", mst_some_names(said->after, arena),
-                         said->after.n ? " to end" : "");
+    c->kind = fix->kind = MST_FIX_WAIT_JOBS;
+    c->text = fix->text = wait_advice(said, arena);
     c->jobs = said->after;
     c->pods = (mst_strs){ MST_NEW_N(arena, struct mst_str, start->after.n + 1), 0 };
     c->nodes = (mst_strs){ MST_NEW_N(arena, struct mst_str, start->after.n + 1), 0 };
@@ -78,15 +111,60 @@ static void reword_fix(const struct mst_start *start, const struct mst_expected_
     fix->node = c->nodes.n ? c->nodes.v[0] : MST_STR_NONE;
 }
 
+/* Returns whether a wait for a hold or for terminating pods ends about when the job starts. */
+static bool ends_at_start(const struct mst_diagnosis *d, const struct mst_change *wait,
+                          int64_t start_in_s)
+{
+    if (wait->kind != MST_FIX_WAIT)
+        return wait->kind == MST_FIX_WAIT_RESTART && start_in_s <= wait->seconds + MST_REACTION_S &&
+               wait->seconds <= start_in_s + MST_REACTION_S;
+    int64_t left_s = 0;
+    MST_EACH_ITEM (key, wait->pods) {
+        const size_t cut = strcspn(key->p, "/");
+        const uint32_t row =
+            mst_cluster_pod(d->cluster, mst_sym_find(d->syms, (struct mst_str){ key->p, cut }),
+                            mst_str_of(key->p + cut + 1));
+        left_s = MST_MAX(left_s, d->cluster->pods.v[row].runtime.deleted_s - d->scenario->start_s);
+    }
+    return start_in_s <= left_s + MST_REACTION_S;
+}
+
+/* Leaves one wait, which agrees with the start, or none if the job has no start. */
+static void align_waits(const struct mst_diagnosis *d, const struct mst_start *start,
+                        struct mst_arena *arena, struct mst_explanation *e)
+{
+    const struct mst_expected_start *said = &e->situation.start;
+    bool wanted = start->at_ns != MST_NEVER;
+    uint32_t kept = 0;
+    MST_EACH_ITEM (fix, e->fixes) {
+        if (only_waits(fix)) {
+            if (!wanted)
+                continue;
+            if (!ends_at_start(d, fix->changes.v, said->seconds))
+                reword_fix(start, said, arena, fix);
+            wanted = false;
+        }
+        e->fixes.v[kept++] = *fix;
+    }
+    e->fixes.n = kept;
+}
+
 /* The advice of a queue has picked any jobs that would make enough room. */
 static void reword_advice(const struct mst_start *start, struct mst_arena *arena,
                           struct mst_situation *s)
 {
-    const char *end = s->awaited.n ? strstr(s->advice.p, " to end") : NULL;
+    if (s->layer == MST_LAYER_TEAM_QUEUE && mst_str_has_prefix(s->advice, MST_WAIT_IS_UNKNOWN)) {
+        s->advice = mst_arena_printf(arena, "%s, or have the limit raised",
+                                     wait_advice(&s->start, arena).p);
+        s->awaited = mst_start_awaited(start, MST_STR_NONE, arena);
+        return;
+    }
+    const char *end = s->advice.n ? strstr(s->advice.p, " to end") : NULL;
     if (!end || !start->after.n || !mst_str_has_prefix(s->advice, "wait for "))
         return;
-    s->advice =
-        mst_arena_printf(arena, "wait for %s%s", mst_some_names(s->start.after, arena), end);
+    const char *rest = strstr(end, MST_THEN_NEEDS_NODES); /* The forecast has counted that. */
+    s->advice = mst_arena_printf(arena, "wait for %s%.*s", mst_some_names(s->start.after, arena),
+                                 (int)(rest ? (size_t)(rest - end) : strlen(end)), end);
     s->awaited = mst_start_awaited(start, MST_STR_NONE, arena);
 }
 
@@ -104,11 +182,16 @@ void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, stru
                     struct mst_explanation *e)
 {
     struct mst_situation *s = &e->situation;
-    if (s->layer < MST_LAYER_TEAM_QUEUE && !s->evicts.n)
+    if (s->layer < MST_LAYER_TEAM_QUEUE && !s->evicts.n && !start->timers.backoff_s)
         return;
     if (overlooks_obstacle(d, start, e)) {
         s->start.text = MST_STR(NO_ESTIMATE "the forecast does not cover this cause");
         return;
+    }
+    if (mst_start_is_too_late(d->starts, start)) {
+        align_waits(d, start, arena, e);
+        s->advice = mst_arena_printf(arena, MST_ADVICE_DEADLINE "%s%.*s",
+                                     s->advice.n ? "; then " : "", MST_ARG(s->advice));
     }
     if (start->at_ns == MST_NEVER) {
         s->start.text =
@@ -134,8 +217,11 @@ void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, stru
     if (start->before)
         APPEND(arena, s->start.terms, "; %u waiting job%s before it", start->before,
                start->before == 1 ? " starts" : "s start");
-    MST_EACH_ITEM (fix, e->fixes)
-        if (only_waits(fix))
-            reword_fix(start, &s->start, arena, fix);
+    align_waits(d, start, arena, e);
+    if (start->timers.backoff_s && e->members < e->min_count) {
+        s->advice = MST_STR("wait: its Job has lost pods, and replaces them after a back-off");
+        e->fixes.n = 0;
+        e->notes = MST_STR_NONE;
+    }
     reword_advice(start, arena, s);
 }

@@ -147,6 +147,4 @@ static inline int64_t mst_sums_capped(mst_nano amount)
     return (int64_t)MST_MIN(amount, (mst_nano)MST_TEAM_AMOUNT_MAX);
 }
 
-#define MST_WAIT_IS_UNKNOWN "it is unknown whether waiting helps, since "
-
 #endif

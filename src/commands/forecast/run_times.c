@@ -31,14 +31,9 @@ static int64_t started_s(const struct mst_pod *pod)
     return bound && mst_str_is(bound->status, "True") ? bound->last_transition.unix_s : 0;
 }
 
-/* Returns 0 if the status does not tell, or if the cluster has cut the run short. */
-static int64_t finished_s(const struct mst_object *pod)
+int64_t mst_pod_finished_s(const struct mst_object *pod)
 {
-    const mst_conditions *conditions = &pod->u.pod.status.conditions;
-    const struct mst_condition *stop = mst_condition_find(conditions, "DisruptionTarget");
-    const struct mst_condition *ready = mst_condition_find(conditions, "Ready");
-    if (stop && mst_str_is(stop->status, "True"))
-        return 0;
+    const struct mst_condition *ready = mst_condition_find(&pod->u.pod.status.conditions, "Ready");
     MST_AUTO(mst_arena) arena = { 0 };
     const struct mst_value *containers =
         mst_value_at(mst_value_unpack(pod->source, &arena), "status.containerStatuses");
@@ -48,6 +43,14 @@ static int64_t finished_s(const struct mst_object *pod)
             end_s = MST_MAX(end_s, mst_evidence_time(c, "state.terminated.finishedAt"));
     return !end_s && ready && mst_str_is(ready->status, "False") ? ready->last_transition.unix_s
                                                                  : end_s;
+}
+
+/* Returns 0 also if the cluster has cut the run short. */
+static int64_t finished_s(const struct mst_object *pod)
+{
+    const struct mst_condition *stop =
+        mst_condition_find(&pod->u.pod.status.conditions, "DisruptionTarget");
+    return stop && mst_str_is(stop->status, "True") ? 0 : mst_pod_finished_s(pod);
 }
 
 static int64_t limit_of(const struct mst_runtime *runtime)

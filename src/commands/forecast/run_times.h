@@ -41,4 +41,7 @@ struct mst_run_time {
 struct mst_run_time mst_run_time_of(const struct mst_run_times *times, struct mst_run *run,
                                     uint32_t row, const struct mst_served *served, int64_t age_ns);
 
+/* Returns when a finished pod ended, or 0 if its status does not tell. */
+int64_t mst_pod_finished_s(const struct mst_object *pod);
+
 #endif

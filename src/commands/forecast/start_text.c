@@ -14,12 +14,12 @@ static struct mst_str time_text(int64_t unix_s, struct mst_arena *arena)
 
 struct mst_str mst_start_time(const struct mst_start *start, struct mst_arena *arena)
 {
-    return start->at_ns == MST_NEVER ? MST_STR_NONE : time_text(start->at_ns / MST_NS_PER_S, arena);
+    return start->at_ns == MST_NEVER ? MST_STR_NONE : time_text(start->shown_s, arena);
 }
 
 int64_t mst_start_seconds(const struct mst_starts *starts, const struct mst_start *start)
 {
-    return start->at_ns / MST_NS_PER_S - mst_starts_summary(starts).now_s;
+    return start->shown_s - mst_starts_summary(starts).now_s;
 }
 
 struct mst_str mst_wait_text(int64_t seconds, struct mst_arena *arena)
@@ -62,7 +62,7 @@ struct mst_str mst_start_occasion(const struct mst_start *start, struct mst_aren
         [MST_LEFT_EVICTED] = { "is evicted", "are evicted" },
     };
     if (!start->after.n)
-        return MST_STR("");
+        return start->timers.backoff_s ? MST_STR("after its Job's back-off") : MST_STR("");
     const mst_strs jobs = mst_start_awaited(start, start->ns, arena);
     const mst_leaving how = start->after.v[0]->how;
     const char *ending = endings[how][jobs.n > 1];
@@ -92,6 +92,13 @@ const char *mst_basis_name(mst_basis basis)
     return names[basis];
 }
 
+struct mst_str mst_deadline_text(const struct mst_start *start, struct mst_arena *arena)
+{
+    return mst_arena_printf(
+        arena, "the job's own activeDeadlineSeconds runs while it waits, and ends it at %s",
+        time_text(start->timers.deadline_s, arena).p);
+}
+
 struct mst_str mst_no_start_text(struct mst_starts *starts, const struct mst_start *start,
                                  struct mst_str known, struct mst_arena *arena)
 {
@@ -109,6 +116,20 @@ struct mst_str mst_no_start_text(struct mst_starts *starts, const struct mst_sta
                                 time_text(mst_starts_summary(starts).stopped_s, arena).p);
     case MST_NO_START_UNKNOWN:
         return MST_STR("running jobs declare no run time, and no others show how long they take");
+    case MST_NO_START_DEADLINE:
+        return mst_arena_printf(arena, "its own activeDeadlineSeconds fails it first, in %s",
+                                mst_wait_text(MST_MAX(start->timers.deadline_s -
+                                                          mst_starts_summary(starts).now_s,
+                                                      INT64_C(2)),
+                                              arena)
+                                    .p);
+    case MST_NO_START_LACKS_PODS:
+        return mst_arena_printf(arena, "some of its pods do not exist%s",
+                                mst_str_has_prefix(start->job, "job/")
+                                    ? "; a Job replaces lost pods after a back-off of up to 10m"
+                                    : "");
+    case MST_NO_START_OBSTACLES:
+        return mst_arena_printf(arena, "it cannot start while %.*s", MST_ARG(cause));
     case MST_NO_START_HELD: break;
     }
     return mst_arena_printf(arena, "it still waits after the other jobs have ended%s", detail);

@@ -21,6 +21,10 @@ struct mst_str mst_start_occasion(const struct mst_start *start, struct mst_aren
 struct mst_str mst_basis_text(const struct mst_starts *starts, mst_basis basis,
                               struct mst_arena *arena);
 const char *mst_basis_name(mst_basis basis);
+/* For a job that has a deadline of its own. */
+struct mst_str mst_deadline_text(const struct mst_start *start, struct mst_arena *arena);
+#define MST_ADVICE_DEADLINE                                                                        \
+    "move activeDeadlineSeconds into the pod template, where it counts from the start"
 /* Says why a job has no time, without repeating the short cause `known`. */
 struct mst_str mst_no_start_text(struct mst_starts *starts, const struct mst_start *start,
                                  struct mst_str known, struct mst_arena *arena);

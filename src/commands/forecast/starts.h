@@ -10,6 +10,7 @@
 #ifndef MST_STARTS_H
 #define MST_STARTS_H
 
+#include "forecast/job_timers.h"
 #include "forecast/run_times.h"
 
 /* Why a pod has left its node. */
@@ -33,18 +34,25 @@ struct mst_start {
     int64_t since_s;
     uint32_t place, of; /* in the line of its team, or of the cluster; 0: it cannot be tried yet */
     int64_t at_ns;   /* when its next pod gets a node; MST_NEVER: not as far as the run has gone */
-    uint32_t before; /* so many other jobs start earlier */
-    mst_basis basis; /* the worst of the pods that have ended by then */
+    int64_t shown_s; /* that time for all output: rounded, if it is a guess */
+    struct mst_job_timers timers;
+    uint32_t before;                          /* so many other jobs start earlier */
+    mst_basis basis;                          /* the worst of the pods that have ended by then */
     MST_VEC(const struct mst_leaver *) after; /* The pods whose leaving made room. */
 };
 
 /* Returns it in any run of the scenario. The row is MST_ROW_NONE if it is gone. */
 struct mst_ref mst_start_entity(const struct mst_start *start, const struct mst_cluster *c);
 
+/* A step costs as much as there are nodes and lines of jobs. This budget takes some seconds. */
+#define MST_FORECAST_WORK INT64_C(400000000)
+
 struct mst_starts_options {
     const struct mst_run_options *like; /* for the scenario, configuration and ties */
     int64_t until_ns; /* how far to look, whatever it costs; MST_NEVER: as the budget allows */
     uint32_t effort;  /* The budget is so many times that of a command that only adds times. */
+    int64_t
+        *work; /* If set, a budget that several runs draw on, and that until_ns does not lift. */
 };
 
 struct mst_starts;
@@ -76,11 +84,16 @@ struct mst_starts_summary {
 struct mst_starts_summary mst_starts_summary(const struct mst_starts *starts);
 
 typedef enum {
-    MST_NO_START_FITS_NOT, /* even after all that can end has ended */
-    MST_NO_START_STOPPED,  /* see stopped_s */
-    MST_NO_START_UNKNOWN,  /* Nothing tells how long some running jobs take. */
-    MST_NO_START_HELD,     /* Something else keeps it waiting. */
+    MST_NO_START_FITS_NOT,   /* even after all that can end has ended */
+    MST_NO_START_STOPPED,    /* see stopped_s */
+    MST_NO_START_UNKNOWN,    /* Nothing tells how long some running jobs take. */
+    MST_NO_START_HELD,       /* Something else keeps it waiting. */
+    MST_NO_START_DEADLINE,   /* The job's own deadline ends it first. */
+    MST_NO_START_LACKS_PODS, /* fewer than its minimum */
+    MST_NO_START_OBSTACLES,  /* cordons or stuck jobs, which the cause names */
 } mst_no_start;
+/* Returns whether the job's own deadline has passed in the run, without a start. */
+bool mst_start_is_too_late(const struct mst_starts *starts, const struct mst_start *start);
 /* For a job without a time, after the run has ended. `ret_cause` is the short cause by then. */
 mst_no_start mst_start_why_none(struct mst_starts *starts, const struct mst_start *start,
                                 struct mst_str *ret_cause);

@@ -158,6 +158,7 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
     mst_diagnosis_init(&d.diagnosis,
                        &(struct mst_diagnosis_options){ .run = run,
                                                         .now_s = run->server.scenario->start_s,
+                                                        .forecasts = true,
                                                         .named = options->name.p != NULL });
     if (d.cluster->nodes.count && mst_run_waits_briefly(run)) /* Its end makes other groups. */
         mst_diagnosis_attempt(&d.diagnosis);

@@ -115,6 +115,9 @@ static void check_min_count(struct doctor *d, struct subject *s, const struct ms
     const struct mst_hold *hold = mst_hold_of_entity(&d->diagnosis, s->ref);
     if (hold && hold->uncreated)
         return;
+    const struct mst_start *start = mst_diagnosis_start(&d->diagnosis, s->ref);
+    if (start && start->timers.backoff_s && start->at_ns != MST_NEVER)
+        return; /* The check of its placement gives the start. */
     struct mst_workload_status w = { 0 };
     if (s->workload)
         w = mst_reconciler_status(d->run->server.reconciler, s->workload - 1);

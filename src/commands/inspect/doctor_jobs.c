@@ -4,6 +4,7 @@
 #include "adapters/inference.h"
 #include "codec/doc.h"
 #include "engine/adapt.h"
+#include "forecast/start_text.h"
 #include "inspect/doctor_internal.h"
 #include "manifest/job_names.h"
 #include "manifest/markers.h"
@@ -176,8 +177,17 @@ static void report_hold(struct doctor *d, struct mst_hold *hold)
     if (lacks_capacity(hold))
         remedy =
             TEXT(d, "%.*s; it also needs more capacity, or smaller or fewer pods", MST_ARG(remedy));
+    const struct mst_start *start = hold->layer == MST_LAYER_TEAM_QUEUE
+                                        ? mst_diagnosis_start(&d->diagnosis, hold->entity)
+                                        : NULL;
+    const bool starts = start && start->at_ns != MST_NEVER;
+    if (starts)
+        message = TEXT(d, "%.*s; it starts at about %s", MST_ARG(message),
+                       mst_start_time(start, &d->out->arena).p);
+    if (starts && mst_str_has_prefix(remedy, MST_WAIT_IS_UNKNOWN))
+        remedy = MST_STR("wait, or have the limit raised");
     mst_findings_add(d->out,
-                     (struct mst_finding){ level_of(d, hold),
+                     (struct mst_finding){ starts ? MST_FINDING_WARNING : level_of(d, hold),
                                            hold->check ? hold->check : check_of(hold->layer),
                                            TEXT(d, "%.*s %.*s/%.*s", MST_ARG(hold->kind),
                                                 MST_ARG(hold->ns), MST_ARG(hold->name)),

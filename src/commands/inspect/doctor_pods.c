@@ -3,6 +3,7 @@
  */
 #include "adapters/waits.h"
 #include "cluster/fit.h"
+#include "forecast/start_text.h"
 #include "inspect/doctor_internal.h"
 #include "view/equal_pods.h"
 #include "view/output.h"
@@ -114,6 +115,27 @@ static void check_fitting(struct doctor *d, struct subject *s, const struct mst_
         warning(d, s, "waiting", e->cause, MST_STR("if that lasts, check that the scheduler runs"));
 }
 
+/* Returns whether the job only waits its turn, in a line that the forecast has not got through. */
+static bool is_beyond_forecast(struct doctor *d, const struct subject *s,
+                               const struct mst_explanation *e)
+{
+    if (!mst_diagnosis_start(&d->diagnosis, s->ref) ||
+        !mst_starts_summary(mst_diagnosis_starts(&d->diagnosis)).stopped_s)
+        return false;
+    MST_EACH_ITEM (fix, e->fixes)
+        if (fix->kind == MST_FIX_WAIT_JOBS && fix->changes.n == 1)
+            return true;
+    return false;
+}
+
+static void check_deadline(struct doctor *d, struct subject *s)
+{
+    const struct mst_start *start = mst_diagnosis_start(&d->diagnosis, s->ref);
+    if (start && start->timers.deadline_s)
+        warning(d, s, "deadline", mst_deadline_text(start, &d->out->arena),
+                MST_STR(MST_ADVICE_DEADLINE));
+}
+
 /* Returns whether the search for remedies was omitted. */
 static bool check_placement(struct doctor *d, struct subject *s)
 {
@@ -141,9 +163,15 @@ static bool check_placement(struct doctor *d, struct subject *s)
     if (e.situation.layer == MST_LAYER_PLACEMENT && e.situation.advice.n)
         remedy = e.fixes.n || e.fixes_omitted ? TEXT(d, "%s; %s", e.situation.advice.p, remedy.p)
                                               : e.situation.advice;
-    if (e.fixes.n && e.fixes.v[0].changes.n == 1 &&
-        (e.fixes.v[0].kind == MST_FIX_WAIT || e.fixes.v[0].kind == MST_FIX_WAIT_RESTART ||
-         e.fixes.v[0].kind == MST_FIX_GATES))
+    if (e.situation.start.time.n)
+        warning(d, s, "waiting",
+                TEXT(d, "%.*s; it starts %s", MST_ARG(e.cause), e.situation.start.text.p), remedy);
+    else if (is_beyond_forecast(d, s, &e))
+        warning(d, s, "waiting",
+                TEXT(d, "%.*s; the forecast stops before its start", MST_ARG(e.cause)), remedy);
+    else if (e.fixes.n && e.fixes.v[0].changes.n == 1 &&
+             (e.fixes.v[0].kind == MST_FIX_WAIT || e.fixes.v[0].kind == MST_FIX_WAIT_RESTART ||
+              e.fixes.v[0].kind == MST_FIX_GATES))
         warning(d, s, "waiting", e.cause, remedy);
     else
         blocker(d, s, "unschedulable", e.cause, remedy);
@@ -193,10 +221,14 @@ void mst_doctor_check_placements(struct doctor *d)
     }
     mst_diagnosis_attempt(&d->diagnosis);
     mark_equal_pods(d);
-    for (struct subject *s = d->subjects; s < d->subjects + d->count; s++)
-        if (s->selected && !s->blocked && mst_ref_exists(d->cluster, s->ref, s->uid) &&
-            is_pending(d, s->ref) && !is_held(d, s) && ++pending <= explained_max)
+    for (struct subject *s = d->subjects; s < d->subjects + d->count; s++) {
+        if (!s->selected || s->blocked || !mst_ref_exists(d->cluster, s->ref, s->uid) ||
+            !is_pending(d, s->ref))
+            continue;
+        check_deadline(d, s);
+        if (!is_held(d, s) && ++pending <= explained_max)
             omitted += check_placement(d, s);
+    }
     if (omitted)
         mst_findings_add(d->out, (struct mst_finding){
                                      MST_FINDING_UNCHECKED, "remedies",

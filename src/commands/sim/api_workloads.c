@@ -10,7 +10,7 @@
 #include "sim/apiserver_internal.h"
 
 /* The `rank` of an MST_DUE_WORKLOAD, and so the order of simultaneous ones. */
-enum { DELETE, APPLY_DAEMON_SET, APPLY, ENQUEUE, FAIL };
+enum { DELETE, APPLY_DAEMON_SET, APPLY, ENQUEUE, FAIL, REFILL };
 
 static struct mst_served *find_live(struct mst_apiserver *server, const struct mst_value *manifest)
 {
@@ -115,6 +115,17 @@ static void on_enqueue_at(void *ctx, uint32_t workload, int64_t at_ns)
     schedule(ctx, ENQUEUE, workload, at_ns);
 }
 
+void mst_apiserver_end_workload_at(struct mst_apiserver *server, uint32_t workload, int64_t at_ns)
+{
+    schedule(server, DELETE, workload, at_ns);
+}
+
+void mst_apiserver_refill_workload_at(struct mst_apiserver *server, uint32_t workload,
+                                      int64_t at_ns)
+{
+    schedule(server, REFILL, workload, at_ns);
+}
+
 /* A Job has FailureTarget at once. It and its relatives are Failed once no pod terminates. */
 static void on_report(void *ctx, uint32_t workload, struct mst_str failed_indexes)
 {
@@ -198,6 +209,9 @@ void mst_apiserver_workload_due(struct mst_apiserver *server, const struct mst_d
         mst_reconciler_enqueue(server->reconciler, due->subject);
     } else if (due->rank == FAIL) {
         crash_last_pod(server, &server->scenario->workloads.v[due->subject]);
+    } else if (due->rank == REFILL) {
+        const struct mst_plan *plan = mst_reconciler_status(server->reconciler, due->subject).plan;
+        mst_reconciler_workload(server->reconciler, due->subject, plan, false);
     } else if (due->rank == DELETE) {
         delete_owner(server, due->subject);
         mst_reconciler_workload(server->reconciler, due->subject, NULL, false);

@@ -128,7 +128,8 @@ struct mst_catalog mst_run_catalog(struct mst_run *run)
                                          cannot_start,
                                          selector_source,
                                          .endings = &run->endings,
-                                         .ahead = run->ahead };
+                                         .ahead = run->ahead,
+                                         .proposing = run->proposing };
     const uint64_t stamp = run->server.change_count + run->step_count + 1;
     if (run->endings_stamp != stamp)
         mst_endings_find(run->engine, &catalog, &run->endings);

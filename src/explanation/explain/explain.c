@@ -9,6 +9,7 @@
 #include "health/health.h"
 #include "health/successes.h"
 #include "remedy/advise.h"
+#include "remedy/catalog.h"
 #include "share/pools.h"
 #include "warnings/markers.h"
 
@@ -396,6 +397,20 @@ static void run_trial(struct mst_trial *t, struct mst_preview *preview, struct m
     mst_placer_rollback(&t->placer, (struct mst_scope){ 0 }, savepoint);
 }
 
+static mst_fixes propose(const struct mst_trial *t, struct mst_preview *preview)
+{
+    struct mst_advice advice;
+    mst_advise(&(struct mst_advice_request){ .preview = preview,
+                                             .placer = &t->placer,
+                                             .subject = mst_whole_of(t->placer.cluster, t->entity),
+                                             .catalog = t->catalog,
+                                             .remedies = true,
+                                             .proposes = true,
+                                             .arena = t->arena },
+               &advice);
+    return advice.fixes;
+}
+
 /* `t` holds the question: engine, entity, arena and remedies. */
 static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_explanation *out,
                             struct mst_effects *calls)
@@ -407,6 +422,7 @@ static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_expla
     struct mst_preview preview;
     mst_preview_begin(&preview, t.engine, t.entity);
     const bool stopped = team.verdict.stop && preview.ready;
+    const bool proposes = t.remedies && !t.brief && t.catalog && t.catalog->proposing.wanted;
     t.remedies &= !stopped; /* they are about nodes, and would not start it */
     t.placer = preview.placer;
     t.placer.arena = t.arena;
@@ -423,6 +439,8 @@ static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_expla
         out->cause = MST_STR(MST_DEVICE_BUDGET_TEXT);
         out->short_cause = MST_STR("its claims exceed the budget for devices");
     }
+    if (proposes && preview.ready && !t.refusal.p && (stopped || !out->feasible))
+        out->proposals = propose(&whole, &preview);
     if (whole.member_count && !out->feasible && !out->notes.n)
         out->notes =
             mst_partial_start(t.engine, whole.members[whole.member_count - 1].pod, t.arena);

@@ -134,12 +134,19 @@ struct mst_explanation {
     struct mst_request_view request;
     MST_LIST(struct mst_topology_explanation) topology; /* in tree order */
     MST_LIST(struct mst_class_explanation) classes;
-    mst_fixes fixes;    /* alternatives, in the order of advice */
-    bool fixes_omitted; /* The question was brief, and a search might find more. */
-    int64_t fix_steps;  /* The trials for the cause and the remedies took this many. */
+    mst_fixes fixes;     /* alternatives, in the order of advice */
+    mst_fixes proposals; /* See struct mst_proposing. */
+    bool fixes_omitted;  /* The question was brief, and a search might find more. */
+    int64_t fix_steps;   /* The trials for the cause and the remedies took this many. */
     struct mst_team_explanation team;
     struct mst_situation situation; /* from diagnosis/diagnosis.h, or if its team queue stops it */
 };
+
+/* Returns whether the advice is one more alternative, and no step before the remedies. */
+static inline bool mst_advice_is_alternative(const struct mst_explanation *e)
+{
+    return e->situation.layer == MST_LAYER_TEAM_QUEUE && e->fixes.n && e->fixes.v->wait_s.set;
+}
 
 /*
  * A group of a tree is explained through its root. Everything in `out` lives in `arena`.

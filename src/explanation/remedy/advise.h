@@ -17,6 +17,7 @@ struct mst_advice_request {
     const struct mst_catalog *catalog;        /* may be NULL */
     const struct mst_device_finding *finding; /* the first of the failed attempt, or NULL */
     bool remedies;                            /* false: only the cause */
+    bool proposes;                            /* The fixes are untried, for a forecast to judge. */
     bool brief;                               /* See struct mst_question. */
     struct mst_arena *arena;                  /* of the result */
 };

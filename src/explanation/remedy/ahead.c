@@ -1,6 +1,7 @@
 /*
  * ahead.c - checks a remedy that adds capacity against the waiting jobs that would get it first.
  */
+#include "cluster/nominees.h"
 #include "remedy/endings.h"
 #include "remedy/remedy_internal.h"
 
@@ -17,6 +18,18 @@ static bool is_drafted(const struct mst_draft *d, struct mst_ref job)
     return false;
 }
 
+/* The nodes that are held for a gang's restart are free for that gang. */
+static void release_stand_ins(struct mst_cluster *c, struct mst_ref job)
+{
+    if (!c->restart_holds || !mst_ref_is_group(job))
+        return;
+    MST_EACH_TREE_POD (pod, c, job.row) {
+        const uint32_t stand_in = mst_pod_restart_stand_in(c, pod);
+        if (stand_in != MST_ROW_NONE)
+            mst_cluster_nominate(c, stand_in, MST_SYM_NONE);
+    }
+}
+
 void mst_place_ahead(struct mst_advisor *a, const struct mst_draft *d)
 {
     const struct mst_placer *placer = &a->preview->placer;
@@ -25,6 +38,7 @@ void mst_place_ahead(struct mst_advisor *a, const struct mst_draft *d)
             continue;
         const uint32_t savepoint = mst_txn_begin(a->cluster);
         mst_preview_rewind(a->preview);
+        release_stand_ins(a->cluster, *job);
         if (mst_place_job(a->preview, *job))
             mst_txn_commit(a->cluster, savepoint);
         else

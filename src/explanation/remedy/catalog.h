@@ -34,6 +34,12 @@ static inline struct mst_str mst_plan_job(const struct mst_plan *plan, struct ms
 enum { MST_AHEAD_MAX = 32 };
 typedef MST_LIST(struct mst_ref) mst_jobs_ahead;
 
+/* A driver that can forecast asks with this for changes that might bring the start closer. */
+struct mst_proposing {
+    bool wanted;
+    int64_t window_s; /* until the job for which a queue keeps room starts; 0: unknown */
+};
+
 struct mst_catalog {
     void *ctx;
     /* `ns` is empty for a cluster-scoped kind. */
@@ -54,6 +60,7 @@ struct mst_catalog {
                                    struct mst_arena *arena);
     const struct mst_endings *endings; /* See endings.h; it may be NULL. */
     mst_jobs_ahead ahead; /* the waiting jobs that would get new capacity before the subject */
+    struct mst_proposing proposing;
 };
 
 /* These return the entry and the `job` of a row. The catalog may be NULL. */

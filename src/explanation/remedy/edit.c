@@ -433,6 +433,7 @@ static void apply(struct mst_advisor *a, const struct mst_edit *e)
     case MST_FIX_AGREE: agree(a, e); break;
     case MST_FIX_MEMBERS: add_members(a, e, e->count, 0); break;
     case MST_FIX_MIN_COUNT: mst_whatif_quorum(&a->whatif, e->group, e->count, 0); break;
+    case MST_FIX_NO_GANG: mst_whatif_quorum(&a->whatif, e->group, 1, 0); break;
     case MST_FIX_TOPOLOGY: set_topology(a, e); break;
     case MST_FIX_CLAIM_NAME:
     case MST_FIX_CLAIM: edit_classes(a, e, edit_claim); break;
@@ -473,6 +474,7 @@ static void apply(struct mst_advisor *a, const struct mst_edit *e)
     case MST_FIX_OBJECT:
     case MST_FIX_REFERENCE:
     case MST_FIX_TREE:
+    case MST_FIX_QUEUE:
     case MST_FIX_NOTHING_NEEDED: break;
     }
 }

@@ -121,17 +121,16 @@ static mst_row_list needed_victims(struct mst_advisor *a, const struct mst_draft
     return d.v[d.n - 1].pods;
 }
 
-static struct mst_edit free_edit(struct mst_advisor *a, const struct mst_shortfall *s,
-                                 mst_row_list victims)
+struct mst_edit mst_free_edit(struct mst_advisor *a, uint32_t resource, mst_row_list victims)
 {
     struct mst_cluster *c = a->cluster;
     struct mst_edit e = { MST_FIX_FREE, .pods = victims };
     for (uint32_t i = 0; i < victims.n; i++) {
         const struct mst_pod_row *p = &c->pods.v[victims.v[i]];
-        const int64_t held = mst_usage_amount(mst_cluster_usage(c, p->usage), s->resource);
+        const int64_t held = mst_usage_amount(mst_cluster_usage(c, p->usage), resource);
         e.amount += MST_MIN(held, INT64_MAX - e.amount);
     }
-    e.key = e.amount ? c->nodes.resource_name[s->resource] : MST_SYM_NONE;
+    e.key = e.amount ? c->nodes.resource_name[resource] : MST_SYM_NONE;
     return e;
 }
 
@@ -195,7 +194,7 @@ void mst_remedy_evict(struct mst_advisor *a, const struct mst_draft *base,
 {
     struct mst_edit move = { .kind = MST_FIX_MOVE };
     if (a->stuck.n && !mst_advisor_owns(a, a->stuck.v[0])) { /* Stopping these loses no work. */
-        struct mst_edit stop = free_edit(a, s, mst_stuck_with_peers(a));
+        struct mst_edit stop = mst_free_edit(a, s->resource, mst_stuck_with_peers(a));
         stop.mistake = true;
         (void)mst_advisor_try(a, base, stop);
     }
@@ -211,7 +210,7 @@ void mst_remedy_evict(struct mst_advisor *a, const struct mst_draft *base,
     if (!victims.n)
         victims = needed_victims(a, base, s, move.pods);
     if (victims.n)
-        (void)mst_advisor_try(a, base, free_edit(a, s, victims));
+        (void)mst_advisor_try(a, base, mst_free_edit(a, s->resource, victims));
     offer_wait(a, base, s, victims);
     if (chosen.victims.n && a->steps > 0)
         offer_priority(a, base, chosen);

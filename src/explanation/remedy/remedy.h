@@ -29,6 +29,7 @@ typedef enum {
     MST_FIX_SELECTOR,      /* select `new_key`=`new_value` instead of `key`=`value` */
     MST_FIX_RESOURCE_NAME, /* request `new_key` instead of `key` */
     MST_FIX_PORTS,         /* use other host ports than `value` */
+    MST_FIX_QUEUE,         /* have the namespace listed in a team queue */
     /* Wait. */
     MST_FIX_WAIT,         /* for the terminating `pods` */
     MST_FIX_WAIT_RESTART, /* for the stand-ins `pods` of restarting gangs */
@@ -50,6 +51,7 @@ typedef enum {
     MST_FIX_DROP_SPREAD,
     MST_FIX_DROP_AFFINITY,
     MST_FIX_MIN_COUNT,   /* of the elastic `group` to `count` */
+    MST_FIX_NO_GANG,     /* turn off the inference that made `group` */
     MST_FIX_DROP_FIELD,  /* do without `value` in the field `key` */
     MST_FIX_MOVE_VOLUME, /* of claim `value` to `new_key`=`new_value` */
     /* Add nodes. */
@@ -101,8 +103,9 @@ struct mst_fix {
     int64_t amount;
     struct mst_str text;
     bool tried; /* false: the trial lacked something, such as extenders or missing child groups */
-    bool overtaken; /* The jobs ahead would take the capacity that it adds. */
-    bool intrusive; /* The commands stop or move another team's pods. */
+    bool overtaken;            /* The jobs ahead would take the capacity that it adds. */
+    bool intrusive;            /* The commands stop or move another team's pods. */
+    struct mst_opt_int wait_s; /* until the start after this remedy, if a forecast has tried it */
     MST_LIST(struct mst_change) changes;
     MST_LIST(struct mst_field) fields;
     mst_strs notes;          /* the fields in words, one for each object */

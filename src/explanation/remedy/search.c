@@ -132,6 +132,7 @@ static void generate(struct mst_advisor *a, const struct mst_draft *base, struct
         { mst_remedy_evict, true },         { mst_remedy_volumes, true },
         { mst_remedy_add_nodes, true },     { mst_remedy_fewer_pods, false },
         { mst_remedy_lower_request, true }, { mst_remedy_edit_claims, true },
+        { mst_remedy_no_gang, true },
     };
     for (size_t i = 0; i < MST_COUNT(generators) && a->steps > 0; i++) {
         mst_draft_load(a, base);
@@ -222,6 +223,18 @@ static void advise(struct mst_advisor *a, const struct mst_draft *base, bool cau
         mst_remedy_replicas(a);
 }
 
+static void advise_on_all_bases(struct mst_advisor *a, bool remedies)
+{
+    struct mst_draft base;
+    const bool has_alternative = mst_remedy_required(a, false, &base);
+    advise(a, &base, true, remedies);
+    if (has_alternative && remedies && a->steps > 0) {
+        (void)mst_remedy_required(a, true, &base);
+        advise(a, &base, false, true);
+    }
+    mst_remedy_reshape(a);
+}
+
 /* ---- setting up ---- */
 
 static void scan_running(struct mst_advisor *a)
@@ -268,7 +281,7 @@ static void collect_pending(struct mst_advisor *a)
     }
 }
 
-static void run_advisor(struct mst_advisor *a, bool remedies)
+static void run_advisor(struct mst_advisor *a, const struct mst_advice_request *r)
 {
     /* Extenders know nothing of the edits, and a batch's signatures are those of the real pods. */
     struct mst_asks *asks = a->placer.evals->asks;
@@ -279,14 +292,10 @@ static void run_advisor(struct mst_advisor *a, bool remedies)
     scan_running(a);
     mst_advisor_find_templates(a);
     mst_advisor_find_capacity(a);
-    struct mst_draft base;
-    const bool has_alternative = mst_remedy_required(a, false, &base);
-    advise(a, &base, true, remedies);
-    if (has_alternative && remedies && a->steps > 0) {
-        (void)mst_remedy_required(a, true, &base);
-        advise(a, &base, false, true);
-    }
-    mst_remedy_reshape(a);
+    if (r->proposes)
+        mst_remedy_propose(a);
+    else
+        advise_on_all_bases(a, r->remedies);
     mst_draft_load(a, NULL);
     a->placer.evals->asks = asks;
     a->cluster->evaluated_pod = evaluated_pod;
@@ -311,10 +320,12 @@ void mst_advise(const struct mst_advice_request *r, struct mst_advice *out)
     a.placer.arena = &a.arena;
     collect_pending(&a);
     if (a.pending.n)
-        run_advisor(&a, r->remedies);
-    mst_sort(a.offers, a.offer_count, sizeof(*a.offers), least_disruptive_first, &a);
+        run_advisor(&a, r);
+    if (!r->proposes)
+        mst_sort(a.offers, a.offer_count, sizeof(*a.offers), least_disruptive_first, &a);
     for (uint32_t i = 0; r->remedies && i < a.offer_count && i < MST_FIXES_MAX; i++)
-        out->fixes.v[out->fixes.n++] = mst_offer_describe(&a, &a.offers[i], r->arena);
+        out->fixes.v[out->fixes.n++] = r->proposes ? mst_draft_describe(&a, &a.offers[i], r->arena)
+                                                   : mst_offer_describe(&a, &a.offers[i], r->arena);
     out->omitted = a.omitted;
     out->steps = STEPS_MAX - a.steps;
     out->cause = mst_arena_str(r->arena, mst_buf_span(&a.cause));

@@ -65,7 +65,7 @@ mst_change_writer mst_write_claim_name, mst_write_claim, mst_write_template;
 mst_change_writer mst_write_selector, mst_write_runtime;
 mst_change_writer mst_write_tolerate, mst_write_topology, mst_write_drop, mst_write_min_count;
 mst_change_writer mst_write_shrink, mst_write_edit_claim, mst_write_move_volume;
-mst_change_writer mst_write_drop_field, mst_write_ports;
+mst_change_writer mst_write_drop_field, mst_write_no_gang, mst_write_ports;
 /* references.c */
 mst_change_writer mst_write_object, mst_write_reference;
 /* stages.c */

@@ -2,6 +2,7 @@
  * text_job.c - the words, fields and manifest lines of remedies that edit the job's objects.
  */
 #include "adapters/adapters.h"
+#include "adapters/inference.h"
 #include "remedy/text_internal.h"
 
 /* In each template with these MST_NEEDS_* bits. A volume must be that of the edit. */
@@ -110,6 +111,20 @@ void mst_write_shrink(struct mst_writing *w, struct mst_change *c)
     for (uint32_t i = 0; i < n; i++)
         mst_write_field(w, fields[i]);
     (void)lower_minimum(w, c);
+}
+
+void mst_write_no_gang(struct mst_writing *w, struct mst_change *c)
+{
+    const struct mst_str job = w->a->templates.v[0].job;
+    const char *path = mst_job_is(job, "cronjob") ? "spec.jobTemplate.metadata.annotations"
+                                                  : "metadata.annotations";
+    c->key = MST_STR(MST_ANN_GANG);
+    c->value = MST_STR("false");
+    mst_buf_text(&w->text, "let its pods start one by one, if they do not need each other");
+    mst_buf_text(&w->manifest, "annotations: {" MST_ANN_GANG ": \"false\"}\n");
+    if (job.n)
+        mst_write_field(w, (struct mst_field){
+                               .object = job, .path = mst_str_of(path), .recreate = true });
 }
 
 void mst_write_topology(struct mst_writing *w, struct mst_change *c)

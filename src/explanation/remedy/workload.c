@@ -2,6 +2,7 @@
  * workload.c - remedies in which the workload asks for less: looser constraints, smaller
  * requests, less time, fewer pods.
  */
+#include "adapters/inference.h"
 #include "api/device_names.h"
 #include "base/sort.h"
 #include "cluster/closing.h"
@@ -158,8 +159,7 @@ void mst_remedy_lower_request(struct mst_advisor *a, const struct mst_draft *bas
 
 enum { CLOSING_TIMES_MAX = 8 };
 
-/* Returns the whole minutes of a window that leave time to edit and submit the job. */
-static int64_t minutes_within(int64_t window_s)
+int64_t mst_minutes_within(int64_t window_s)
 {
     enum { MARGIN_S = 600 };
     return (window_s - MST_MIN(window_s / 4 + 1, (int64_t)MARGIN_S)) / 60;
@@ -178,7 +178,7 @@ static bool end_before_closing(struct mst_advisor *a, const struct mst_draft *ba
             if (mst_closes_by(a->nodes, row, by_s))
                 last_s = MST_MAX(last_s, a->nodes->closes_s[row]);
         by_s = last_s - 1;
-        const int64_t minutes = minutes_within(by_s - stay.start_s - grace_s);
+        const int64_t minutes = mst_minutes_within(by_s - stay.start_s - grace_s);
         if (minutes <= 0)
             break;
         if (MST_TRY(a, base, MST_FIX_RUNTIME, .amount = minutes * 60, .enforced = !stay.trusted))
@@ -198,7 +198,7 @@ void mst_remedy_backfill(struct mst_advisor *a, const struct mst_draft *base,
     int64_t *minutes = MST_NEW_N(&a->arena, int64_t, all.n);
     bool enforced = false;
     for (uint32_t i = 0; i < all.n; i++) {
-        minutes[i] = all.v[i].own ? 0 : minutes_within(all.v[i].start_in_s);
+        minutes[i] = all.v[i].own ? 0 : mst_minutes_within(all.v[i].start_in_s);
         enforced |= !all.v[i].own && !all.v[i].trusting;
     }
     mst_sort(minutes, all.n, sizeof(*minutes), ascending, NULL);
@@ -283,4 +283,42 @@ void mst_remedy_fewer_pods(struct mst_advisor *a, const struct mst_draft *base,
         mst_draft_add(&d, e);
         mst_draft_diagnose(a, &d, &now); /* the next child of a tree */
     }
+}
+
+/* ---- no gang ---- */
+
+/* Only such a gang may be a mistake of muster's. */
+static bool is_gang_by_evidence(struct mst_advisor *a, uint32_t pod)
+{
+    const struct mst_object *object = mst_advisor_pod(a, pod).object;
+    if (!object || !mst_ref_is_group(a->subject) || !a->cluster->groups.v[a->subject.row].adapted)
+        return false;
+    const struct mst_owner_link link = mst_owner_link_of(a->syms, &object->u.meta);
+    return link.kind && mst_str_contains(a->cluster->groups.v[a->subject.row].notes,
+                                         MST_PHRASE(a, MST_BY_EVIDENCE, ""));
+}
+
+void mst_remedy_no_gang(struct mst_advisor *a, const struct mst_draft *base,
+                        const struct mst_shortfall *s)
+{
+    if (base->n || !s->member || !is_gang_by_evidence(a, s->member->pod))
+        return;
+    const struct mst_edit decline = { MST_FIX_NO_GANG,
+                                      .group = a->cluster->pods.v[s->member->pod].group };
+    struct mst_edit wait = { MST_FIX_WAIT_JOBS, .pods = mst_advisor_rows(a, a->cluster->pods.n) };
+    for (uint32_t pod = 0; pod < a->cluster->pods.n; pod++)
+        if (mst_advisor_may_await(a, pod))
+            wait.pods.v[wait.pods.n++] = pod;
+    struct mst_draft d = mst_draft_with(base, wait);
+    mst_remedy_repairs(a, s, &d);
+    const bool held = a->stuck.n || a->cluster->reservations_applied || a->cluster->restart_holds;
+    const bool exceeds = mst_str_contains(mst_buf_span(&a->cause), MST_CAUSE_EXCEEDS);
+    if ((held && !exceeds) || mst_draft_fits(a, &d) || mst_advisor_try(a, base, decline))
+        return;
+    d = mst_draft_with(base, decline);
+    mst_draft_add(&d, wait);
+    if (!wait.pods.n || !mst_draft_fits(a, &d))
+        return;
+    mst_draft_prune(a, &d, &d.v[1].pods);
+    mst_advisor_offer(a, &d);
 }

@@ -128,6 +128,7 @@ static void fix_json(const struct mst_fix *fix, struct mst_json_writer *w)
     optional_int(w, "amount", fix->amount, fix->resource.n > 0);
     optional_str(w, "text", fix->text);
     mst_jw_put_bool(w, "tried", fix->tried);
+    optional_int(w, "startsInSeconds", fix->wait_s.value, fix->wait_s.set);
     optional_list(w, "commands", fix->commands);
     optional_str(w, "manifest", fix->manifest.n ? fix->manifest : MST_STR_NONE);
     fields_json(fix, w);

@@ -24,13 +24,17 @@ void mst_situation_print(const struct mst_explanation *e, bool colours, struct m
         print_line("rule", MST_STYLE_PLAIN, s->rules.v[i], colours, out);
     print_line("start", MST_STYLE_BOLD, s->start.text, colours, out);
     print_line("", MST_STYLE_DIM, s->start.terms, colours, out);
-    print_line(e->fixes.n ? "first" : "remedy", MST_STYLE_GOOD, s->advice, colours, out);
     /* After advice, the remedies are for the placement that follows. */
-    if (!s->advice.n)
+    const bool advice_first = s->advice.n && !mst_advice_is_alternative(e);
+    if (!advice_first)
         mst_remedies_print(e, colours, out);
+    print_line(!advice_first ? "or"
+               : e->fixes.n  ? "first"
+                             : "remedy",
+               MST_STYLE_GOOD, s->advice, colours, out);
     print_line("then", s->forecast.fit < s->forecast.pods ? MST_STYLE_BAD : MST_STYLE_PLAIN,
                s->forecast.text, colours, out);
-    if (s->advice.n)
+    if (advice_first)
         mst_remedies_print(e, colours, out);
     MST_AUTO(mst_buf) reported = { 0 };
     if (s->reported.n)

@@ -170,7 +170,7 @@ static struct mst_pod_place adopt(struct mst_reconciler *r, const struct mst_pod
 
 /* ---- lost pods ---- */
 
-static int64_t backoff_ns(uint32_t failures)
+int64_t mst_job_backoff_ns(uint32_t failures)
 {
     mst_assert(failures > 0);
     const int seconds = BACKOFF_S << MST_MIN(failures - 1, (uint32_t)BACKOFF_DOUBLINGS_MAX);
@@ -218,9 +218,9 @@ static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
     const mst_failure_action action = disrupted ? set->on_disruption : slot->on_exit;
     struct mst_workload_state *workload = &r->workloads[state->workload];
     if (set->backoff_limit_per_index.set)
-        slot->not_before_ns = now_ns + backoff_ns(slot->failures + 1);
+        slot->not_before_ns = now_ns + mst_job_backoff_ns(slot->failures + 1);
     else
-        state->not_before_ns = now_ns + backoff_ns(++state->failure_streak);
+        state->not_before_ns = now_ns + mst_job_backoff_ns(++state->failure_streak);
     if (action == MST_FAILURE_IGNORE)
         return;
     slot->failures++;

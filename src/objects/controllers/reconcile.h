@@ -85,6 +85,9 @@ struct mst_workload_status {
 /* The state of a workload as of its last sync. */
 struct mst_workload_status mst_reconciler_status(const struct mst_reconciler *r, uint32_t workload);
 
+/* Returns how long a Job creates no pod after so many failures in a row, at least one. */
+int64_t mst_job_backoff_ns(uint32_t failures);
+
 /* Returns whether a DaemonSet with this pod is meant for a node, whatever its taints. */
 bool mst_daemon_selects_node(struct mst_syms *syms, const struct mst_pod_spec *spec,
                              mst_labels labels, mst_sym name);

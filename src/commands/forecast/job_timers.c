@@ -1,0 +1,85 @@
+/*
+ * job_timers.c - see job_timers.h.
+ */
+#include "forecast/job_timers.h"
+
+#include "codec/doc.h"
+#include "forecast/run_times.h"
+
+/* A controller that is later than this has another reason than its back-off. */
+enum { LATE_S = 60 };
+
+struct census {
+    uint32_t present;
+    int64_t lost_s; /* when the workload last lost a pod */
+};
+
+/* Returns 0 for a field that is absent or out of range. */
+static int64_t number_at(const struct mst_plan *plan, const char *path)
+{
+    const struct mst_value *value = mst_value_at(plan->source, path);
+    int64_t n;
+    return value && mst_value_int(value, &n) && n > 0 && n <= INT32_MAX ? n : 0;
+}
+
+static int64_t deadline_of(const struct mst_plan *plan, int64_t now_s)
+{
+    const int64_t allowed_s = MST_MAX(number_at(plan, "spec.activeDeadlineSeconds"),
+                                      number_at(plan, "spec.runPolicy.activeDeadlineSeconds"));
+    if (!allowed_s)
+        return 0;
+    const int64_t began_s = mst_evidence_time(plan->source, "status.startTime");
+    return MST_MAX((began_s ? MST_MIN(began_s, now_s) : now_s) + allowed_s, now_s + 1);
+}
+
+/* A success resets the back-off, so the status tells its length only before the first one. */
+static int64_t backoff_of(const struct mst_scenario *scenario, const struct mst_plan *plan,
+                          struct census census)
+{
+    uint32_t failures = (uint32_t)number_at(plan, "status.failed");
+    if (!failures || number_at(plan, "status.succeeded") || plan->sets.n != 1 || !plan->sets.v->job)
+        return 0;
+    const uint32_t size = mst_set_size(plan->sets.v);
+    if (census.present >= size)
+        return 0;
+    if (plan->sets.v->backoff_limit_per_index.set)
+        failures = (failures - 1) / size + 1;
+    const struct mst_failure_event *eviction =
+        mst_evidence_eviction(&scenario->evidence, plan, census.lost_s);
+    const int64_t lost_s = MST_MIN(eviction ? eviction->at_s : census.lost_s, scenario->start_s);
+    const int64_t due_s = lost_s + mst_job_backoff_ns(failures) / MST_NS_PER_S;
+    return due_s + LATE_S < scenario->start_s ? 0 : MST_MAX(due_s, scenario->start_s + 1);
+}
+
+const struct mst_job_timers *mst_job_timers_start(struct mst_apiserver *server,
+                                                  struct mst_arena *arena)
+{
+    const uint32_t count = server->scenario->workload_count;
+    struct mst_job_timers *timers = MST_NEW_N(arena, struct mst_job_timers, count);
+    struct census *census = MST_NEW_N(arena, struct census, count);
+    if (!server->reconciler)
+        return timers;
+    for (uint32_t i = 0; i < server->served.n; i++) {
+        const struct mst_served *pod = &server->served.v[i];
+        const uint32_t w = mst_reconciler_owner(server->reconciler, i);
+        if (w == MST_WORKLOAD_NONE)
+            continue;
+        if (mst_served_finished(server, pod))
+            census[w].lost_s = MST_MAX(census[w].lost_s, mst_pod_finished_s(&pod->object));
+        else
+            census[w].present += !pod->object.u.meta.deleted.set;
+    }
+    for (uint32_t w = 0; w < count; w++) {
+        const struct mst_plan *plan = mst_reconciler_status(server->reconciler, w).plan;
+        if (!plan || plan->finished || plan->suspended)
+            continue;
+        timers[w].deadline_s = deadline_of(plan, server->scenario->start_s);
+        timers[w].backoff_s = backoff_of(server->scenario, plan, census[w]);
+        if (timers[w].deadline_s)
+            mst_apiserver_end_workload_at(server, w,
+                                          mst_clamped_ns(timers[w].deadline_s, MST_NEVER));
+        if (timers[w].backoff_s)
+            mst_apiserver_refill_workload_at(server, w, timers[w].backoff_s * MST_NS_PER_S);
+    }
+    return timers;
+}

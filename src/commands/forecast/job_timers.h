@@ -1,0 +1,19 @@
+/*
+ * job_timers.h - what a workload's controller does at a known time: it fails the job at the job's
+ * own deadline, and replaces lost pods after a back-off.
+ */
+#ifndef MST_FORECAST_JOB_TIMERS_H
+#define MST_FORECAST_JOB_TIMERS_H
+
+#include "sim/apiserver.h"
+
+/* Unix times; 0: there is none. */
+struct mst_job_timers {
+    int64_t deadline_s, backoff_s;
+};
+
+/* Sets the timers in a loaded server, and returns them by workload. */
+const struct mst_job_timers *mst_job_timers_start(struct mst_apiserver *server,
+                                                  struct mst_arena *arena);
+
+#endif

@@ -1,0 +1,155 @@
+/*
+ * proposals.c - changes that may help through a team queue, or after a wait.
+ *
+ * A trial sees neither, so the driver judges these by a forecast, and takes the first of each kind
+ * that works.
+ */
+#include "remedy/remedy_internal.h"
+#include "share/ledger.h"
+
+enum { STOPPED_JOBS_MAX = 4 };
+
+/* By so much of a counter, the job would take its team past a guarantee or a limit. */
+struct excess {
+    const struct mst_ledger *ledger;
+    uint32_t leaf, counter;
+    int64_t amount;
+};
+
+static void propose(struct mst_advisor *a, struct mst_edit edit)
+{
+    if (a->offer_count < MST_OFFERS_MAX)
+        a->offers[a->offer_count++] = (struct mst_draft){ { edit }, 1 };
+}
+
+/* Returns the smallest job that has the amount, else the largest, else 0. */
+static uint32_t next_to_stop(const int64_t *held, uint32_t count, int64_t amount)
+{
+    uint32_t best = 0;
+    for (uint32_t job = 1; job < count; job++)
+        if (held[best] < amount ? held[job] > held[best]
+                                : held[job] >= amount && held[job] < held[best])
+            best = job;
+    return best;
+}
+
+static void propose_stop(struct mst_advisor *a, struct excess x)
+{
+    const struct mst_cluster *c = a->cluster;
+    const mst_charged_pods *charged = &x.ledger->accounts[x.leaf].pods;
+    const struct mst_team_counter *counter = &x.ledger->counters.v[x.counter];
+    int64_t *held = MST_NEW_N(&a->arena, int64_t, c->pods.n + 1); /* by job */
+    struct mst_edit e = { MST_FIX_FREE, .pods = mst_advisor_rows(a, c->pods.n) };
+    MST_EACH_ITEM (pod, *charged)
+        if (c->pods.v[*pod].assigned && !mst_advisor_owns(a, *pod))
+            held[mst_advisor_ending(a, *pod).job] += mst_ledger_amounts(x.ledger, *pod)[x.counter];
+    for (uint32_t n = 0; x.amount > 0; n++) {
+        const uint32_t job = next_to_stop(held, c->pods.n + 1, x.amount);
+        if (!job || n == STOPPED_JOBS_MAX)
+            return;
+        x.amount -= held[job];
+        held[job] = 0;
+        for (uint32_t pod = 0; pod < c->pods.n; pod++)
+            if (mst_pod_is_placed(&c->pods.v[pod]) && mst_advisor_ending(a, pod).job == job)
+                e.pods.v[e.pods.n++] = pod;
+    }
+    const uint32_t resource = mst_nodes_resource_find(a->nodes, counter->resource);
+    if (e.pods.n)
+        propose(a, mst_free_edit(a, resource, e.pods));
+}
+
+/* Drops pods of the largest role, and leaves at least one of them. */
+static void propose_shrink(struct mst_advisor *a, struct excess x)
+{
+    const struct mst_cluster *c = a->cluster;
+    if (a->subject.kind != MST_ENTITY_GROUP ||
+        c->groups.v[a->subject.row].min_count != a->pending.n)
+        return;
+    const struct mst_template *role = a->templates.v;
+    MST_EACH_ITEM (t, a->templates)
+        if (t->count > role->count)
+            role = t;
+    struct mst_edit e = { MST_FIX_SHRINK, .group = a->subject.row,
+                          .pods = mst_advisor_rows(a, a->pending.n) };
+    for (uint32_t i = a->pending.n; i-- > 0 && x.amount > 0;) {
+        const uint32_t pod = a->pending.v[i];
+        if (c->pods.v[pod].placeholder ||
+            c->pods.v[pod].class_id != c->pods.v[role->pod].class_id ||
+            mst_advisor_pod(a, pod).set != role->entry.set)
+            continue;
+        x.amount -= mst_ledger_amounts(x.ledger, pod)[x.counter];
+        e.pods.v[e.pods.n++] = pod;
+    }
+    struct mst_field fields[2];
+    e.count = a->pending.n - e.pods.n;
+    if (x.amount > 0 || e.pods.n >= role->count)
+        return;
+    if (!role->entry.set || mst_advisor_size_fields(a, role->pod, e.pods.n, fields))
+        propose(a, e);
+}
+
+static void propose_within(struct mst_advisor *a, struct excess x, bool started)
+{
+    if (x.amount <= 0)
+        return;
+    propose_stop(a, x);
+    if (!started)
+        propose_shrink(a, x);
+}
+
+static void propose_for_team(struct mst_advisor *a, const struct mst_ledger *l)
+{
+    const struct mst_ledger_job job = mst_ledger_job(a->preview->engine, a->subject);
+    if (job.leaf == MST_TEAM_NONE || job.held)
+        return;
+    bool started = false;
+    if (mst_ref_is_group(a->subject))
+        MST_EACH_TREE_POD (pod, a->cluster, a->subject.row)
+            started |= a->cluster->pods.v[pod].assigned;
+    const int64_t minutes = mst_minutes_within(a->catalog->proposing.window_s);
+    if (minutes > 0 && !started)
+        propose(a, (struct mst_edit){ MST_FIX_RUNTIME, .amount = minutes * 60, .enforced = true });
+    for (uint32_t r = 0; r < l->counters.n; r++) {
+        if (!job.next[r])
+            continue;
+        const struct mst_balance *own = &l->accounts[job.leaf].of[r];
+        int64_t room = MST_TEAM_UNLIMITED;
+        for (uint32_t t = job.leaf; t != MST_TEAM_ROOT; t = l->tree->teams.v[t].parent)
+            room = MST_MIN(room, l->accounts[t].of[r].limit - l->accounts[t].of[r].usage);
+        propose_within(a, (struct excess){ l, job.leaf, r, job.next[r] - room }, started);
+        const int64_t guaranteed = own->guarantee - own->usage;
+        if (own->guarantee && guaranteed < room)
+            propose_within(a, (struct excess){ l, job.leaf, r, job.next[r] - guaranteed }, started);
+    }
+}
+
+/* First one node for each pod that lacks one, and then all that the job could use. */
+static void propose_uncordon(struct mst_advisor *a)
+{
+    struct mst_edit all = { MST_FIX_UNCORDON, .nodes = mst_advisor_rows(a, a->node_count) };
+    struct mst_shortfall s;
+    bool any = false;
+    for (uint32_t row = 0; row < a->node_count; row++)
+        any |= a->nodes->unschedulable[row];
+    if (!any)
+        return;
+    mst_draft_diagnose(a, &(struct mst_draft){ 0 }, &s);
+    if (!s.member || s.everywhere)
+        return;
+    for (uint32_t row = 0; row < a->node_count; row++)
+        if (s.blocks[row] == MST_BLOCK_CORDON)
+            all.nodes.v[all.nodes.n++] = row;
+    if (s.missing && s.missing < all.nodes.n)
+        propose(a, (struct mst_edit){ MST_FIX_UNCORDON, .nodes = { all.nodes.v, s.missing } });
+    if (all.nodes.n)
+        propose(a, all);
+}
+
+void mst_remedy_propose(struct mst_advisor *a)
+{
+    const struct mst_ledger *ledger = mst_ledger_of(a->preview->engine);
+    mst_draft_load(a, NULL);
+    if (ledger)
+        propose_for_team(a, ledger);
+    propose_uncordon(a);
+}
