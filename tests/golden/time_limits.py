@@ -190,8 +190,8 @@ class Commands(Case):
         for command in "explain pod/waiting", "doctor", "simulate --until 1m --explain", "simulate --until 1m -o html":
             text = muster(*command.split(), *self.INPUT)
             timed_answer = "in about 2h, at 2026-06-01T02:00:00Z, when pod/running is evicted at its time limit"
-            answer = timed_answer if command.startswith("explain") else "wait for pod/running to end"
-            assert answer in text, (command, text[-2000:])
+            answer = "wait for pod/running to end" if command.startswith("simulate") else timed_answer
+            assert answer in " ".join(text.split()), (command, text[-2000:])
             assert "pod/lost" not in text, command
 
     def test_a_simulation_of_endless_turns_ends(self):

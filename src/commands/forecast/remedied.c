@@ -10,7 +10,7 @@
 #include "forecast/start_text.h"
 #include "manifest/workloads.h"
 
-enum { WORK_PER_RUN = 2000000, WORK_PER_OBJECT = 1000 };
+enum { WORK_PER_RUN = 2000000, WORK_PER_OBJECT = 1000, WORK_PER_PAIR = 64 };
 
 /* The scenario's documents and workloads are copies in `arena`, so they may be changed. */
 struct editing {
@@ -188,6 +188,15 @@ static void resubmit(const struct editing *x, const struct mst_cluster *c, struc
         edit_owners(x, changed);
 }
 
+/* A run's first steps plan for the whole line, and so cost far more than the forecast counts. */
+static int64_t planning_work(const struct mst_cluster *c)
+{
+    int64_t pending = 0;
+    MST_EACH_ITEM (p, c->pods)
+        pending += p->live && !p->assigned;
+    return WORK_PER_PAIR * pending * c->nodes.count;
+}
+
 int64_t mst_remedied_wait(struct mst_run *run, const struct mst_start *job,
                           const struct mst_fix *fix, const struct mst_starts_options *options)
 {
@@ -223,6 +232,7 @@ int64_t mst_remedied_wait(struct mst_run *run, const struct mst_start *job,
     const int64_t wait_s =
         start && start->at_ns != MST_NEVER ? mst_start_seconds(starts, start) : MST_NEVER;
     mst_starts_free(starts);
+    *options->work -= planning_work(c);
     scenario->docs.v = docs;
     scenario->workloads.v = workloads;
     return wait_s;

@@ -303,6 +303,8 @@ void mst_remedy_no_gang(struct mst_advisor *a, const struct mst_draft *base,
 {
     if (base->n || !s->member || !is_gang_by_evidence(a, s->member->pod))
         return;
+    if (a->cluster->groups.v[a->cluster->pods.v[s->member->pod].group].topology_keys.n)
+        return; /* Pods that need one domain, such as a TPU slice, work together. */
     const struct mst_edit decline = { MST_FIX_NO_GANG,
                                       .group = a->cluster->pods.v[s->member->pod].group };
     struct mst_edit wait = { MST_FIX_WAIT_JOBS, .pods = mst_advisor_rows(a, a->cluster->pods.n) };
