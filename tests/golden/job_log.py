@@ -33,6 +33,11 @@ def evicted_events(run):
     return [(e["kind"], e["object"], e["type"], e["note"]) for e in found]
 
 
+def crashing(o):
+    o["metadata"]["annotations"] |= {"simulate.muster/fail-at": "600s", "simulate.muster/exit-code": "137"}
+    return o
+
+
 def reclaim():
     teams = [team("a"), team("b", 16)]
     return Run(
@@ -55,6 +60,32 @@ class Log(Case):
         Run(nodes(4), train)
         end = only("Job ended")
         assert (end["pods"], end["gpus"]) == (2, 16), end
+        assert (end["reason"], end["gpuSeconds"]) == ("Finished", 16 * (3 * HOUR + 30)), end
+
+    def test_gpu_seconds_end_with_the_workers(self):
+        Run(nodes(2), members("g", 3, [0], gpus=0, run=9 * HOUR), members("g", 3, [1, 2], run=HOUR))
+        assert (only("Job ended")["ranSeconds"], only("Job ended")["gpuSeconds"]) == (9 * HOUR, 16 * HOUR)
+        assert only("Job started")["waitedSeconds"] == 0
+
+    def test_a_failure_has_its_exit_code_and_node(self):
+        early, late = members("g", 3, [0], on="n0", run=60), members("g", 3, [2], on="n2", run=HOUR)
+        Run(nodes(4), early, crashing(*members("g", 3, [1], on="n1")), late, pod("good", at=9, run=60))
+        ends = [(e["reason"], e.get("exitCode"), e.get("node")) for e in lines() if e["msg"] == "Job ended"]
+        assert ends == [("Finished", None, None), ("Failed", 137, "n1")], ends
+
+    def test_a_failure_is_reported_before_or_after_the_removal(self):
+        Run(nodes(1), crashing(pod("p"))).at(HOUR, "--record", "crash")
+        text = Path("crash").read_text()
+        (line,) = (line for line in text.splitlines() if '"phase":"Failed"' in line)
+        at, failed = json.loads(line)["at"], json.loads(line)["set"]
+        removal = {"at": at, "remove": {"kind": "Pod", "namespace": "default", "name": "p"}}
+        result, late = {"at": at, "refused": failed}, {"at": at + 10**9, "refused": failed}
+        for events, code in ([result, removal], 137), ([removal, late], 137), ([removal], None):
+            Path("watches").write_text(text[: text.index(line)] + "".join(json.dumps(e) + "\n" for e in events))
+            words = [MUSTER, "simulate", "--replay", "watches", "-v", "2", "--log-format", "json"]
+            told = subprocess.run(words, capture_output=True, text=True, check=False).stderr.splitlines()
+            (end,) = (json.loads(line) for line in told if "Job ended" in line)
+            assert (end.get("exitCode"), end["at"]) == (code, "2026-06-01T00:10:00Z"), end
 
     def test_a_launcher_leaves_the_gpus_a_whole_number(self):
         Run(nodes(2), members("g", 3, [0], gpus=0, run=HOUR), members("g", 3, [1, 2], run=HOUR))

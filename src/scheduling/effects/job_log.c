@@ -32,10 +32,13 @@ static struct mst_logged_job named(const struct mst_engine *engine, uint32_t pod
     struct mst_logged_job out = { .ns = p->ns,
                                   .team = p->team_name,
                                   .priority = p->priority,
+                                  .never_preempts = p->never_preempts,
                                   .grouped = mst_ref_is_group(entity) };
     snprintf(out.job, sizeof(out.job), "%s/%.*s", mst_kind_name(on.kind), MST_ARG(on.name));
     for (char *at = out.job; *at && *at != '/'; at++)
         *at = (char)tolower((unsigned char)*at);
+    if (p->workload_uid.n)
+        snprintf(out.uid, sizeof(out.uid), "%.*s", MST_ARG(p->workload_uid));
     snprintf(out.part, sizeof(out.part), "%.*s", MST_ARG(mst_ref_meta(c, entity).name));
     return out;
 }
@@ -80,6 +83,15 @@ int64_t mst_job_pod_cards(const struct mst_engine *engine, uint32_t pod)
     return cards;
 }
 
+static void add_partitions(const struct mst_engine *engine, struct mst_job_sum *sum,
+                           const struct mst_amount *a)
+{
+    if (!sum->partitions && mst_str_has_prefix(mst_sym_str(engine->syms, a->name), MST_MIG_PREFIX))
+        sum->partition = a->name;
+    if (sum->partition == a->name)
+        add(&sum->partitions, a->amount);
+}
+
 void mst_job_sum_add(const struct mst_engine *engine, struct mst_job_sum *sum, uint32_t pod)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
@@ -88,10 +100,15 @@ void mst_job_sum_add(const struct mst_engine *engine, struct mst_job_sum *sum, u
     const int64_t cards = mst_job_pod_cards(engine, pod);
     sum->gpu_pods += cards > 0;
     add(&sum->cards, cards);
-    for (const struct mst_amount *a = usage->amounts.v; a < usage->amounts.v + usage->amounts.n;
-         a++)
-        if (a->resource == MST_RES_CPU || a->resource == MST_RES_MEMORY)
-            add(a->resource == MST_RES_CPU ? &sum->cpu : &sum->memory, a->amount);
+    for (uint32_t i = 0; i < usage->amounts.n; i++) {
+        const struct mst_amount *a = &usage->amounts.v[i];
+        if (a->resource == MST_RES_CPU)
+            add(&sum->cpu, a->amount);
+        else if (a->resource == MST_RES_MEMORY)
+            add(&sum->memory, a->amount);
+        else if (a->resource >= MST_RES_FIXED)
+            add_partitions(engine, sum, a);
+    }
     if (p->created.unix_s > 0 && (!sum->since_s || p->created.unix_s < sum->since_s))
         sum->since_s = p->created.unix_s;
 }
@@ -131,6 +148,6 @@ void mst_job_line(const struct mst_engine *engine, const char *message,
         if (more[i].type != MST_PAIR_STR || more[i].str.n)
             pairs[n++] = more[i];
     pairs[n++] = MST_KSTR(job->grouped ? "group" : "pod", mst_str_of(job->part));
-    pairs[n++] = mst_job_time("at", engine->now_ns / MST_NS_PER_S, &at);
+    pairs[n++] = mst_job_time("at", (job->at_ns ? job->at_ns : engine->now_ns) / MST_NS_PER_S, &at);
     mst_log_info_line(engine->log, MST_JOB_LOG_LEVEL, __FILE__, __LINE__, message, pairs, n);
 }

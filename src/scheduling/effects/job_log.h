@@ -9,12 +9,14 @@
 
 #include "context/context.h"
 
-enum { MST_JOB_LOG_LEVEL = 2, MST_JOB_NAME_MAX = 320 };
+enum { MST_JOB_LOG_LEVEL = 2, MST_JOB_NAME_MAX = 320, MST_JOB_UID_MAX = 64 };
 
 /* The pods that a line is about. */
 struct mst_job_sum {
     uint32_t pods, gpu_pods;
     int64_t cards, cpu, memory; /* in units of MST_CARD, thousandths and bytes */
+    mst_sym partition;          /* the resource of the first MIG partition, if any */
+    int64_t partitions;         /* of that resource */
     int64_t since_s;            /* when the oldest was created; 0: unknown */
 };
 
@@ -22,7 +24,9 @@ struct mst_job_sum {
 struct mst_logged_job {
     mst_sym ns, team;
     int32_t priority;
-    bool grouped;
+    bool grouped, never_preempts;
+    int64_t at_ns;               /* the time of the line; 0: now */
+    char uid[MST_JOB_UID_MAX];   /* of the workload, if any */
     char job[MST_JOB_NAME_MAX];  /* "job/train" */
     char part[MST_JOB_NAME_MAX]; /* the name of the root group, or of the standalone pod */
     struct mst_job_sum sum;

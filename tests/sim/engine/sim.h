@@ -178,6 +178,7 @@ struct sim_logged {
     struct sim_logged_run {
         bool started;
         struct sim_size most;
+        int64_t empty_since; /* 0: a pod runs */
     } runs[SIM_RUNS];
 };
 
