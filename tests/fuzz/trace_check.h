@@ -16,6 +16,8 @@ static inline void check_trace(const struct mst_trace *trace)
         mst_assert(job->duration_ms >= 0 && job->duration_ms <= INT64_MAX / MST_NS_PER_MS);
         mst_assert(job->pods <= MST_TRACE_PODS_MAX && job->team < trace->teams.list.n);
         mst_assert(job->priority_class <= trace->classes.list.n && job->id < trace->ids.n);
+        mst_assert(job->partition <= trace->partitions.list.n && mst_trace_job_cards(job) >= 0);
+        mst_assert(job->earlier_ms >= 0 && job->earlier_ms <= job->duration_ms);
         mst_assert(job->model <= trace->models.list.n);
         mst_assert(!job->limit_s || job->limit_s * 1000LL >= job->duration_ms);
         for (uint32_t k = 0; k < MST_TRACE_RESOURCES; k++)
@@ -24,6 +26,27 @@ static inline void check_trace(const struct mst_trace *trace)
     mst_outcome_recorded(trace, &recorded);
     mst_assert(recorded.waits.all.jobs == trace->jobs.n);
     mst_assert(recorded.waits.all.median_ms <= recorded.waits.all.p99_ms);
+}
+
+static inline bool read_few_bytes(void *ctx, struct mst_buf *out)
+{
+    struct mst_str *rest = ctx;
+    const size_t n = MST_MIN(rest->n, (size_t)61);
+    mst_buf_add(out, rest->p, n);
+    *rest = (struct mst_str){ rest->p + n, rest->n - n };
+    return n > 0;
+}
+
+/* Small limits let a short text slide the window, and exceed it. */
+static inline void check_as_stream(struct mst_str text)
+{
+    MST_AUTO(mst_trace) trace = { 0 };
+    MST_AUTO(mst_diags) diags = { 0 };
+    MST_AUTO(mst_trace_stream) stream = mst_trace_stream_of(read_few_bytes, &text);
+    stream.record_bytes_max = 512;
+    stream.records_max = 16;
+    if (mst_trace_read_stream(&trace, &stream, &(struct mst_trace_options){ 0 }, &diags))
+        check_trace(&trace);
 }
 
 /* Reads `head` and then `data`, without and with options. The head selects a format's reader. */
@@ -46,6 +69,7 @@ static inline void fuzz_trace(const char *head, const uint8_t *data, size_t size
         if (ok)
             check_trace(&trace);
     }
+    check_as_stream((struct mst_str){ text, n });
     mst_free(text);
 }
 

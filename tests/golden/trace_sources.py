@@ -110,6 +110,16 @@ def line(message, at, name="job/x", **keys):
     )
 
 
+def logged(created, started, ended, reason="Finished", **keys):
+    keys = {"pods": 1, "gpus": 8} | keys
+    start = line("started", started, waitedSeconds=started - created, **keys)
+    return start + line("ended", ended, reason=reason, ranSeconds=ended - started, **keys)
+
+
+def with_status(o, **status):
+    return o | {"status": o["status"] | status}
+
+
 class Case(unittest.TestCase):
     def report(self, text, *args, codes=(0, 3)):
         done = muster(text, "-o", "json", *(args or ("--nodes", f"4:{NODE}")))
@@ -183,6 +193,7 @@ class Objects(Case):
     def test_the_pods_of_a_deleted_attempt_are_no_wait(self):
         text = listed(job("j", 0, 0, 9 * H, 1), pod("j-2", 5 * H, 5 * H + 7, 6 * H + 7, owner="Job/j"))
         self.assertEqual(self.jobs(text), {"job/j": (1, "1x8", 7, 8)})
+        self.assertEqual(self.remarks(text), {Attempts.MISSING: 1})
 
     def test_waves_services_and_groups(self):
         gang = {"pod-group.scheduling.sigs.k8s.io/name": "g"}
@@ -215,6 +226,13 @@ class Objects(Case):
         self.assertEqual(self.report(text, "--nodes", f"1:{NODE}")["runs"][0]["evictions"], 1)
         self.report(listed(pod("p", 0, 0, H, priority=2000000000, priorityClassName="system-cluster-critical")))
         self.assertIn("ignore=priority", self.refusal(listed(pod("p", 0, 0, H, priorityClassName="gone"))))
+
+    def test_a_pod_that_never_preempts_waits(self):
+        meek = {"priority": 9, "preemptionPolicy": "Never"}
+        objects = listed(pod("low", 0, 0, 2 * H, priority=0), pod("high", H, 2 * H, 3 * H, **meek))
+        for text in objects, logged(0, 0, 2 * H) + logged(H, 2 * H, 3 * H, name="job/high", **meek):
+            (run,) = self.report(text, "--nodes", f"1:{NODE}")["runs"]
+            self.assertEqual((run["evictions"], run["waits"]["all"]["longestSeconds"]), (0, H))
 
     def test_errors(self):
         broken = pod("broken", 0, 0, H, "many")
@@ -258,7 +276,102 @@ class Objects(Case):
         )
 
 
+class Attempts(Case):
+    JOINED = "several attempts, replayed as one run with the time of them all"
+    MISSING = "earlier pods seem to be deleted, so their waits and GPU hours are missing"
+
+    def test_a_retry_joins_its_job_in_every_source(self):
+        first, second = ("x-1", 0, 60, 60 + H), ("x-2", 70 + H, 100 + H, 100 + 3 * H)
+        objects = listed(with_status(pod(*first, owner="Job/x"), phase="Failed"), pod(*second, owner="Job/x"))
+        phase = series("kube_pod_status_phase", 1, pod="x-1", uid="x-10", phase="Failed")
+        reply = response(*pod_series(*first, owner="Job/x"), phase, *pod_series(*second, owner="Job/x"))
+        for text in objects, reply, logged(*first[1:], "Failed") + logged(*second[1:]):
+            self.assertEqual(self.jobs(text), {"job/x": (1, "1x8", 90, 24)})
+            self.assertEqual(self.remarks(text), {self.JOINED: 1})
+
+    def test_a_replacement_overlaps_a_terminating_pod(self):
+        old = pod_series("x-1", 0, 0, H, owner="Job/x", end="last_seen")
+        text = response(*old, *pod_series("x-2", H - 20, H - 20, 2 * H - 20, owner="Job/x"))
+        self.assertEqual(self.jobs(text), {"job/x": (1, "1x8", 0, 16)})
+
+    def test_a_job_that_is_submitted_again_is_new(self):
+        for uid, pause, jobs in ("1", 5 * H, 1), ("2", 0, 2), ("", 0, 1), ("", 5 * H, 2):
+            text = logged(0, 0, H, "Deleted", jobUID="1") + logged(H + pause, H + pause, 9 * H, jobUID=uid)
+            for lines in text.splitlines(), text.splitlines()[::-1]:
+                self.assertEqual(self.jobs("\n".join(lines))["job/x"][:3], (jobs, "1x8", 0))
+
+    def test_an_evicted_attempt_does_not_run_twice(self):
+        evicted = logged(0, 0, 9 * H + 30, "PreemptionByScheduler")
+        high = logged(9 * H, 9 * H + 30, 10 * H + 30, name="job/high", priority=9)
+        for retry, hours, wait in (logged(9 * H, 10 * H + 30, 20 * H + 30), 160, H / 2), ("", 80, 0):
+            (run,) = self.report(evicted + high + retry, "--nodes", f"1:{NODE}")["runs"]
+            self.assertEqual((run["finished"], run["evictions"], run["lostGPUHours"]), (2, 1, 72))
+            self.assertAlmostEqual(run["gpuHours"], hours, delta=0.1)
+            self.assertAlmostEqual(run["waits"]["all"]["meanSeconds"], wait, delta=30)
+
+    def test_a_failed_job_keeps_its_size(self):
+        left = with_status(pod("j-2", 0, 0, 10 * H, owner="Job/j"), phase="Failed")
+        for failed, size, hours in (4, "4x8", 320), (1, "1x8", 80), (8, "4x8", 320):
+            text = listed(with_status(job("j", 0, 0, 10 * H, 4), failed=failed), left)
+            self.assertEqual(self.jobs(text), {"job/j": (1, size, 0, hours)})
+            self.assertEqual(self.MISSING in self.remarks(text), failed == 8)
+
+    def test_a_pod_without_a_time_of_its_end_is_skipped(self):
+        text = listed(with_status(pod("p", 0, 0, None), phase="Succeeded"), pod("q", 0, 0, H))
+        self.assertEqual(self.remarks(text), {"no completion time, and ended before it was first seen": 1})
+
+
+class Kueue(Case):
+    def test_the_time_before_an_eviction_is_no_wait(self):
+        others = job("j", 0, 10 * H, 12 * H, 1), pod("j-0", 10 * H, 10 * H, 12 * H, owner="Job/j")
+        for key in "accumulatedPastExecutionTimeSeconds", "accumulatedPastExexcutionTimeSeconds":
+            evicted = with_status(workload("w", 0, 10 * H, 12 * H, 1, "Job/j"), **{key: 9 * H})
+            for text in listed(evicted), listed(evicted, *others):
+                self.assertEqual(self.jobs(text), {"job/j": (1, "1x8", H, 88)})
+        self.assertIn("any earlier run counts as waiting", "".join(self.remarks(listed(*others))))
+
+    def test_a_workload_joins_its_pods_through_any_owners(self):
+        cluster = thing("ray.io/v1", "RayCluster", "c", 0, "RayJob/r")
+        for name, admitted, owner, *between in (
+            ("workflow/f", "Pod/p", "Workflow/f"),
+            ("pod/p", "Pod/p", None),
+            ("rayjob/r", "RayJob/r", "RayCluster/c", cluster),
+            ("appwrapper/w", "AppWrapper/w", "Job/j", job("j", 0, H, 11 * H, 1, owner="AppWrapper/w")),
+        ):
+            text = listed(pod("p", 0, H, 11 * H, owner=owner), workload("w", 0, H, 11 * H, 1, admitted), *between)
+            self.assertEqual(self.jobs(text), {name: (1, "1x8", H, 80)})
+
+    def test_partial_admission(self):
+        half = workload("w", 0, 0, 10 * H, 4, "Job/j")
+        half["spec"]["podSets"][0]["name"] = "main"
+        half["status"]["admission"] = {"podSetAssignments": [{"name": "other", "count": 1}, {"name": "main", "count": 2}]}
+        self.assertEqual(self.jobs(listed(half)), {"job/j": (1, "2x8", 0, 160)})
+
+
 class Series(Case):
+    def test_other_devices_and_clusters_get_a_note(self):
+        note = "claims or devices other than whole GPUs, replayed without them"
+        for resource, count in ("nvidia_com_mig_3g_40gb", 1), ("google_com_tpu", 1), ("hugepages_2Mi", None):
+            request = series("kube_pod_container_resource_requests", 1, pod="p", uid="p0", resource=resource)
+            self.assertEqual(self.remarks(response(*pod_series("p", 0, 0, H, 0), request)).get(note), count)
+        text = "".join(
+            response(*pod_series(name, 0, 0, H, owner="Job/j")).replace('"pod"', f'"cluster": "{name}", "pod"')
+            for name in ("east", "west")
+        )
+        self.assertEqual(self.jobs(text), {"job/j": (2, "1x8", 0, 16)})
+        self.assertIn("2 clusters (east, west)", "".join(self.remarks(text)))
+
+    def test_the_uid_identifies_a_pod(self):
+        result = [series("last_seen", T + H, namespace="monitoring", pod="ksm", uid="p0"), *pod_series("p", 0, 0, None)]
+        for text in response(*result), response(*result[::-1]):
+            self.assertEqual(self.jobs(text), {"pod/p": (1, "1x8", 0, 8)})
+
+    def test_a_restarted_container_does_not_end_its_pod(self):
+        for phase, hours in ("Running", 160), ("Succeeded", 8):
+            seen = series("last_seen", T + 20 * H, pod="p", uid="p0")
+            last = series("kube_pod_status_phase", 1, pod="p", uid="p0", phase=phase)
+            self.assertEqual(self.jobs(response(*pod_series("p", 0, 0, H), seen, last))["pod/p"][3], hours)
+
     def test_a_suspended_job_set_and_deleted_pods(self):
         result = [
             *pod_series("w-0", 600, 660, 660 + H, owner="Job/s-w0"),
@@ -341,6 +454,53 @@ class Log(Case):
             + line("ended", H + 9, "raycluster/r", pods=3, gpus=8, ranSeconds=H + 9)
         )
         self.assertEqual(self.jobs(text), {"job/x": (1, "3x8", 50, 24), "raycluster/r": (1, "2x4", 4, 8)})
+
+    def test_the_wrappings_of_collectors(self):
+        plain = logged(0, 60, 60 + H).splitlines()
+        common = {"namespace": "a", "job": "job/x", "group": "x", "pods": 1, "gpus": 8}
+        entries = [
+            {"ts": 1, "msg": "Job started", **common, "waitedSeconds": 60, "at": stamp(60)},
+            {"ts": 2, "msg": "Job ended", **common, "ranSeconds": H, "at": stamp(60 + H)},
+        ]
+        own = {"namespace": "kube-system", "pod": "muster-0", "job": "kube-system/muster"}
+        texts = ["\n".join(json.dumps({"kubernetes": own, **own, "payload": entry}) for entry in entries)]
+        for lines in plain, [json.dumps(entry) for entry in entries]:
+            for wrap in (
+                lambda text: f'2026-06-01T10:00:00Z {{pod="muster-0", namespace="kube-system"}} {text}',
+                lambda text: f"2026-06-01T10:00:00Z {{}} {text}",
+                lambda text: json.dumps({"labels": own, "line": text}),
+                lambda text: json.dumps({"message": json.dumps({"log": text + "\n"}), **own}),
+                lambda text: f"namespace=kube-system line={json.dumps(text)}",
+                lambda text: '1,"muster-0","' + text.replace('"', '""') + '"',
+            ):
+                texts.append("\n".join(map(wrap, lines)))
+            reply = response({"stream": own, "values": [["1", text] for text in lines]})
+            texts += [reply, json.dumps(json.loads(reply), indent=1)]
+        for text in texts:
+            self.assertEqual(self.jobs(text), {"job/x": (1, "1x8", 60, 8)}, text)
+        self.assertIn("on one line", self.refusal(json.dumps(entries, indent=1)))
+
+    def test_a_value_is_no_key_and_no_entry(self):
+        quoted = line("evicted", 5, note=line("ended", H, "job/y", pods=1, gpus=9, ranSeconds=H))
+        for name in "job/a gpus=500 b", 'job/a" gpus=500 {':
+            self.assertEqual(self.jobs(quoted + logged(0, 0, H, name=name)), {name: (1, "1x8", 0, 8)})
+
+    def test_a_head_outlives_its_workers(self):
+        size = {"pods": 3, "gpus": 16, "gpuPods": 2}
+        self.assertEqual(self.jobs(logged(0, 0, 24 * H, gpuSeconds=16 * H, **size)), {"job/x": (1, "2x8", 0, 16)})
+        self.assertIn("no gpuSeconds", "".join(self.remarks(logged(0, 0, 24 * H, **size))))
+
+    def test_partitions_run_on_nodes_that_offer_them(self):
+        mig = "nvidia.com/mig-1g.10gb"
+        text = "".join(logged(0, 0, H, name=f"job/{i}", gpus=0.25, partitions=f"{mig}=2") for i in range(4))
+        for offer, wait in (f"{mig}=7", H), (f"{GPU}=1", 3 * H):
+            waits = self.report(text, "--nodes", f"1:{offer}", codes=(0,))["runs"][0]["waits"]["all"]
+            self.assertEqual((waits["gpuHours"], waits["longestSeconds"]), (1, wait))
+
+    def test_a_log_of_0_5_0(self):
+        text = (ROOT / "tests/golden/stored/0.5.0-decisions.log").read_text()
+        jobs = {name: (*one[:3], round(one[3])) for name, one in self.jobs(text).items()}
+        self.assertEqual(jobs, {"job/borrower": (1, "2x8", H, 304), "job/owner": (1, "1x8", 30, 8)})
 
     def test_a_table_with_the_same_words_is_no_log(self):
         text = 'submit,"Job started",duration,gpus\n0,5,1h,1\n'

@@ -143,6 +143,17 @@ static int read_cluster(struct replay *r, struct mst_buf *text)
     return MST_EXIT_OK;
 }
 
+struct trace_file {
+    struct mst_file_reader reader;
+    struct mst_diags *diags;
+};
+
+static bool read_piece(void *ctx, struct mst_buf *out)
+{
+    struct trace_file *file = ctx;
+    return mst_file_reader_next(&file->reader, out, file->diags) > 0;
+}
+
 static int read_trace(struct replay *r)
 {
     const struct mst_args *args = r->args;
@@ -158,7 +169,7 @@ static int read_trace(struct replay *r)
                                                                       : '\0',
         .renames = renames,
     };
-    struct mst_err err;
+    struct mst_file source = { .path = diags.file };
     for (uint32_t i = 0; i < args->given.n; i++)
         if (is_flag(&args->given.v[i], "trace-column"))
             renames[options.rename_count++] = mst_str_of(args->given.v[i].value);
@@ -166,14 +177,13 @@ static int read_trace(struct replay *r)
         const int code = read_cluster(r, &text);
         if (code)
             return code;
-    } else if (mst_file_read(r->path, &text, &err)) {
-        mst_print_error("muster simulate: flag --trace: %s%s\n", err.text,
-                        err.rc == MST_ELIMIT
-                            ? "; export fewer columns or a shorter period, or use --trace cluster"
-                            : "");
-        return MST_EXIT_BAD_INPUT;
+        source.text = mst_buf_span(&text);
     }
-    const bool ok = mst_trace_read(&r->trace, mst_buf_span(&text), &options, &diags);
+    struct trace_file file = { .diags = &diags };
+    MST_AUTO(mst_trace_stream) stream = mst_trace_stream_of(read_piece, &file);
+    const bool ok = mst_file_reader_init(&file.reader, &source, &diags) &&
+                    mst_trace_read_stream(&r->trace, &stream, &options, &diags);
+    mst_file_reader_done(&file.reader);
     mst_diags_show(&diags);
     return ok ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
 }

@@ -68,6 +68,10 @@ static void add_node(struct mst_job_maker *maker, const struct mst_node *node,
     struct mst_node_shape shape = { .count = 0 };
     for (uint32_t k = 0; k < node->allocatable.n; k++) {
         const struct mst_resource *resource = &node->allocatable.v[k];
+        uint64_t partition;
+        if (mst_map_get(&maker->trace->partitions.index,
+                        mst_sym_str(maker->scenario->syms, resource->name), &partition))
+            maker->offers_partition[partition] |= resource->quantity.nano > 0;
         for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++) {
             if (!mst_str_eq(mst_sym_str(maker->scenario->syms, resource->name),
                             maker->resources[i]))
@@ -120,6 +124,7 @@ bool mst_job_maker_init(struct mst_job_maker *maker, const struct mst_trace *tra
                                      .gangs = config->gates.on[MST_GATE_GenericWorkload],
                                      .resources = { gpu, MST_STR("cpu"), MST_STR("memory") } };
     maker->models = MST_NEW_N(&maker->arena, struct mst_model_nodes, trace->models.list.n + 1);
+    maker->offers_partition = MST_NEW_N(&maker->arena, bool, trace->partitions.list.n + 1);
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         const struct mst_object *object = &scenario->docs.v[i].object;
         if (object->kind == MST_KIND_NODE)
@@ -184,7 +189,8 @@ static void print_amount(uint32_t resource, int64_t amount, struct mst_buf *out)
 bool mst_job_exceeds_nodes(const struct mst_job_maker *maker, const struct mst_trace_job *job,
                            struct mst_buf *why)
 {
-    const uint32_t pods = mst_job_pod_count(maker, job), first = maker->gpus_are_devices;
+    const uint32_t pods = mst_job_pod_count(maker, job);
+    const uint32_t first = maker->gpus_are_devices || maker->offers_partition[job->partition];
     for (uint32_t i = first; i < MST_TRACE_RESOURCES; i++) {
         if (share_of(job, i, pods, 0) <= nodes_of(maker, job)->largest[i])
             continue;
@@ -242,6 +248,8 @@ static void admit(struct mst_job_maker *maker, const struct mst_submission *subm
         mst_scenario_find_class(maker->scenario,
                                 maker->trace->classes.list.v[job->priority_class - 1].text,
                                 &priority);
+    if (job->never_preempts)
+        priority.preemption_policy = mst_sym_of(api.syms, MST_STR("Never"));
     api.arena = submission->arena;
     api.diags = &diags;
     api.slot = out;
@@ -310,11 +318,16 @@ static void write_pod(struct mst_job_maker *maker, const struct mst_submission *
     mst_buf_text(text, "\"restartPolicy\":\"Never\",\"containers\":[{\"name\":\"job\","
                        "\"image\":\"job\",\"resources\":{\"limits\":{");
     for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++) {
-        const int64_t share = share_of(job, i, pods, index);
+        struct mst_str resource = maker->resources[i];
+        int64_t share = share_of(job, i, pods, index);
+        if (i == MST_TRACE_GPUS && maker->offers_partition[job->partition]) {
+            resource = maker->trace->partitions.list.v[job->partition - 1].text;
+            share = job->partitions_per_pod;
+        }
         if (!share)
             continue;
-        mst_buf_printf(text, "%s\"%.*s\":\"%lld%s\"", comma, MST_ARG(maker->resources[i]),
-                       (long long)share, i == MST_TRACE_CPU ? "m" : "");
+        mst_buf_printf(text, "%s\"%.*s\":\"%lld%s\"", comma, MST_ARG(resource), (long long)share,
+                       i == MST_TRACE_CPU ? "m" : "");
         comma = ",";
     }
     mst_buf_text(text, "}}}]}}");
@@ -333,6 +346,9 @@ static void make_pod(struct mst_job_maker *maker, const struct mst_submission *s
                               job->limit_s,
                               job->priority,
                               job->priority_class,
+                              job->never_preempts,
+                              job->partition,
+                              job->partitions_per_pod,
                               job->model };
     const struct mst_str key = { (const char *)parts, sizeof(parts) };
     uint64_t known = 0;

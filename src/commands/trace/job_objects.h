@@ -36,6 +36,7 @@ struct mst_job_maker {
     bool gpus_are_devices;                 /* a DeviceClass provides the GPU resource */
     MST_VEC(struct mst_node_shape) shapes; /* of every node that the scenario ever has */
     struct mst_model_nodes *models;        /* by a job's `model` */
+    bool *offers_partition;                /* by a job's `partition` */
     struct mst_buf text;
     struct mst_map templates; /* what a standalone pod consists of -> an object in `arena` */
     struct mst_arena arena;

@@ -2,8 +2,7 @@
  * parts.h - what objects, Prometheus and the log of decisions say about pods, and the one step that
  * makes jobs of it.
  *
- * A job is the pods of one workload that all ran at some moment. So a retry is a job of its own,
- * and so is each wave of a Job with more completions than pods. A job has its pods' GPU hours.
+ * parts.c finds each part's workload, and parts_jobs.c the jobs of a workload.
  */
 #ifndef MST_TRACE_PARTS_H
 #define MST_TRACE_PARTS_H
@@ -15,31 +14,51 @@
 /* Of one workload, the first kind that is present describes the jobs. */
 typedef enum { MST_PART_PODS, MST_PART_WORKLOAD, MST_PART_JOB, MST_PART_JOB_SET } mst_part_kind;
 
-/* What Prometheus' samples of a pod's phase show. Times are Unix times; 0: never. */
+/* An interrupted pod has failed, or was deleted for an unknown reason. */
+typedef enum { MST_END_FINISHED, MST_END_INTERRUPTED, MST_END_EVICTED } mst_part_end;
+
+/* What Prometheus' samples of a pod show. Times are Unix times; 0: never. */
 struct mst_sightings {
-    int64_t first_s;       /* in any phase */
-    int64_t last_active_s; /* pending or running */
-    int64_t unfinished_s;  /* the end of the latest export that found the pod active */
-    bool any, finished;
+    int64_t first_s;             /* in any phase */
+    int64_t last_active_s;       /* pending or running */
+    int64_t unfinished_s;        /* the end of the latest export that found the pod active */
+    int64_t completed_s;         /* when a container last ended */
+    int64_t requested_s, last_s; /* the first and last samples of the pod's requests */
+    bool any, active, finished;
 };
 
 /* Pods that were created, bound and ended together. Texts come from mst_parts_text. */
 struct mst_part {
     mst_part_kind kind;
     struct mst_str ns, name, owner_kind, owner, group, queue, user, model, priority;
+    struct mst_str cluster, partition;
+    uint64_t owner_uid;                    /* a hash; 0: unknown */
     int64_t created_s, started_s, ended_s; /* Unix times; 0: unknown */
     double amounts[MST_TRACE_RESOURCES];   /* of all its pods, as in mst_trace_job */
+    double ran_s;        /* the pods' mean run time, if not from the start to the end; else 0 */
+    int64_t restarted_s; /* when replacements last joined; 0: never */
     uint32_t pods, limit_s, line;
+    uint32_t ended_pods; /* as a Job's status counts them */
+    uint32_t past_s;     /* how long a Workload ran before its last admission */
+    uint16_t partitions_per_pod;
+    mst_part_end end;
     const char *remark; /* counted for the job, unless NULL */
     struct mst_sightings seen;
-    bool created_is_first_seen, ended_unseen;
+    bool created_is_first_seen, ended_unseen, never_preempts, other_devices;
 };
+
+/* Changes the number of pods, and the amounts with it. A part without pods stays as it is. */
+void mst_part_resize(struct mst_part *part, uint32_t pods);
 
 struct mst_parts {
     struct mst_trace_reader *rows;
     struct mst_syms *syms;
     MST_VEC(struct mst_part *) list;
-    struct mst_map by_key;           /* The key of a Job is "NAMESPACE/job/NAME". */
+    struct mst_trace_stream *stream;
+    const char *remark;              /* counted for every job, unless NULL */
+    struct mst_map by_key;           /* Pods and Jobs that may own others have an mst_parts_key. */
+    struct mst_map owners;           /* likewise, for objects of other kinds */
+    struct mst_map admitted;         /* the keys of the Workloads' owners */
     struct mst_arena arena, scratch; /* The sources reset `scratch` for each record. */
 };
 
@@ -49,12 +68,27 @@ struct mst_parts {
 struct mst_str mst_parts_text(struct mst_parts *all, struct mst_str text);
 /* Returns the part with this key. A new one is empty but for its line. */
 struct mst_part *mst_parts_at(struct mst_parts *all, struct mst_str key, uint32_t line);
+/* Returns "CLUSTER NAMESPACE/KIND/NAME", in `scratch`, for an object beside `part`. */
+struct mst_str mst_parts_key(struct mst_parts *all, const struct mst_part *part,
+                             struct mst_str kind, struct mst_str name);
+/* Returns false, after an error, if a source keeps more records than the stream allows. */
+bool mst_parts_have_room(struct mst_parts *all, uint32_t records);
 /* Takes from labels, annotations or a node selector what names a group, queue or GPU model. */
 void mst_parts_labels(struct mst_parts *all, struct mst_part *part, const struct mst_value *map);
 
 /* The sources. */
-void mst_objects_read(struct mst_parts *all, struct mst_str text);
-void mst_series_read(struct mst_parts *all, struct mst_str text);
-void mst_decisions_read(struct mst_parts *all, struct mst_str text);
+void mst_objects_read(struct mst_parts *all);
+void mst_series_read(struct mst_parts *all);
+void mst_decisions_read(struct mst_parts *all);
+
+struct mst_workload_part {
+    struct mst_str workload; /* "NAMESPACE/KIND/NAME" */
+    const struct mst_part *part;
+};
+
+extern const char mst_parts_titles[];
+/* Adds the jobs of one workload to the trace. The parts are in the order of their starts. */
+void mst_parts_add_jobs(struct mst_parts *all, const struct mst_workload_part *first,
+                        const struct mst_workload_part *end);
 
 #endif

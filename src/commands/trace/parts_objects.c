@@ -10,7 +10,6 @@ enum { PIECE_BYTES = 1 << 16 };
 
 struct source {
     struct mst_parts *all;
-    struct mst_str rest;
     const struct mst_value *object;
     struct mst_part common; /* what all pod templates of the object share */
     uint32_t templates;
@@ -63,8 +62,8 @@ static void take_spec(struct mst_parts *all, struct mst_part *part, const struct
             part->amounts[name.p[0] == 'c' ? MST_TRACE_CPU : MST_TRACE_MEMORY] = amount;
         devices |= mst_resource_classify(name) == MST_RESOURCE_EXTENDED;
     }
-    if (devices && !part->amounts[MST_TRACE_GPUS])
-        part->remark = "claims or devices other than whole GPUs, replayed without them";
+    part->other_devices = devices;
+    part->never_preempts = mst_str_is(mst_sym_str(all->syms, pod->spec.preemption_policy), "Never");
     MST_EACH_ITEM (term, pod->spec.node_affinity.required.terms)
         MST_EACH_ITEM (rule, term->match_expressions)
             MST_EACH_ITEM (value, rule->values)
@@ -81,6 +80,17 @@ static bool keep_pod(void *ctx, struct mst_object *object)
 {
     *(struct mst_object **)ctx = object;
     return true;
+}
+
+static struct mst_str key_of(struct source *s)
+{
+    const struct mst_part *common = &s->common;
+    if (common->kind == MST_PART_JOB)
+        return mst_parts_key(s->all, common, MST_STR("Job"), common->name);
+    if (common->kind == MST_PART_PODS)
+        return mst_parts_key(s->all, common, MST_STR("Pod"), common->name);
+    return MST_SCRATCH(s->all, "%d %s %s %lld %u", common->kind, common->ns.p, common->name.p,
+                       (long long)common->created_s, s->templates++);
 }
 
 /* An object that the file repeats counts once. */
@@ -103,13 +113,9 @@ static void add_pods(struct source *s, const struct mst_value *template, int64_t
                     why.text.p);
         return;
     }
-    const struct mst_str key =
-        common->kind == MST_PART_JOB
-            ? MST_SCRATCH(all, "%s/job/%s", common->ns.p, common->name.p)
-            : MST_SCRATCH(all, "%d %s %s %lld %u", common->kind, common->ns.p, common->name.p,
-                          (long long)common->created_s, s->templates++);
+    const struct mst_str key = key_of(s);
     struct mst_part *part = mst_parts_at(all, key, 0);
-    if (part->ended_s && part->created_s != common->created_s) /* A Job has reused the name. */
+    if (part->ended_s && part->created_s != common->created_s) /* The name was reused. */
         part =
             mst_parts_at(all, MST_SCRATCH(all, "%s %lld", key.p, (long long)common->created_s), 0);
     if (part->ended_s)
@@ -140,10 +146,63 @@ static void read_pod(struct source *s, struct mst_part *part)
     part->remark = NULL;
     MST_EACH_ELEMENT (c, list_at(s->object, "status.containerStatuses"))
         part->ended_s = MST_MAX(part->ended_s, time_at(c, "state.terminated.finishedAt"));
-    part->ended_s = part->ended_s ? part->ended_s : since(s, "ready", "false", part->started_s);
-    if (!mst_trace_word_in(mst_value_text(s->object, "status.phase"), "succeeded|failed"))
+    const struct mst_str phase = mst_value_text(s->object, "status.phase");
+    const bool failed = mst_trace_word_in(phase, "failed");
+    if (!part->ended_s && (failed || since(s, "ready", "false", 0)))
+        part->ended_s = since(s, "ready", "false", part->started_s);
+    if (failed || mst_trace_word_in(phase, "succeeded"))
+        part->ended_unseen = part->started_s && !part->ended_s;
+    else
         part->ended_s = 0;
+    if (since(s, "disruptiontarget", "true", 0))
+        part->end = MST_END_EVICTED;
+    else if (failed)
+        part->end = MST_END_INTERRUPTED;
     add_pods(s, s->object, 1);
+}
+
+/* Kueue may admit fewer pods than a set asks for. */
+static int64_t admitted_count(const struct source *s, const struct mst_value *set)
+{
+    const int64_t asked = count_at(set, "count", 1);
+    MST_EACH_ELEMENT (given, list_at(s->object, "status.admission.podSetAssignments"))
+        if (mst_str_eq(mst_value_text(given, "name"), mst_value_text(set, "name")))
+            return count_at(given, "count", asked);
+    return asked;
+}
+
+static void read_workload(struct source *s, struct mst_part *part)
+{
+    /* The misspelling is v1beta1's. */
+    const int64_t past_s = count_at(s->object, "status.accumulatedPastExexcutionTimeSeconds", 0);
+    part->past_s =
+        (uint32_t)count_at(s->object, "status.accumulatedPastExecutionTimeSeconds", past_s);
+    part->kind = MST_PART_WORKLOAD;
+    if (part->owner.n) {
+        part->name = part->owner;
+        mst_map_set(&s->all->admitted, mst_parts_key(s->all, part, part->owner_kind, part->owner),
+                    0);
+    } else {
+        part->group = part->name; /* as for a group of pods */
+    }
+    part->queue = mst_parts_text(s->all, mst_value_text(s->object, "spec.queueName"));
+    part->started_s = since(s, "admitted", "true", 0);
+    part->ended_s = since(s, "finished", "true", 0);
+    MST_EACH_ELEMENT (set, list_at(s->object, "spec.podSets"))
+        add_pods(s, mst_value_at(set, "template"), admitted_count(s, set));
+}
+
+/* Any kind can stand between a pod and the owner of its Workload, as a RayCluster does. */
+static void note_owner(struct source *s, struct mst_str kind)
+{
+    if (!s->common.owner.n || mst_trace_word_in(kind, "pod|job|workload"))
+        return;
+    const struct mst_str key = mst_parts_key(s->all, &s->common, kind, s->common.name);
+    if (mst_map_has(&s->all->owners, key))
+        return;
+    struct mst_part *link = MST_NEW(&s->all->arena, struct mst_part);
+    *link = s->common;
+    mst_map_set(&s->all->owners, key, (uintptr_t)link);
 }
 
 static void read_kind(struct source *s, struct mst_part *part, struct mst_str kind)
@@ -155,6 +214,8 @@ static void read_kind(struct source *s, struct mst_part *part, struct mst_str ki
         part->started_s = time_at(s->object, "status.startTime");
         part->ended_s =
             since(s, "complete|failed", "true", time_at(s->object, "status.completionTime"));
+        part->ended_pods = (uint32_t)(count_at(s->object, "status.succeeded", 0) +
+                                      count_at(s->object, "status.failed", 0));
         add_job(s, s->object, 1);
     } else if (mst_str_is(kind, "jobset.x-k8s.io/JobSet")) {
         part->kind = MST_PART_JOB_SET;
@@ -165,14 +226,7 @@ static void read_kind(struct source *s, struct mst_part *part, struct mst_str ki
         MST_EACH_ELEMENT (role, list_at(s->object, "spec.replicatedJobs"))
             add_job(s, mst_value_at(role, "template"), count_at(role, "replicas", 1));
     } else if (mst_str_is(kind, "kueue.x-k8s.io/Workload")) {
-        part->kind = MST_PART_WORKLOAD;
-        part->group = part->owner.n ? part->group : part->name; /* as for a group of pods */
-        part->name = part->owner.n ? part->owner : part->name;
-        part->queue = mst_parts_text(s->all, mst_value_text(s->object, "spec.queueName"));
-        part->started_s = since(s, "admitted", "true", 0);
-        part->ended_s = since(s, "finished", "true", 0);
-        MST_EACH_ELEMENT (set, list_at(s->object, "spec.podSets"))
-            add_pods(s, mst_value_at(set, "template"), count_at(set, "count", 1));
+        read_workload(s, part);
     } else {
         mst_trace_remark(s->all->rows->trace, "not a Pod, Job, JobSet or Workload", true,
                          part->line);
@@ -200,27 +254,32 @@ static bool on_document(void *ctx, const struct mst_document *document)
             continue;
         s->common.owner_kind = mst_parts_text(all, mst_value_text(ref, "kind"));
         s->common.owner = mst_parts_text(all, mst_value_text(ref, "name"));
+        const struct mst_str uid = mst_value_text(ref, "uid");
+        s->common.owner_uid = uid.n ? mst_hash(uid.p, uid.n) : 0;
     }
+    note_owner(s, document->kind);
     mst_parts_labels(all, &s->common, mst_value_at(meta, "labels"));
     mst_parts_labels(all, &s->common, mst_value_at(meta, "annotations"));
     read_kind(s, &s->common,
               MST_SCRATCH(all, "%.*s/%.*s", strchr(version, '/') ? (int)strcspn(version, "/") : 0,
                           version, MST_ARG(document->kind)));
-    return true;
+    return mst_parts_have_room(all, all->list.n + mst_map_count(&all->owners));
 }
 
 static bool read_more(void *ctx, struct mst_buf *out)
 {
-    struct mst_str *rest = &((struct source *)ctx)->rest;
+    struct mst_trace_stream *stream = ((struct source *)ctx)->all->stream;
+    struct mst_str *rest = &stream->rest;
+    mst_trace_stream_fill(stream, 1);
     const size_t n = MST_MIN(rest->n, (size_t)PIECE_BYTES);
     mst_buf_add(out, rest->p, n);
     *rest = (struct mst_str){ rest->p + n, rest->n - n };
     return n > 0;
 }
 
-void mst_objects_read(struct mst_parts *all, struct mst_str text)
+void mst_objects_read(struct mst_parts *all)
 {
-    struct source s = { .all = all, .rest = text };
+    struct source s = { .all = all };
     mst_documents_read(&(struct mst_documents_options){ .read = read_more,
                                                         .each = on_document,
                                                         .ctx = &s },

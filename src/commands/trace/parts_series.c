@@ -9,6 +9,7 @@
 
 /* The guide's queries sample a phase every five minutes, and a scrape may be as old again. */
 enum { SIGHTING_DELAY_MAX_S = 600 };
+enum { CLUSTERS_NAMED_MAX = 5 };
 
 struct reader {
     struct mst_parts *all;
@@ -36,22 +37,17 @@ static double number_in(const struct mst_value *pair, uint32_t index)
     return ok && value < 1e18 ? value : -1;
 }
 
-/* A pod that is deleted while it runs has no completion time. */
-static void see_until(struct mst_part *part, int64_t seen_s)
-{
-    if (part->ended_s && part->remark != last_seen)
-        return;
-    part->ended_s = MST_MAX(part->ended_s, seen_s);
-    part->remark = last_seen;
-}
-
 /* Returns false if the series `name` is not about a pod's phase. */
-static bool take_sighting(struct reader *r, struct mst_sightings *seen, struct mst_str name,
+static bool take_sighting(struct reader *r, struct mst_part *part, struct mst_str name,
                           const struct mst_value *labels, int64_t value)
 {
+    struct mst_sightings *seen = &part->seen;
     if (mst_str_is(name, "kube_pod_status_phase")) {
-        if (value == 1 && mst_trace_word_in(label(r->all, labels, "phase"), "succeeded|failed"))
-            seen->finished = true;
+        const struct mst_str phase = value == 1 ? label(r->all, labels, "phase") : MST_STR("");
+        seen->finished |= mst_trace_word_in(phase, "succeeded|failed");
+        seen->active |= mst_trace_word_in(phase, "pending|running|unknown");
+        if (mst_trace_word_in(phase, "failed"))
+            part->end = MST_END_INTERRUPTED;
     } else if (mst_str_is(name, "last_Pending") || mst_str_is(name, "last_Running")) {
         seen->last_active_s = MST_MAX(seen->last_active_s, value);
     } else if (mst_str_is(name, "first_seen")) {
@@ -93,11 +89,8 @@ static void infer_creation(struct mst_part *part, const struct mst_series_reques
 static void infer_end(struct mst_part *part, const struct mst_series_requests *requests)
 {
     const struct mst_sightings *seen = &part->seen;
-    if (part->ended_s)
-        return;
-    const bool still_runs = seen->unfinished_s == requests->until_s;
     /* Deleted pods without GPUs are mostly the replicas of services. */
-    if (!seen->finished && (still_runs || part->amounts[MST_TRACE_GPUS] <= 0))
+    if (!seen->finished && part->amounts[MST_TRACE_GPUS] <= 0)
         return;
     if (!seen->last_active_s && !start_was_seen(part, requests)) {
         part->ended_unseen = part->started_s > 0;
@@ -107,6 +100,53 @@ static void infer_end(struct mst_part *part, const struct mst_series_requests *r
     part->remark = last_seen;
     if (seen->finished)
         part->remark = "no completion time, so the pod ends when it was last seen running";
+}
+
+/* A completion time appears when any container ends, even if the pod goes on. */
+static bool has_completed(const struct mst_sightings *seen)
+{
+    if (!seen->completed_s)
+        return false;
+    if (seen->finished)
+        return true;
+    const int64_t active_s = seen->active ? seen->last_s : 0;
+    return seen->completed_s >= MST_MAX(seen->last_active_s, active_s);
+}
+
+static void settle_times(const struct reader *r, struct mst_part *part)
+{
+    const struct mst_sightings *seen = &part->seen;
+    if (!r->has_times && !part->started_s)
+        part->started_s = seen->requested_s;
+    if (seen->any)
+        infer_creation(part, &r->requests);
+    const bool still_runs =
+        seen->any && !seen->finished && seen->unfinished_s == r->requests.until_s;
+    if (still_runs)
+        return;
+    if (has_completed(seen)) {
+        part->ended_s = seen->completed_s;
+    } else if (seen->last_s) {
+        part->ended_s = seen->last_s;
+        part->remark = last_seen;
+    } else if (seen->any) {
+        infer_end(part, &r->requests);
+    }
+    if (part->remark == last_seen || (seen->active && !seen->finished))
+        part->end = MST_END_INTERRUPTED;
+}
+
+static void add_request(struct mst_part *part, struct mst_str resource, double value)
+{
+    if (resource.n > 4 && strcmp(resource.p + resource.n - 4, "_gpu") == 0)
+        part->amounts[MST_TRACE_GPUS] += value;
+    else if (mst_str_is(resource, "cpu"))
+        part->amounts[MST_TRACE_CPU] += value * 1000;
+    else if (mst_str_is(resource, "memory"))
+        part->amounts[MST_TRACE_MEMORY] += value;
+    else if (!mst_str_is(resource, "ephemeral_storage") &&
+             !mst_str_has_prefix(resource, "hugepages_"))
+        part->other_devices |= value > 0;
 }
 
 static void take_series(struct mst_parts *all, struct mst_part *part, struct mst_str name,
@@ -120,10 +160,9 @@ static void take_series(struct mst_parts *all, struct mst_part *part, struct mst
                                  "kube_pod_status_scheduled_time|kube_job_status_start_time")) {
         part->started_s = (int64_t)value;
     } else if (mst_str_is(name, "kube_pod_completion_time")) {
-        part->ended_s = MST_MAX(part->remark ? 0 : part->ended_s, (int64_t)value);
-        part->remark = NULL;
+        part->seen.completed_s = MST_MAX(part->seen.completed_s, (int64_t)value);
     } else if (mst_str_is(name, "last_seen")) {
-        see_until(part, (int64_t)value);
+        part->seen.last_s = MST_MAX(part->seen.last_s, (int64_t)value);
     } else if (info || mst_str_is(name, "kube_job_owner")) {
         part->priority = label(all, labels, "priority_class");
         if (mst_str_is(part->owner_kind, "JobSet"))
@@ -136,10 +175,7 @@ static void take_series(struct mst_parts *all, struct mst_part *part, struct mst
                            MST_SCRATCH(all, "%p %s %s", (void *)part,
                                        label(all, labels, "container").p, resource.p),
                            0)) {
-        const bool gpu = resource.n > 4 && strcmp(resource.p + resource.n - 4, "_gpu") == 0;
-        part->amounts[MST_TRACE_GPUS] += gpu ? value : 0;
-        part->amounts[MST_TRACE_CPU] += mst_str_is(resource, "cpu") ? value * 1000 : 0;
-        part->amounts[MST_TRACE_MEMORY] += mst_str_is(resource, "memory") ? value : 0;
+        add_request(part, resource, value);
     }
 }
 
@@ -169,22 +205,30 @@ static void read_series(struct reader *r, const struct mst_value *v)
                     "in docs/guide/evaluate.md");
         return;
     }
+    const struct mst_part named = { .cluster = label(all, labels, "cluster"),
+                                    .ns = ns,
+                                    .name = name };
+    const struct mst_str uid = job ? MST_STR_NONE : label(all, labels, "uid");
     const struct mst_str key =
-        job ? MST_SCRATCH(all, "%s/job/%s", ns.p, name.p)
-            : MST_SCRATCH(all, "%s %s %s", ns.p, name.p, label(all, labels, "uid").p);
+        uid.n ? uid : mst_parts_key(all, &named, mst_str_of(job ? "Job" : "Pod"), name);
     struct mst_part *part = mst_parts_at(all, key, v->line);
-    part->ns = ns;
-    part->name = name;
+    /* Without honor_labels, `last_seen` has the pod's UID but the exporter's name. */
+    if (!part->name.n || !mst_str_is(metric, "last_seen")) {
+        part->cluster = named.cluster;
+        part->ns = ns;
+        part->name = name;
+    }
+    r->has_times |= mst_str_is(metric, "kube_pod_created");
     part->kind = job ? MST_PART_JOB : MST_PART_PODS;
     part->pods = !job;
     const double value = number_in(last, 2);
-    if (!take_sighting(r, &part->seen, metric, labels, (int64_t)value))
+    if (!take_sighting(r, part, metric, labels, (int64_t)value))
         take_series(all, part, metric, labels, value);
     /* The samples of a range query stand in for the times that no series gives. */
     if (number_in(first, 1) > 0 && mst_str_is(metric, "kube_pod_container_resource_requests")) {
-        see_until(part, (int64_t)number_in(last, 1));
-        if (!r->has_times && !part->started_s)
-            part->started_s = (int64_t)number_in(first, 1);
+        part->seen.last_s = MST_MAX(part->seen.last_s, (int64_t)number_in(last, 1));
+        if (!part->seen.requested_s)
+            part->seen.requested_s = (int64_t)number_in(first, 1);
     }
 }
 
@@ -229,11 +273,14 @@ static void read_reply(struct reader *r)
     bool in_list = false;
     do {
         const struct mst_value *v;
+        if (!mst_parts_have_room(r->all, r->all->list.n))
+            return;
+        mst_arena_reset(&r->all->scratch);
+        mst_trace_stream_follow(r->all->stream, js);
         const mst_token token = mst_json_next(js);
         if (token == MST_TOKEN_ARRAY_BEGIN || token == MST_TOKEN_ARRAY_END) {
             in_list = token == MST_TOKEN_ARRAY_BEGIN;
         } else if (token == MST_TOKEN_OBJECT_BEGIN && in_list) {
-            mst_arena_reset(&r->all->scratch);
             reply.series_count++;
             if (!mst_json_value(js, &r->all->scratch, NULL, &v, NULL))
                 read_series(r, v);
@@ -244,7 +291,11 @@ static void read_reply(struct reader *r)
                             MST_ARG(js->text));
         }
     } while (!js->err.rc && js->depth);
-    if (js->err.rc)
+    if (js->err.rc && !r->all->stream->ended)
+        mst_diag_add_at(r->requests.diags, MST_DIAG_ERROR, 0, 0,
+                        "the JSON is damaged, or a series exceeds %zu MiB: %s; export it again",
+                        r->all->stream->record_bytes_max >> 20, js->err.text);
+    else if (js->err.rc)
         mst_diag_add_at(r->requests.diags, MST_DIAG_ERROR, 0, 0, MST_DAMAGED_JSON, js->err.text);
     else if (reply.succeeded)
         mst_series_requests_answer(&r->requests, reply.series_count);
@@ -252,28 +303,53 @@ static void read_reply(struct reader *r)
         mst_series_requests_fail(&r->requests);
 }
 
-void mst_series_read(struct mst_parts *all, struct mst_str text)
+static bool next_reply(struct reader *r)
+{
+    mst_trace_stream_follow(r->all->stream, &r->js);
+    if (mst_trace_next_export(&r->js))
+        return true;
+    if (!r->all->stream->ended)
+        mst_diag_add_at(r->requests.diags, MST_DIAG_ERROR, r->js.line, 0, MST_DAMAGED_JSON,
+                        "megabytes of white space");
+    return false;
+}
+
+static void note_clusters(struct mst_parts *all)
+{
+    MST_AUTO(mst_map) seen = { 0 };
+    MST_AUTO(mst_buf) names = { 0 };
+    for (uint32_t i = 0; i < all->list.n; i++) {
+        const struct mst_str name = all->list.v[i]->cluster;
+        if (name.n && mst_map_set(&seen, name, 0) && mst_map_count(&seen) <= CLUSTERS_NAMED_MAX)
+            mst_buf_printf(&names, "%s%s", names.n ? ", " : "", name.p);
+    }
+    if (mst_map_count(&seen) < 2)
+        return;
+    struct mst_trace *trace = all->rows->trace;
+    all->remark = mst_arena_printf(&trace->arena,
+                                   "%u clusters (%.*s) are replayed as one; select one in the "
+                                   "queries by the label cluster",
+                                   mst_map_count(&seen), MST_ARG(mst_buf_span(&names)))
+                      .p;
+}
+
+void mst_series_read(struct mst_parts *all)
 {
     struct mst_diags *diags = all->rows->diags;
     const uint32_t errors_before = diags->error_count;
     struct reader r = {
         .all = all,
         .requests = { .diags = diags },
-        .has_times = mst_str_contains(text, "kube_pod_created"),
     };
-    mst_json_init(&r.js, text, &all->scratch);
+    mst_json_init(&r.js, all->stream->rest, &all->scratch);
     do
         read_reply(&r);
-    while (diags->error_count == errors_before && mst_trace_next_export(&r.js));
+    while (diags->error_count == errors_before && next_reply(&r));
     mst_series_requests_fail(&r.requests);
     if (diags->error_count == errors_before)
         mst_series_requests_check(&r.requests);
-    for (uint32_t i = 0; i < all->list.n; i++) {
-        struct mst_part *part = all->list.v[i];
-        if (!part->seen.any)
-            continue;
-        infer_creation(part, &r.requests);
-        infer_end(part, &r.requests);
-    }
+    for (uint32_t i = 0; i < all->list.n; i++)
+        settle_times(&r, all->list.v[i]);
+    note_clusters(all);
     mst_series_requests_done(&r.requests);
 }

@@ -12,6 +12,7 @@
 #include "trace/compactness.h"
 
 #define MS_PER_HOUR 3600e3
+#define TERMINATION_NS (60 * MST_NS_PER_S) /* A recorded run time includes the grace period. */
 
 typedef enum {
     JOB_UNUSED,
@@ -66,7 +67,7 @@ static int64_t gpus_of(const struct playback *p, const struct active_job *job)
 
 static double gpu_hours(const struct playback *p, const struct active_job *job, int64_t ns)
 {
-    return (double)gpus_of(p, job) * (double)to_ms(ns) / MS_PER_HOUR;
+    return mst_trace_job_cards(&p->trace->jobs.v[job->index]) * (double)to_ms(ns) / MS_PER_HOUR;
 }
 
 static struct mst_served *object_of(struct playback *p, const struct active_job *job, uint32_t i)
@@ -202,6 +203,13 @@ static void start(struct playback *p, uint32_t tag)
     set_due(p, tag, job->since_ns + MST_MIN(run_ns, MST_MAX(last_ns - job->since_ns, (int64_t)0)));
 }
 
+static void count_finished(struct playback *p, struct active_job *job)
+{
+    job->finished = true;
+    p->out->finished++;
+    p->late_ended += is_late(p, job->index, job->waited_ns);
+}
+
 typedef enum { LOSS_EVICTED, LOSS_MOVED, LOSS_EXPIRED } loss_kind;
 
 static loss_kind loss_of(const struct mst_served *pod)
@@ -216,7 +224,8 @@ static loss_kind loss_of(const struct mst_served *pod)
 
 /*
  * A moved job loses its latest work. So does an expired one, but at most half of its turn, so that
- * it ends at last. Any other loses all, and runs for the whole time again.
+ * it ends at last. Any other loses all, and runs for the whole time again. The attempts that
+ * the history has lost are part of the run time, so no job repeats them.
  */
 static void evict(struct playback *p, uint32_t tag, loss_kind kind)
 {
@@ -224,14 +233,21 @@ static void evict(struct playback *p, uint32_t tag, loss_kind kind)
     if (job->finished || (job->state != JOB_WAITING && job->state != JOB_RUNNING))
         return;
     const int64_t ran_ns = job->state == JOB_RUNNING ? p->run.clock.now_ns - job->since_ns : 0;
+    const struct mst_trace_job *recorded = &p->trace->jobs.v[job->index];
+    const int64_t earlier_ns = recorded->earlier_ms * MST_NS_PER_MS;
+    const int64_t done_ns = job->saved_ns + ran_ns;
     const bool moved = kind == LOSS_MOVED;
     const int64_t lost_ns = kind != LOSS_EVICTED
                                 ? MST_MIN(moved ? ran_ns : ran_ns / 2, p->options->move_cost_ns)
-                                : job->saved_ns + ran_ns;
-    job->saved_ns += ran_ns - lost_ns;
+                                : done_ns - MST_MIN(job->saved_ns, earlier_ns);
+    job->saved_ns = MST_MAX(done_ns - lost_ns, MST_MIN(done_ns, earlier_ns));
     p->out->lost_gpu_hours += gpu_hours(p, job, lost_ns);
     *(moved ? &p->out->moves : &p->out->evictions) += 1;
-    p->waits_ms[job->index] = -1;
+    const bool ended_by_eviction = earlier_ns && recorded->earlier_ms == recorded->duration_ms;
+    if (ended_by_eviction && ran_ns && done_ns + TERMINATION_NS >= earlier_ns)
+        count_finished(p, job);
+    else
+        p->waits_ms[job->index] = -1;
     enter(p, job, JOB_BROKEN);
     set_due(p, tag, job->since_ns);
 }
@@ -345,9 +361,7 @@ static void remove_objects(struct playback *p, uint32_t tag)
 static void finish(struct playback *p, uint32_t tag)
 {
     struct active_job *job = p->jobs.v[tag];
-    job->finished = true;
-    p->out->finished++;
-    p->late_ended += is_late(p, job->index, job->waited_ns);
+    count_finished(p, job);
     enter(p, job, JOB_REMOVED);
     for (uint32_t i = 0; i < job->pods; i++) {
         mst_clock_tick(&p->run.clock);

@@ -106,8 +106,8 @@ extern const char mst_swf_titles[], mst_sacct_json_titles[];
 bool mst_swf_begins(struct mst_str text);
 void mst_swf_read(struct mst_trace_reader *r, struct mst_str text);
 void mst_sacct_json_read(struct mst_trace_reader *r, struct mst_str text);
-void mst_parts_read(struct mst_trace_reader *r, mst_trace_format format, struct mst_str text,
-                    const struct mst_trace_options *options);
+void mst_parts_read(struct mst_trace_reader *r, mst_trace_format format,
+                    struct mst_trace_stream *stream, const struct mst_trace_options *options);
 
 /* After a whole value, starts `js` on the next one of its text. False at the end. */
 bool mst_trace_next_export(struct mst_json *js);

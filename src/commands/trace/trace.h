@@ -11,6 +11,7 @@
 
 #include "base/map.h"
 #include "codec/tape.h"
+#include "trace/stream.h"
 
 typedef enum { MST_TRACE_GPUS, MST_TRACE_CPU, MST_TRACE_MEMORY } mst_trace_resource;
 
@@ -32,6 +33,12 @@ struct mst_trace_job {
     uint32_t model;          /* index into `models` + 1; 0: any GPU */
     uint32_t line;
     uint32_t id; /* see mst_trace_job_id */
+
+    int64_t earlier_ms; /* the part of the run time that interrupted attempts took */
+    uint32_t partition; /* index into `partitions` + 1; 0: whole GPUs */
+    uint16_t partitions_per_pod;
+    uint16_t unused_milli_gpus; /* what rounding has added to the GPUs */
+    bool never_preempts;
 };
 
 /* A text, and where it first occurs. */
@@ -72,6 +79,7 @@ typedef enum {
 struct mst_trace {
     MST_VEC(struct mst_trace_job) jobs;
     struct mst_trace_names teams, users, classes, models; /* jobs without a team have the team "" */
+    struct mst_trace_names partitions;                    /* MIG resources */
     MST_VEC(struct mst_trace_remark) remarks;
     MST_VEC(struct mst_trace_column) columns;
     struct mst_str gpu_resource; /* if a column is titled like "amd.com/gpu" */
@@ -91,16 +99,24 @@ struct mst_trace_options {
 };
 
 /*
- * text     UTF-8 without a byte order mark, or Latin-1. Only objects may exceed
- *          MST_DOCUMENT_BYTES_MAX.
+ * text     UTF-8 without a byte order mark, or Latin-1.
  * Returns  false after errors in `diags`; `trace` must be freed either way.
  */
 bool mst_trace_read(struct mst_trace *trace, struct mst_str text,
                     const struct mst_trace_options *options, struct mst_diags *diags);
+/* The same for a stream. The formats of Kubernetes may exceed MST_DOCUMENT_BYTES_MAX. */
+bool mst_trace_read_stream(struct mst_trace *trace, struct mst_trace_stream *stream,
+                           const struct mst_trace_options *options, struct mst_diags *diags);
 void mst_trace_done(struct mst_trace *trace);
 
 /* Whether `name` is like "amd.com/gpu". */
 bool mst_trace_is_gpu_resource(struct mst_str name);
+
+/* Counts a MIG partition as its part of a card. */
+static inline double mst_trace_job_cards(const struct mst_trace_job *job)
+{
+    return (double)job->amounts[MST_TRACE_GPUS] - job->unused_milli_gpus / 1000.0;
+}
 
 /* Empty if the file has none. */
 static inline struct mst_str mst_trace_job_id(const struct mst_trace *trace,

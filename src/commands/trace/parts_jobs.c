@@ -1,0 +1,343 @@
+/*
+ * parts_jobs.c - makes jobs of the parts of one workload.
+ *
+ * An attempt is the pods that all ran at some moment. The attempt after an interrupted one belongs
+ * to the same job, and any other begins a new job, as each wave of a Job with more completions than
+ * pods does. A job has the size of its largest attempt, and the waits and GPU hours of them all.
+ */
+#include <math.h>
+
+#include "trace/parts.h"
+
+const char mst_parts_titles[] =
+    "job,namespace,queue,submit_s,recorded_wait,duration,pods,total_gpus,total_cpu_m,"
+    "total_memory_b,gpu_model,priority,time_limit,user";
+
+enum {
+    CREATION_MAX_S = 60,     /* A controller creates the first pod this soon after a job starts. */
+    TERMINATION_MAX_S = 120, /* A replacement may overlap a terminating pod for so long. */
+    RETRY_MAX_S = 900, /* A Job's longest back-off, and the error of an end that was sampled. */
+};
+
+struct attempt {
+    struct mst_part sum; /* with the last creation and start, and the first end */
+    double work;         /* see weight_of */
+    int64_t last_end_s;
+};
+
+struct job {
+    uint32_t attempts;
+    struct mst_part first, largest;
+    struct attempt last;
+    double work;
+    int64_t later_waits_s; /* of the attempts after the first */
+    bool completed;        /* Deleted pods were added. */
+};
+
+struct workload {
+    struct mst_parts *all;
+    struct mst_str name;
+    const struct mst_part *best;         /* Parts of this rank describe the jobs. */
+    const struct mst_part *owner;        /* the oldest part that is no pod; may be NULL */
+    const struct mst_part *readmitted;   /* a Workload that ran before; may be NULL */
+    int64_t declared_pods, deleted_pods; /* by its Jobs' spec and status */
+    int64_t began_s;                     /* when an owner of such pods first started; 0: unknown */
+    bool has_admission;                  /* a Workload of Kueue */
+    uint32_t jobs;
+    struct job job;
+};
+
+static const char *why_unusable(const struct mst_part *part)
+{
+    if (part->ended_unseen)
+        return "no completion time, and ended before it was first seen";
+    if (mst_trace_word_in(part->owner_kind, "daemonset|node"))
+        return "pod of a DaemonSet or a node";
+    if (!part->pods)
+        return "no pods";
+    if (!part->ended_s)
+        return "not finished";
+    if (!part->started_s)
+        return "never started";
+    return part->ended_s < part->started_s ? "the end is before the start" : NULL;
+}
+
+static bool has_gpus(const struct mst_part *part)
+{
+    return part->amounts[MST_TRACE_GPUS] > 0;
+}
+
+/* Work is this weight times seconds. */
+static double weight_of(const struct mst_part *part)
+{
+    return has_gpus(part) ? part->amounts[MST_TRACE_GPUS] : part->pods;
+}
+
+/* ---- a job as a row of the trace ---- */
+
+struct times {
+    int64_t submit_s; /* 0: unknown */
+    int64_t wait_s, past_s;
+};
+
+/* A suspended job, as under Kueue, waits before it has pods. Only its owner knows since when. */
+static struct times times_of(const struct workload *w)
+{
+    const struct mst_part *first = &w->job.first, *owner = w->owner;
+    struct times t = { .submit_s = first->created_s };
+    const bool owned = owner && owner->created_s && owner->created_s <= first->created_s;
+    if (owned && !w->jobs && first->created_s <= owner->started_s + CREATION_MAX_S)
+        t.submit_s = owner->created_s;
+    t.wait_s = first->started_s - t.submit_s + w->job.later_waits_s;
+    if (w->readmitted && !w->jobs && first->started_s >= w->readmitted->started_s) {
+        t.past_s = w->readmitted->past_s;
+        t.wait_s = MST_MAX(t.wait_s - t.past_s, (int64_t)0);
+    }
+    return t;
+}
+
+static void add_remarks(const struct workload *w, const struct times *t)
+{
+    const struct job *job = &w->job;
+    const struct mst_part *size = &job->largest;
+    const bool begins_late = w->began_s && job->first.created_s > w->began_s + CREATION_MAX_S;
+    const bool lacks_pods = (begins_late && !w->jobs) || (w->deleted_pods > 0 && !t->past_s);
+    const bool suspended =
+        !w->jobs && w->began_s && t->submit_s && w->began_s > t->submit_s + CREATION_MAX_S;
+    const struct {
+        bool applies;
+        const char *text;
+    } remarks[] = {
+        { w->all->remark != NULL, w->all->remark },
+        { size->remark != NULL, size->remark },
+        { size->other_devices && !has_gpus(size),
+          "claims or devices other than whole GPUs, replayed without them" },
+        { size->partition.n > 0,
+          "MIG partitions, rounded up to whole GPUs if no node offers them" },
+        { job->first.created_is_first_seen,
+          "no time of creation, so the pod waits from when it was first seen" },
+        { !t->submit_s, "no time of creation, so no recorded wait" },
+        { job->attempts > 1 || t->past_s,
+          "several attempts, replayed as one run with the time of them all" },
+        { job->completed, "some pods were deleted, and count like those that remain" },
+        { suspended && !w->has_admission,
+          "suspended, and without a Workload of Kueue any earlier run counts as waiting" },
+        { lacks_pods, "earlier pods seem to be deleted, so their waits and GPU hours are missing" },
+    };
+    for (size_t i = 0; i < MST_COUNT(remarks); i++)
+        if (remarks[i].applies)
+            mst_trace_remark(w->all->rows->trace, remarks[i].text, false, job->first.line);
+}
+
+static uint32_t partition_number(struct mst_trace *trace, struct mst_str name)
+{
+    uint64_t number = 0;
+    if (!name.n || mst_map_get(&trace->partitions.index, name, &number))
+        return (uint32_t)number;
+    mst_vec_push(&trace->partitions.list,
+                 (struct mst_trace_name){ .text = mst_arena_str(&trace->arena, name) });
+    mst_map_set(&trace->partitions.index, name, trace->partitions.list.n);
+    return trace->partitions.list.n;
+}
+
+/* Sets what a table has no column for. */
+static void add_details(const struct job *job, struct mst_trace *trace, struct mst_trace_job *out)
+{
+    const struct mst_part *size = &job->largest, *last = &job->last.sum;
+    double last_s = job->last.work / weight_of(last);
+    if (last->end == MST_END_EVICTED)
+        last_s = 0;
+    else if (last->restarted_s)
+        last_s = MST_MIN(last_s, (double)(job->last.last_end_s - last->restarted_s));
+    out->earlier_ms = llround(MST_MAX((double)out->duration_ms - last_s * 1000, 0.0));
+    out->never_preempts = size->never_preempts;
+    const double unused = (double)out->amounts[MST_TRACE_GPUS] - size->amounts[MST_TRACE_GPUS];
+    if (unused < 0 || unused >= 1) /* --trace-column has taken the GPUs from elsewhere. */
+        return;
+    out->unused_milli_gpus = (uint16_t)lround(unused * 1000);
+    out->partition = partition_number(trace, size->partition);
+    out->partitions_per_pod = size->partitions_per_pod;
+}
+
+static void finish_job(struct workload *w)
+{
+    struct mst_parts *all = w->all;
+    struct mst_trace_reader *r = all->rows;
+    const struct job *job = &w->job;
+    const struct mst_part *size = &job->largest;
+    const struct times t = times_of(w);
+    const double gpus = size->amounts[MST_TRACE_GPUS];
+    const struct mst_str cells[] = {
+        w->name,
+        size->ns,
+        w->owner && w->owner->queue.n ? w->owner->queue : size->queue,
+        MST_SCRATCH(all, "%lld", (long long)(t.submit_s ? t.submit_s : job->first.started_s)),
+        t.submit_s ? MST_SCRATCH(all, "%lld", (long long)t.wait_s) : MST_STR_NONE,
+        MST_SCRATCH(all, "%.3f", job->work / weight_of(size) + (double)t.past_s),
+        MST_SCRATCH(all, "%u", size->pods),
+        MST_SCRATCH(all, "%.3f", size->partition.n ? ceil(gpus) : gpus),
+        MST_SCRATCH(all, "%.0f", size->amounts[MST_TRACE_CPU]),
+        MST_SCRATCH(all, "%.0f", size->amounts[MST_TRACE_MEMORY]),
+        size->model,
+        mst_str_has_prefix(size->priority, "system-") ? MST_STR("1000000000") : size->priority,
+        MST_SCRATCH(all, "%u", size->limit_s),
+        size->user.n ? size->user : size->ns,
+    };
+    r->csv.cells.n = 0;
+    for (const struct mst_str *cell = cells; cell < cells + MST_COUNT(cells); cell++)
+        mst_vec_push(&r->csv.cells,
+                     (struct mst_csv_cell){ cell->n ? *cell : MST_STR(""), job->first.line, 0 });
+    add_remarks(w, &t);
+    const uint32_t index = r->trace->jobs.n;
+    mst_trace_row_read(r);
+    if (r->trace->jobs.n > index)
+        add_details(job, r->trace, &r->trace->jobs.v[index]);
+    mst_arena_reset(&all->scratch);
+    w->job = (struct job){ 0 };
+    w->jobs++;
+}
+
+/* ---- attempts ---- */
+
+/* People submit a failed job again under its name, and that is a new job. */
+static bool is_retry(const struct workload *w, const struct mst_part *next)
+{
+    const struct attempt *last = &w->job.last;
+    if (last->sum.end == MST_END_FINISHED)
+        return false;
+    if (last->sum.owner_uid && next->owner_uid)
+        return last->sum.owner_uid == next->owner_uid;
+    if (w->owner && w->owner->created_s && w->owner->created_s <= last->sum.created_s)
+        return true;
+    const int64_t created_s = next->created_s ? next->created_s : next->started_s;
+    return created_s <= last->last_end_s + RETRY_MAX_S;
+}
+
+/* A Job that fails deletes its active pods, and finished pods go with their node. */
+static void add_deleted_pods(struct workload *w, struct attempt *attempt)
+{
+    const uint32_t pods = attempt->sum.pods;
+    const int64_t full = MST_MIN(w->declared_pods, (int64_t)MST_TRACE_PODS_MAX);
+    const int64_t more = MST_MIN(w->deleted_pods, full - pods);
+    if (more <= 0)
+        return;
+    mst_part_resize(&attempt->sum, pods + (uint32_t)more);
+    attempt->work = attempt->work * attempt->sum.pods / pods;
+    w->deleted_pods -= more;
+    w->job.completed = true;
+}
+
+static void add_attempt(struct workload *w, struct attempt *attempt)
+{
+    struct job *job = &w->job;
+    const struct mst_part *sum = &attempt->sum;
+    if (job->attempts && !is_retry(w, sum))
+        finish_job(w);
+    add_deleted_pods(w, attempt);
+    if (!job->attempts) {
+        job->first = *sum;
+    } else if (sum->created_s) {
+        const int64_t since_s = MST_MAX(sum->created_s, job->last.sum.ended_s);
+        job->later_waits_s += MST_MAX(sum->started_s - since_s, (int64_t)0);
+    }
+    if (weight_of(sum) > weight_of(&job->largest))
+        job->largest = *sum;
+    job->attempts++;
+    job->work += attempt->work;
+    job->last = *attempt;
+    *attempt = (struct attempt){ 0 };
+}
+
+static bool begins_next_attempt(const struct mst_part *sum, const struct mst_part *part)
+{
+    if (!sum->pods || part->started_s == sum->started_s)
+        return false;
+    const bool may_replace = sum->end != MST_END_FINISHED && part->created_s > sum->started_s &&
+                             part->ended_s > sum->ended_s + TERMINATION_MAX_S;
+    return part->started_s + (may_replace ? TERMINATION_MAX_S : 0) >= sum->ended_s;
+}
+
+static void join(struct attempt *attempt, const struct mst_part *part)
+{
+    struct mst_part *sum = &attempt->sum;
+    const double ran_s = part->ran_s > 0 ? part->ran_s : (double)(part->ended_s - part->started_s);
+    attempt->work += weight_of(part) * ran_s;
+    attempt->last_end_s = MST_MAX(attempt->last_end_s, part->ended_s);
+    if (!sum->pods) {
+        *sum = *part;
+        return;
+    }
+    sum->pods = MST_MIN(sum->pods + part->pods, MST_TRACE_PODS_MAX + 1U);
+    sum->created_s = MST_MAX(sum->created_s, part->created_s);
+    sum->started_s = part->started_s;
+    sum->ended_s = MST_MIN(sum->ended_s, part->ended_s);
+    sum->end = MST_MAX(sum->end, part->end);
+    if (!mst_str_eq(sum->partition, part->partition))
+        sum->partition = MST_STR_NONE;
+    for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++)
+        sum->amounts[i] += part->amounts[i];
+}
+
+/* ---- the workload ---- */
+
+/* Operators delete finished workers and keep the launcher, so GPUs count for more than the kind. */
+static int rank_of(const struct mst_part *part)
+{
+    if (why_unusable(part))
+        return 8 + (int)part->kind;
+    return (has_gpus(part) ? 0 : 4) + (int)part->kind;
+}
+
+static void survey(struct workload *w, const struct mst_workload_part *first,
+                   const struct mst_workload_part *end)
+{
+    for (const struct mst_workload_part *m = first; m < end; m++) {
+        const struct mst_part *part = m->part;
+        if (rank_of(part) < rank_of(w->best))
+            w->best = part;
+        if (part->kind != MST_PART_PODS && (!w->owner || part->created_s < w->owner->created_s))
+            w->owner = part;
+        w->has_admission |= part->kind == MST_PART_WORKLOAD;
+        if (part->past_s && part->started_s)
+            w->readmitted = part;
+    }
+    if (w->best->kind != MST_PART_PODS)
+        return;
+    for (const struct mst_workload_part *m = first; m < end; m++) {
+        if (has_gpus(m->part) != has_gpus(w->best))
+            continue;
+        if (m->part->kind != MST_PART_PODS && m->part->pods && !w->began_s)
+            w->began_s = m->part->started_s;
+        if (m->part->kind == MST_PART_PODS) {
+            w->deleted_pods -= m->part->pods;
+        } else if (m->part->kind == MST_PART_JOB) {
+            w->deleted_pods += m->part->ended_pods;
+            w->declared_pods += m->part->pods;
+        }
+    }
+}
+
+void mst_parts_add_jobs(struct mst_parts *all, const struct mst_workload_part *first,
+                        const struct mst_workload_part *end)
+{
+    struct workload w = { .all = all, .name = first->workload, .best = first->part };
+    struct attempt attempt = { 0 };
+    survey(&w, first, end);
+    for (const struct mst_workload_part *m = first; m < end; m++) {
+        const struct mst_part *part = m->part;
+        const char *why = why_unusable(part);
+        if (why || rank_of(part) != rank_of(w.best)) {
+            if (part->kind <= w.best->kind)
+                mst_trace_remark(all->rows->trace, why ? why : "launcher or other pod without GPUs",
+                                 true, part->line);
+            continue;
+        }
+        if (begins_next_attempt(&attempt.sum, part))
+            add_attempt(&w, &attempt);
+        join(&attempt, part);
+    }
+    if (!attempt.sum.pods)
+        return;
+    add_attempt(&w, &attempt);
+    finish_job(&w);
+}

@@ -1,0 +1,32 @@
+/*
+ * stream.h - a window that slides over the text of a history, so that memory follows the jobs.
+ */
+#ifndef MST_TRACE_STREAM_H
+#define MST_TRACE_STREAM_H
+
+#include "codec/encoding.h"
+#include "codec/json.h"
+
+/* Appends some bytes of the input; false at its end. */
+typedef bool mst_trace_read_piece(void *ctx, struct mst_buf *out);
+
+struct mst_trace_stream {
+    mst_trace_read_piece *read;
+    void *ctx;
+    size_t record_bytes_max; /* of one series or line */
+    uint32_t records_max;    /* objects, or lines about jobs */
+    struct mst_str rest;     /* as UTF-8; a reader takes text off its front */
+    bool ended;              /* Nothing follows `rest`. */
+    mst_charset charset;
+    struct mst_buf raw, text;
+};
+
+/* Returns a stream with the limits of docs/traces.md. */
+struct mst_trace_stream mst_trace_stream_of(mst_trace_read_piece *read, void *ctx);
+/* Reads until `rest` has so many bytes or the input ends. Invalidates spans into the text. */
+void mst_trace_stream_fill(struct mst_trace_stream *stream, size_t bytes);
+/* Drops what `js`, a reader of `rest`, has passed, and puts a whole record before that reader. */
+void mst_trace_stream_follow(struct mst_trace_stream *stream, struct mst_json *js);
+void mst_trace_stream_done(struct mst_trace_stream *stream);
+
+#endif
