@@ -137,7 +137,7 @@ class RoundTrip(unittest.TestCase):
                     self.replay(source, text, cluster, [pod for pod in kept if pod.whole])
         for source, sums in self.sums.items():
             print(
-                f"{source}: {sums['jobs']} jobs, {sums['hours']:.0f} GPU hours, each timeline within {sums['worst']:.3%}; "
+                f"{source}: {sums['jobs']} jobs, {sums['hours']:.0f} GPU hours, error up to {sums['worst']:.3%}; "
                 f"mean wait {sums['recorded'] / sums['jobs']:.0f} s, replayed {sums['replayed'] / sums['jobs']:.0f} s"
             )
         for reason in "Failed", "Deleted", "Priority", "Reclaim", "HeldNodes":

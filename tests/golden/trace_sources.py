@@ -194,6 +194,8 @@ class Objects(Case):
         text = listed(job("j", 0, 0, 9 * H, 1), pod("j-2", 5 * H, 5 * H + 7, 6 * H + 7, owner="Job/j"))
         self.assertEqual(self.jobs(text), {"job/j": (1, "1x8", 7, 8)})
         self.assertEqual(self.remarks(text), {Attempts.MISSING: 1})
+        soon = listed(with_status(job("j", 0, 0, 9 * H, 1), failed=2), pod("j-2", 40, 47, H + 47, owner="Job/j"))
+        self.assertEqual(self.jobs(soon), {"job/j": (1, "1x8", 7, 8)})
 
     def test_waves_services_and_groups(self):
         gang = {"pod-group.scheduling.sigs.k8s.io/name": "g"}
@@ -240,6 +242,8 @@ class Objects(Case):
         self.assertRegex(done.stderr, r"warning: skipped: a/broken: .*limits")
         self.assertIn("Skipped 1 record", done.stdout)
         self.assertIn("error: a/broken", self.refusal(listed(broken)))
+        self.assertIn("a/j: spec.parallelism: expected a whole", self.refusal(listed(job("j", 0, 0, H, "2"))))
+        self.assertIn("precedes the JSON", self.refusal("Warning: v1beta1 is old\n" + listed(pod("p", 0, 0, H))))
         self.assertIn("for manifests -f", self.refusal((ROOT / "examples/training-job/train.yaml").read_text()))
         self.assertIn("error", self.refusal(listed(pod("p", 0, 0, H))[:-9]))
         self.assertIn("add -o json", self.refusal("NAME    STATUS     AGE\ntrain   Complete   4d\n"))
@@ -344,7 +348,9 @@ class Kueue(Case):
     def test_partial_admission(self):
         half = workload("w", 0, 0, 10 * H, 4, "Job/j")
         half["spec"]["podSets"][0]["name"] = "main"
-        half["status"]["admission"] = {"podSetAssignments": [{"name": "other", "count": 1}, {"name": "main", "count": 2}]}
+        half["status"]["admission"] = {
+            "podSetAssignments": [{"name": "other", "count": 1}, {"name": "main", "count": 2}]
+        }
         self.assertEqual(self.jobs(listed(half)), {"job/j": (1, "2x8", 0, 160)})
 
 

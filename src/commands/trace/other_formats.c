@@ -10,6 +10,7 @@ enum { LINES_MAX = 10, LINE_BYTES_MAX = 400 };
 
 #define PIPE "; pipe this into --trace -: "
 #define EXPORT "; export with " MST_SACCT_COMMAND
+#define BEFORE_JSON "other text precedes the JSON; remove that text"
 #define AWK_CPU_JOBS "'BEGIN {OFS=\",\"; print \"job,user,submit,start,end,cpus\"} "
 
 const char *mst_trace_binary_advice(struct mst_str text)
@@ -71,6 +72,8 @@ static const struct {
     { "jobs:", "the file looks like sacct --yaml; export with sacct -D --json" },
     { "*[IWE][01]??? ??:??:??.?????? *", "the log has no jobs; muster logs them at -v=2" },
     { "NAME*  *AGE*", "the file is a table of kubectl; add -o json" },
+    { "{", BEFORE_JSON },
+    { "{\"*", BEFORE_JSON },
     { "[0-9]*[| ]*:[0-9]*[| ]*cpu=*", NULL },
     { "[0-9]*|*|*[0-9]:[0-9]*", NULL },
     { "[0-9]*  *[0-9]:[0-9]*", NULL },

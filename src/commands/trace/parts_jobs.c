@@ -86,8 +86,11 @@ static struct times times_of(const struct workload *w)
     const struct mst_part *first = &w->job.first, *owner = w->owner;
     struct times t = { .submit_s = first->created_s };
     const bool owned = owner && owner->created_s && owner->created_s <= first->created_s;
-    if (owned && !w->jobs && first->created_s <= owner->started_s + CREATION_MAX_S)
+    if (owned && !w->jobs && first->created_s <= owner->started_s + CREATION_MAX_S) {
         t.submit_s = owner->created_s;
+        if (w->deleted_pods > 0) /* Those pods ran in between. */
+            t.submit_s += MST_MAX(first->created_s - owner->started_s, (int64_t)0);
+    }
     t.wait_s = first->started_s - t.submit_s + w->job.later_waits_s;
     if (w->readmitted && !w->jobs && first->started_s >= w->readmitted->started_s) {
         t.past_s = w->readmitted->past_s;

@@ -13,6 +13,7 @@ struct source {
     const struct mst_value *object;
     struct mst_part common; /* what all pod templates of the object share */
     uint32_t templates;
+    bool damaged; /* A count of the object was reported. */
 };
 
 /* Returns a list, which is empty if the value is none. */
@@ -30,10 +31,17 @@ static int64_t time_at(const struct mst_value *v, const char *path)
     return text.n && mst_time_parse(text, &time) ? MST_MAX(time.unix_s, (int64_t)0) : 0;
 }
 
-static int64_t count_at(const struct mst_value *v, const char *path, int64_t n)
+static int64_t count_at(struct source *s, const struct mst_value *v, const char *path, int64_t n)
 {
     v = mst_value_at(v, path);
-    return (v && !mst_value_int(v, &n)) || n < 0 ? 0 : MST_MIN(n, (int64_t)INT32_MAX);
+    if (!v || (mst_value_int(v, &n) && n >= 0))
+        return MST_MIN(n, (int64_t)INT32_MAX);
+    if (!s->damaged)
+        MST_ODD_ROW(s->all->rows, v->line, v->col,
+                    "%s/%s: %s: expected a whole number; export the object again", s->common.ns.p,
+                    s->common.name.p, path);
+    s->damaged = true;
+    return 0;
 }
 
 /* Returns when a condition of one of the `types` got this status, but at least `otherwise`. */
@@ -103,6 +111,9 @@ static void add_pods(struct source *s, const struct mst_value *template, int64_t
         .syms = all->syms, .arena = &all->scratch, .diags = &diags, .claims = true
     };
     struct mst_object *pod = NULL;
+    const int64_t limit_s = count_at(s, template, "spec.activeDeadlineSeconds", 0);
+    if (s->damaged)
+        return;
     if (template)
         mst_api_decode_item(&api, template, MST_STR("v1"), MST_STR("Pod"), 0, keep_pod, &pod);
     if (!pod || pod->kind != MST_KIND_POD || !common->name.n) {
@@ -122,7 +133,7 @@ static void add_pods(struct source *s, const struct mst_value *template, int64_t
         return;
     *part = *common;
     part->pods = (uint32_t)MST_MIN(count, (int64_t)MST_TRACE_PODS_MAX + 1);
-    part->limit_s = (uint32_t)count_at(template, "spec.activeDeadlineSeconds", 0);
+    part->limit_s = (uint32_t)limit_s;
     mst_api_default(&api, pod);
     take_spec(all, part, &pod->u.pod);
     mst_parts_labels(all, part, mst_value_at(template, "spec.nodeSelector"));
@@ -134,9 +145,9 @@ static void add_pods(struct source *s, const struct mst_value *template, int64_t
 
 static void add_job(struct source *s, const struct mst_value *job, int64_t jobs)
 {
-    const int64_t at_once = count_at(job, "spec.parallelism", 1);
+    const int64_t at_once = count_at(s, job, "spec.parallelism", 1);
     add_pods(s, mst_value_at(job, "spec.template"),
-             jobs * MST_MIN(at_once, count_at(job, "spec.completions", at_once)));
+             jobs * MST_MIN(at_once, count_at(s, job, "spec.completions", at_once)));
 }
 
 static void read_pod(struct source *s, struct mst_part *part)
@@ -162,21 +173,21 @@ static void read_pod(struct source *s, struct mst_part *part)
 }
 
 /* Kueue may admit fewer pods than a set asks for. */
-static int64_t admitted_count(const struct source *s, const struct mst_value *set)
+static int64_t admitted_count(struct source *s, const struct mst_value *set)
 {
-    const int64_t asked = count_at(set, "count", 1);
+    const int64_t asked = count_at(s, set, "count", 1);
     MST_EACH_ELEMENT (given, list_at(s->object, "status.admission.podSetAssignments"))
         if (mst_str_eq(mst_value_text(given, "name"), mst_value_text(set, "name")))
-            return count_at(given, "count", asked);
+            return count_at(s, given, "count", asked);
     return asked;
 }
 
 static void read_workload(struct source *s, struct mst_part *part)
 {
     /* The misspelling is v1beta1's. */
-    const int64_t past_s = count_at(s->object, "status.accumulatedPastExexcutionTimeSeconds", 0);
+    const int64_t past_s = count_at(s, s->object, "status.accumulatedPastExexcutionTimeSeconds", 0);
     part->past_s =
-        (uint32_t)count_at(s->object, "status.accumulatedPastExecutionTimeSeconds", past_s);
+        (uint32_t)count_at(s, s->object, "status.accumulatedPastExecutionTimeSeconds", past_s);
     part->kind = MST_PART_WORKLOAD;
     if (part->owner.n) {
         part->name = part->owner;
@@ -214,8 +225,8 @@ static void read_kind(struct source *s, struct mst_part *part, struct mst_str ki
         part->started_s = time_at(s->object, "status.startTime");
         part->ended_s =
             since(s, "complete|failed", "true", time_at(s->object, "status.completionTime"));
-        part->ended_pods = (uint32_t)(count_at(s->object, "status.succeeded", 0) +
-                                      count_at(s->object, "status.failed", 0));
+        part->ended_pods = (uint32_t)(count_at(s, s->object, "status.succeeded", 0) +
+                                      count_at(s, s->object, "status.failed", 0));
         add_job(s, s->object, 1);
     } else if (mst_str_is(kind, "jobset.x-k8s.io/JobSet")) {
         part->kind = MST_PART_JOB_SET;
@@ -224,7 +235,7 @@ static void read_kind(struct source *s, struct mst_part *part, struct mst_str ki
         part->started_s = since(s, "suspended", "false", part->created_s);
         part->ended_s = since(s, "completed|failed", "true", 0);
         MST_EACH_ELEMENT (role, list_at(s->object, "spec.replicatedJobs"))
-            add_job(s, mst_value_at(role, "template"), count_at(role, "replicas", 1));
+            add_job(s, mst_value_at(role, "template"), count_at(s, role, "replicas", 1));
     } else if (mst_str_is(kind, "kueue.x-k8s.io/Workload")) {
         read_workload(s, part);
     } else {
@@ -243,6 +254,7 @@ static bool on_document(void *ctx, const struct mst_document *document)
     mst_arena_reset(&all->scratch);
     s->object = document->value;
     s->templates = 0;
+    s->damaged = false;
     s->common =
         (struct mst_part){ .ns = ns.n ? mst_parts_text(all, ns) : MST_STR("default"),
                            .name = mst_parts_text(all, mst_value_text(meta, "name")),
