@@ -6,9 +6,7 @@
 #include "api/names.h"
 #include "api/queue_objects.h"
 #include "api/unmodelled.h"
-#include "cli/setup.h"
-#include "codec/doc.h"
-#include "codec/yaml.h"
+#include "cli/config_edit.h"
 #include "config/chart_values.h"
 #include "config/queue_args.h"
 #include "diagnosis/facts.h"
@@ -17,8 +15,6 @@
 #include "teams/store.h"
 
 #define SOURCES "ConfigMap|Volcano|KAI|none"
-#define DEFAULT_CONFIG                                                                             \
-    "{\"apiVersion\":\"kubescheduler.config.k8s.io/v1\",\"kind\":\"KubeSchedulerConfiguration\"}"
 
 const char *mst_setup_queues_file(const struct mst_args *args)
 {
@@ -96,35 +92,13 @@ int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args)
 
 /* ---- the configuration ---- */
 
-static struct mst_doc *parse(struct mst_str text, struct mst_arena *arena)
-{
-    MST_AUTO(mst_diags) diags = { 0 };
-    struct mst_yaml_reader yaml;
-    const struct mst_value *root;
-    mst_yaml_init(&yaml, text);
-    if (mst_yaml_next(&yaml, arena, &diags, &root) || root->type != MST_OBJECT)
-        return NULL;
-    return mst_doc_of(arena, root);
-}
-
-static struct mst_doc *gang_entry(const struct mst_doc *profile)
-{
-    const struct mst_doc *list = mst_doc_get(profile, "pluginConfig");
-    for (struct mst_doc *entry = list ? list->first : NULL; entry; entry = entry->next) {
-        const struct mst_doc *name = mst_doc_get(entry, "name");
-        if (name && mst_str_is(name->text, "GangScheduling"))
-            return entry;
-    }
-    return NULL;
-}
-
 /* Removes `queues` from every profile. Returns one, since they agree, or NULL. */
 static struct mst_doc *take_argument(const struct mst_doc *root)
 {
     const struct mst_doc *profiles = mst_doc_get(root, "profiles");
     struct mst_doc *found = NULL;
     for (struct mst_doc *p = profiles ? profiles->first : NULL; p; p = p->next) {
-        const struct mst_doc *entry = gang_entry(p);
+        const struct mst_doc *entry = mst_config_edit_entry(p, "GangScheduling");
         struct mst_doc *args = entry ? mst_doc_get(entry, "args") : NULL;
         struct mst_doc *queues = args ? mst_doc_get(args, "queues") : NULL;
         if (!queues)
@@ -138,37 +112,16 @@ static struct mst_doc *take_argument(const struct mst_doc *root)
 /* To the first profile; the others follow it. */
 static void put_argument(struct mst_doc *root, struct mst_doc *queues, struct mst_arena *arena)
 {
-    struct mst_doc *profiles = mst_doc_at(arena, root, "profiles", MST_ARRAY);
-    struct mst_doc *profile =
-        profiles->first ? profiles->first : mst_doc_append(arena, profiles, MST_OBJECT);
-    if (profile->type == MST_NULL) /* the reader takes it for an empty profile */
-        *profile = (struct mst_doc){ .type = MST_OBJECT, .next = profile->next };
-    struct mst_doc *entry = gang_entry(profile);
-    if (!entry) {
-        entry = mst_doc_append(arena, mst_doc_at(arena, profile, "pluginConfig", MST_ARRAY),
-                               MST_OBJECT);
-        mst_doc_set_str(arena, entry, "name", MST_STR("GangScheduling"));
-    }
-    struct mst_doc *to = mst_doc_at(arena, entry, "args.queues", MST_OBJECT);
+    struct mst_doc *args = mst_config_edit_args(root, "GangScheduling", arena);
+    struct mst_doc *to = mst_doc_at(arena, args, "queues", MST_OBJECT);
     to->first = queues->first;
     to->last = queues->last;
 }
 
-/* Reads `root` in place of the configuration. Recordings keep its text. */
 static bool replace_config(struct mst_setup *setup, const struct mst_doc *root)
 {
-    MST_AUTO(mst_buf) text = { 0 };
-    MST_AUTO(mst_diags) diags = {
-        0
-    }; /* its warnings were shown, and its lines are not the user's */
-    const bool upstream = setup->config.upstream;
-    const struct mst_gates gates = setup->config.gates;
-    mst_doc_write(root, &(struct mst_json_writer){ .out = &text });
-    setup->config_text.n = 0;
-    mst_buf_str(&setup->config_text, mst_buf_span(&text));
-    mst_config_done(&setup->config);
-    setup->config = (struct mst_config){ .upstream = upstream, .gates = gates };
-    if (mst_config_read(&setup->config, &setup->registry, setup->syms, mst_buf_span(&text), &diags))
+    MST_AUTO(mst_diags) diags = { 0 };
+    if (mst_config_edit_commit(setup, root, &diags))
         return true;
     for (uint32_t i = 0; i < diags.list.n; i++)
         if (diags.list.v[i].level == MST_DIAG_ERROR)
@@ -202,9 +155,9 @@ static struct mst_doc *observed_argument(const struct mst_scenario *scenario,
     const struct mst_scenario_doc *usage = mst_queue_map_find(scenario, MST_QUEUE_USAGE_NAME);
     const struct mst_str recorded =
         usage ? mst_value_text(usage->object.u.foreign.spec, MST_QUEUE_ARGS_KEY) : MST_STR_NONE;
-    struct mst_doc *queues = recorded.n ? parse(recorded, arena) : NULL;
+    struct mst_doc *queues = recorded.n ? mst_config_edit_parse(recorded, arena) : NULL;
     if (mst_queue_map_find(scenario, MST_QUEUES_NAME))
-        return queues ? queues : parse(MST_STR("source: ConfigMap"), arena);
+        return queues ? queues : mst_config_edit_parse(MST_STR("source: ConfigMap"), arena);
     /* The record stays when queues are turned off, and alone it would hold every job. */
     const struct mst_doc *source = mst_doc_get(queues, "source");
     const bool stale = source && mst_str_is(source->text, "ConfigMap") &&
@@ -267,10 +220,7 @@ static int configure(struct mst_setup *setup, const struct mst_args *args)
     }
     if (configured ? !source && !reclaim && !label : off)
         return MST_EXIT_OK;
-    struct mst_doc *root =
-        parse(setup->config_text.n ? mst_buf_span(&setup->config_text) : MST_STR(DEFAULT_CONFIG),
-              &arena);
-    mst_assert(root); /* it was read before */
+    struct mst_doc *root = mst_config_edit_begin(setup, &arena);
     struct mst_doc *queues = take_argument(root);
     queues = queues ? queues : observed ? observed : mst_doc_new(&arena, MST_OBJECT);
     if (source)

@@ -1,0 +1,75 @@
+/*
+ * config_edit.c - see config_edit.h.
+ */
+#include "cli/config_edit.h"
+
+#include "codec/yaml.h"
+
+#define DEFAULT_CONFIG                                                                             \
+    "{\"apiVersion\":\"kubescheduler.config.k8s.io/v1\",\"kind\":\"KubeSchedulerConfiguration\"}"
+
+struct mst_doc *mst_config_edit_parse(struct mst_str text, struct mst_arena *arena)
+{
+    MST_AUTO(mst_diags) diags = { 0 };
+    struct mst_yaml_reader yaml;
+    const struct mst_value *root;
+    mst_yaml_init(&yaml, text);
+    if (mst_yaml_next(&yaml, arena, &diags, &root) || root->type != MST_OBJECT)
+        return NULL;
+    return mst_doc_of(arena, root);
+}
+
+struct mst_doc *mst_config_edit_entry(const struct mst_doc *profile, const char *plugin)
+{
+    const struct mst_doc *list = mst_doc_get(profile, "pluginConfig");
+    for (struct mst_doc *entry = list ? list->first : NULL; entry; entry = entry->next) {
+        const struct mst_doc *name = mst_doc_get(entry, "name");
+        if (name && mst_str_is(name->text, plugin))
+            return entry;
+    }
+    return NULL;
+}
+
+struct mst_doc *mst_config_edit_begin(const struct mst_setup *setup, struct mst_arena *arena)
+{
+    const struct mst_str text =
+        setup->config_text.n ? mst_buf_span(&setup->config_text) : MST_STR(DEFAULT_CONFIG);
+    struct mst_doc *root = mst_config_edit_parse(text, arena);
+    mst_assert(root); /* The text was read before. */
+    return root;
+}
+
+struct mst_doc *mst_config_edit_args(struct mst_doc *root, const char *plugin,
+                                     struct mst_arena *arena)
+{
+    struct mst_doc *profiles = mst_doc_at(arena, root, "profiles", MST_ARRAY);
+    struct mst_doc *profile =
+        profiles->first ? profiles->first : mst_doc_append(arena, profiles, MST_OBJECT);
+    if (profile->type == MST_NULL) /* the reader takes it for an empty profile */
+        *profile = (struct mst_doc){ .type = MST_OBJECT, .next = profile->next };
+    struct mst_doc *entry = mst_config_edit_entry(profile, plugin);
+    if (!entry) {
+        entry = mst_doc_append(arena, mst_doc_at(arena, profile, "pluginConfig", MST_ARRAY),
+                               MST_OBJECT);
+        mst_doc_set_str(arena, entry, "name", mst_str_of(plugin));
+    }
+    return mst_doc_at(arena, entry, "args", MST_OBJECT);
+}
+
+bool mst_config_edit_commit(struct mst_setup *setup, const struct mst_doc *root,
+                            struct mst_diags *diags)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    const bool upstream = setup->config.upstream;
+    const struct mst_gates gates = setup->config.gates;
+    mst_doc_write(root, &(struct mst_json_writer){ .out = &text });
+    setup->config_text.n = 0;
+    mst_buf_str(&setup->config_text, mst_buf_span(&text));
+    mst_config_done(&setup->config);
+    setup->config = (struct mst_config){ .upstream = upstream, .gates = gates };
+    const bool ok =
+        mst_config_read(&setup->config, &setup->registry, setup->syms, mst_buf_span(&text), diags);
+    if (setup->no_extenders)
+        setup->config.extenders.n = 0;
+    return ok;
+}

@@ -1,0 +1,26 @@
+/*
+ * config_edit.h - changes a configuration that was read, for flags that stand for plugin arguments.
+ */
+#ifndef MST_CONFIG_EDIT_H
+#define MST_CONFIG_EDIT_H
+
+#include "cli/setup.h"
+#include "codec/doc.h"
+
+/* Returns NULL unless `text` is a YAML object. */
+struct mst_doc *mst_config_edit_parse(struct mst_str text, struct mst_arena *arena);
+/* The setup's configuration as a document. */
+struct mst_doc *mst_config_edit_begin(const struct mst_setup *setup, struct mst_arena *arena);
+/* The plugin's entry in the profile's pluginConfig, or NULL. */
+struct mst_doc *mst_config_edit_entry(const struct mst_doc *profile, const char *plugin);
+/* The plugin's arguments in the first profile, which are added if there are none. */
+struct mst_doc *mst_config_edit_args(struct mst_doc *root, const char *plugin,
+                                     struct mst_arena *arena);
+/*
+ * Reads `root` in place of the configuration. Recordings keep its text. Returns false after errors
+ * in `diags`, whose lines are not the user's, and whose warnings may have been shown before.
+ */
+bool mst_config_edit_commit(struct mst_setup *setup, const struct mst_doc *root,
+                            struct mst_diags *diags);
+
+#endif
