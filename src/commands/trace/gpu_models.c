@@ -6,6 +6,7 @@
 #include <ctype.h>
 #include <strings.h>
 
+#include "api/names.h"
 #include "trace/values.h"
 
 #define MST_LEVEL_DEVICE_MODEL "none" /* The engine derives that label, so no Node has it. */
@@ -17,14 +18,27 @@ const char mst_model_labels[] =
 #include "packing/levels.def"
     ;
 
-/* A number must be whole, or a10 would find an A100. */
+static bool same_class(unsigned char a, unsigned char b)
+{
+    return (isdigit(a) && isdigit(b)) || (isalpha(a) && isalpha(b));
+}
+
+/* Whether `rest` makes another model of `word`: a10 is no A100 or A10G, but 80g is 80GB. */
+static bool extends(struct mst_str word, const char *rest)
+{
+    if (!isdigit((unsigned char)word.p[word.n - 1]))
+        return false;
+    const bool one_letter = isalpha((unsigned char)rest[0]) && !isalnum((unsigned char)rest[1]);
+    return isdigit((unsigned char)*rest) || (one_letter && isalpha((unsigned char)*word.p));
+}
+
 static bool has_word(const char *label, struct mst_str word)
 {
-    for (const char *p = label; *p; p++)
-        if (strncasecmp(p, word.p, word.n) == 0 &&
-            !(p > label && isdigit((unsigned char)p[-1]) && isdigit((unsigned char)*p)) &&
-            !(isdigit((unsigned char)p[word.n - 1]) && isdigit((unsigned char)p[word.n])))
+    for (const char *p = label; *p; p++) {
+        const bool inside = p > label && same_class(p[-1], *p); /* as h200 is in GH200 */
+        if (!inside && strncasecmp(p, word.p, word.n) == 0 && !extends(word, p + word.n))
             return true;
+    }
     return false;
 }
 
@@ -41,6 +55,22 @@ static bool has_model(const char *label, const char *model)
         if (*model == '|')
             found = lacks = false;
     }
+}
+
+struct mst_str mst_model_label_value(const char *model, struct mst_arena *arena)
+{
+    MST_AUTO(mst_buf) words = { 0 };
+    for (const char *at = model; *at && *at != '|'; at++) {
+        if (!isalnum((unsigned char)*at))
+            continue;
+        if (words.n && !isalnum((unsigned char)at[-1]))
+            mst_buf_char(&words, '-');
+        mst_buf_char(&words, *at);
+    }
+    if (!words.n || !mst_name_ok(MST_NAME_LABEL_VALUE, mst_buf_span(&words)))
+        return MST_STR_NONE;
+    const struct mst_str value = mst_arena_str(arena, mst_buf_span(&words));
+    return has_model(value.p, model) ? value : MST_STR_NONE;
 }
 
 const struct mst_label *mst_model_label_of(const struct mst_syms *syms, const struct mst_node *node,

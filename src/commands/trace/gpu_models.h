@@ -12,5 +12,7 @@ extern const char mst_model_labels[];
 /* Returns the node's label that has all words of `model`, or of one side of a "|"; else NULL. */
 const struct mst_label *mst_model_label_of(const struct mst_syms *syms, const struct mst_node *node,
                                            const char *model);
+/* A valid label value that `model` would find; absent if its first alternative gives none. */
+struct mst_str mst_model_label_value(const char *model, struct mst_arena *arena);
 
 #endif
