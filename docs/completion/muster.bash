@@ -300,6 +300,10 @@ _muster() {
         COMPREPLY=()
         return
         ;;
+    simulate:--reruns)
+        COMPREPLY=()
+        return
+        ;;
     simulate:--movable)
         COMPREPLY=()
         return
@@ -735,7 +739,7 @@ _muster() {
     esac
     case $command in
     scheduler) words="--config --write-config-to --kubeconfig --master --profile --dry-run --record --seed --feature-gates --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-skip-lookup --authentication-tolerate-lookup-failure --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --v -v --logging-format --kube-api-content-type --profiling --contention-profiling --vmodule --log-flush-frequency --http2-max-streams-per-connection --disable-http2-serving --permit-port-sharing --permit-address-sharing --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version --help" ;;
-    simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --timing --record --replay --trace --size-for --compare --movable --move-cost --trace-column --trace-format --help" ;;
+    simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --timing --record --replay --trace --size-for --compare --reruns --all-jobs --movable --move-cost --trace-column --trace-format --help" ;;
     explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --all-remedies --output -o --help" ;;
     forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --output -o --help" ;;
     doctor) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --all-remedies --output -o --help" ;;

@@ -253,7 +253,7 @@ class Traces(unittest.TestCase):
         page.handle_starttag, page.handle_data = lambda tag, _: tags.append(tag), texts.append
         page.feed(muster(*args, "-o", "html", text=rows)[1])
         self.assertEqual(("script" in tags, tags.count("table"), tags.count("svg")), (False, 4, 1))
-        self.assertEqual(sum("<script>&lt;" in text for text in texts), 3)
+        self.assertEqual(sum("<script>&lt;" in text for text in texts), 4)
 
 
 if __name__ == "__main__":

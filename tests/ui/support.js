@@ -116,7 +116,7 @@ export async function open(t, url, options = {}) {
   });
   await page.goto(url);
   assert.deepEqual(faults, []);
-  await page.locator("#summary").waitFor();
+  await page.locator("#summary, #verdict").waitFor();
   return page;
 }
 

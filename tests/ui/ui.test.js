@@ -570,3 +570,15 @@ test("the coming starts are those of muster forecast, and lead to their jobs", a
   await page.click("#start-lanes .lane:has-text('job/finetune')");
   await see(page, "#detail", "finetune");
 });
+
+test("a replay opens with its verdict, and its charts have dates, a scale, teams and the capacity", async (t) => {
+  const url = report("--trace", "examples/trace/workloads.yaml", "--nodes", "4:cpu=96,memory=1Ti,nvidia.com/gpu=8");
+  const page = await open(t, url, { viewport: { width: 900, height: 536 } });
+  await screenshot(page, "replay", false);
+  await see(page, "main > :first-child h3", "From recorded to simulated");
+  assert.deepEqual((await texts(page, ".scale span")).slice(0, 3), ["32", "16", "0"]);
+  assert.match((await texts(page, ".ticks span"))[0], /^2026-03-02\s09:40$/);
+  const style = (selector, name) => page.locator(selector).first().evaluate((e, key) => getComputedStyle(e)[key], name);
+  assert.notEqual(await style("path.capacity", "stroke"), "none");
+  assert.notEqual(await style("path.team1", "fill"), await style("path.team2", "fill"));
+});

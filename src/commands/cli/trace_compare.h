@@ -5,7 +5,7 @@
 #define MST_TRACE_COMPARE_H
 
 #include "base/err.h"
-#include "cli/command.h"
+#include "cli/setup.h"
 
 /*
  * Sets `out` to `base` with the settings "KEY=VALUE,..." applied; its new text is in `arena`. A
@@ -15,5 +15,13 @@
  */
 mst_rc mst_compare_args(const struct mst_args *base, const char *settings, struct mst_arena *arena,
                         struct mst_args *out, struct mst_err *err) MST_WARN_UNUSED;
+
+/*
+ * Gives the plugin arguments among those settings to the first profile of the loaded `setup`.
+ *
+ * Errors   MST_EINVAL for an unknown argument, a wrong value, or an argument without effect.
+ */
+mst_rc mst_compare_configure(struct mst_setup *setup, const struct mst_args *args,
+                             struct mst_err *err) MST_WARN_UNUSED;
 
 #endif

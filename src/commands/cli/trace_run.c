@@ -11,12 +11,13 @@
 #include "cli/trace_compare.h"
 #include "cluster/movable.h"
 #include "config/gang_options.h"
+#include "trace/gpu_jobs.h"
 #include "trace/playback.h"
 #include "trace/trace_page.h"
 #include "trace/values.h"
 #include "view/output.h"
 
-enum { PROGRESS_DELAY_MS = 100, SIZES_AROUND = 2, NODES_MAX = 5000 };
+enum { PROGRESS_DELAY_MS = 100, SIZES_AROUND = 2, NODES_MAX = 5000, RERUNS = 3, RERUNS_MAX = 100 };
 
 struct variant {
     const char *label;
@@ -33,6 +34,10 @@ struct replay {
     const char *path;
     int64_t until_ns;
     struct mst_trace trace;
+    uint32_t without_gpus, left_out;
+    struct mst_outcome recorded;
+    int64_t reruns;
+    uint32_t rerun; /* the one in progress, from 1; 0: none */
     struct variant *variants;
     struct mst_outcome *outcomes;
     uint32_t count;
@@ -62,7 +67,8 @@ bool mst_trace_wanted(const struct mst_args *args)
     return mst_args_has(args, "trace") || mst_args_has(args, "compare") ||
            mst_args_has(args, "trace-column") || mst_args_has(args, "trace-format") ||
            mst_args_has(args, "movable") || mst_args_has(args, "move-cost") ||
-           mst_args_has(args, "size-for");
+           mst_args_has(args, "size-for") || mst_args_has(args, "all-jobs") ||
+           mst_args_has(args, "reruns");
 }
 
 /* Each run of a comparison reads the manifests and the configuration anew. */
@@ -86,9 +92,9 @@ static int check_flags(const struct mst_args *args)
                                "flags --movable and --move-cost: need --trace FILE; in "
                                "manifests, annotate pods with " MST_ANN_MOVABLE ": \"true\"");
     if (!mst_args_has(args, "trace"))
-        return mst_usage_error(
-            args->command,
-            "flags --compare, --size-for, --trace-column and --trace-format: need --trace FILE");
+        return mst_usage_error(args->command,
+                               "flags --compare, --size-for, --reruns, --all-jobs, --trace-column "
+                               "and --trace-format: need --trace FILE");
     for (size_t i = 0; i < MST_COUNT(others); i++)
         if (mst_args_has(args, others[i]))
             return mst_usage_error(args->command, "flag --%s: has no meaning with --trace",
@@ -178,6 +184,17 @@ static int read_trace(struct replay *r)
     return ok ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
 }
 
+static void choose_jobs(struct replay *r)
+{
+    const uint32_t with_gpus = mst_gpu_jobs_count(&r->trace);
+    r->without_gpus = r->trace.jobs.n - with_gpus;
+    if (with_gpus && !mst_args_has(r->args, "all-jobs")) {
+        mst_gpu_jobs_keep(&r->trace);
+        r->left_out = r->without_gpus;
+    }
+    mst_outcome_recorded(&r->trace, &r->recorded);
+}
+
 static int read_moves(struct variant *v)
 {
     const char *gpus = mst_args_text(&v->args, "movable", NULL);
@@ -226,7 +243,8 @@ static int load(struct replay *r, struct variant *v)
     const int code = mst_setup_load(&v->setup, &v->args, false);
     if (code)
         return code;
-    if (mst_extender_client_new(&v->setup.config, &v->client, &err)) {
+    if (mst_compare_configure(&v->setup, &v->args, &err) ||
+        mst_extender_client_new(&v->setup.config, &v->client, &err)) {
         mst_print_error("muster simulate: %s\n", err.text);
         return MST_EXIT_BAD_INPUT;
     }
@@ -272,6 +290,8 @@ static void on_progress(void *ctx, const struct mst_outcome *so_far)
                                : mst_arena_printf(&r->arena, "run %td of %u",
                                                   r->running - r->variants + 1, r->count)
                                      .p;
+    if (r->rerun)
+        run = mst_arena_printf(&r->arena, "%s, rerun %u of %d", run, r->rerun, (int)r->reruns).p;
     const int64_t passed_ns = *setup->now_ns - setup->scenario.start_s * MST_NS_PER_S;
     mst_status_line_show(&r->progress, "%s, day %d: %d%% of %u jobs ended, %u running, %u waiting",
                          run, (int)(passed_ns / MST_NS_PER_S / 86400) + 1,
@@ -288,15 +308,15 @@ static int run_variant(struct replay *r, struct variant *v, bool gives_up, struc
     const struct mst_playback_options options = {
         .first = v != r->variants ? &r->outcomes[0] : NULL,
         .goal = r->goal.jobs ? &r->goal : NULL,
- .gives_up = gives_up,
+        .gives_up = gives_up,
         .maker = &v->maker,
         .run = {
             .scenario = &v->setup.scenario,
             .config = &v->setup.config,
             .registry = &v->setup.registry,
-            .log = mst_setup_log(&v->setup),
-            .random_ties = v->setup.random_ties,
-            .seed = (uint64_t)v->setup.seed,
+            .log = r->rerun ? NULL : mst_setup_log(&v->setup),
+            .random_ties = v->setup.random_ties || r->rerun,
+            .seed = (uint64_t)v->setup.seed + r->rerun,
             .until_ns = r->until_ns,
             .ends_at_once = has_value(r->args, "deletions", "instant"),
             .send = v->setup.live.read ? mst_setup_send_no_bind : mst_setup_send,
@@ -308,6 +328,7 @@ static int run_variant(struct replay *r, struct variant *v, bool gives_up, struc
         .ctx = r,
     };
     out->label = mst_str_of(v->label);
+    out->charted = r->recorded.charted;
     out->queues = teams->namespaces != NULL;
     out->teams_without_queue = teams->unmatched.v;
     out->teams_without_queue_count = teams->unmatched.n;
@@ -317,6 +338,36 @@ static int run_variant(struct replay *r, struct variant *v, bool gives_up, struc
     if (rc)
         mst_print_error("muster simulate: %s\n", err.text);
     return rc ? MST_EXIT_BAD_INPUT : MST_EXIT_OK;
+}
+
+/* Other tie-breaks show how much of a difference is chance. */
+static int rerun_variant(struct replay *r, struct variant *v, struct mst_outcome *run)
+{
+    int code = MST_EXIT_OK;
+    for (r->rerun = 1; r->rerun <= r->reruns; r->rerun++) {
+        MST_AUTO(mst_outcome) other = { 0 };
+        struct mst_wait_summary waits;
+        code = run_variant(r, v, false, &other);
+        if (code)
+            break;
+        mst_waits_summarise(&r->trace, other.waits_ms, &run->arena, &waits);
+        mst_vec_push(&run->reruns, waits);
+    }
+    r->rerun = 0;
+    return code;
+}
+
+static int run_variants(struct replay *r)
+{
+    const bool compared = r->count > 1 || r->recorded.waits.all.started;
+    for (uint32_t i = 0; i < r->count; i++) {
+        int code = run_variant(r, &r->variants[i], false, &r->outcomes[i]);
+        if (!code && compared)
+            code = rerun_variant(r, &r->variants[i], &r->outcomes[i]);
+        if (code)
+            return code;
+    }
+    return MST_EXIT_OK;
 }
 
 static void variant_done(struct variant *v)
@@ -343,8 +394,7 @@ static int read_goal(struct replay *r, const char *text)
                                "flag --size-for %s: expected a share and a wait, as in 90%%:2h, "
                                "with --nodes and without --until",
                                text);
-    MST_EACH_ITEM (job, r->trace.jobs)
-        goal->jobs += job->amounts[MST_TRACE_GPUS] > 0;
+    goal->jobs = mst_gpu_jobs_count(&r->trace);
     goal->gpus_only = goal->jobs > 0;
     goal->jobs = goal->gpus_only ? goal->jobs : r->trace.jobs.n;
     goal->late_max = (uint32_t)floor(goal->jobs * (100 - goal->percent) / 100 + 1e-6);
@@ -366,6 +416,8 @@ static bool try_size(struct replay *r, uint32_t count, bool whole, int *code)
         *out = MST_NEW(&r->arena, struct mst_outcome);
         *code = load(r, &v);
         *code = *code ? *code : run_variant(r, &v, !whole, *out);
+        mst_free((*out)->waits_ms); /* Sizes are many, and are not compared job by job. */
+        (*out)->waits_ms = NULL;
         variant_done(&v);
         mst_args_done(&v.args);
     }
@@ -397,6 +449,15 @@ static int find_size(struct replay *r)
 
 /* ---- the end ---- */
 
+static const struct mst_comparison *compare_runs(struct replay *r)
+{
+    struct mst_comparison *all = MST_NEW_N(&r->arena, struct mst_comparison, r->count);
+    for (uint32_t i = 0; i < r->count; i++)
+        all[i] = mst_comparison_of(&r->trace, i ? r->outcomes : &r->recorded, &r->outcomes[i],
+                                   &r->arena);
+    return all;
+}
+
 static int print_report(struct replay *r)
 {
     const char *format = mst_args_text(r->args, "output", "table");
@@ -404,12 +465,16 @@ static int print_report(struct replay *r)
                                        .trace = &r->trace,
                                        .runs = r->outcomes,
                                        .run_count = r->count,
+                                       .recorded = r->recorded,
+                                       .comparisons = compare_runs(r),
+                                       .comparison_count = r->count,
+                                       .without_gpus = r->without_gpus,
+                                       .left_out = r->left_out,
                                        .goal = r->sizes ? &r->goal : NULL,
                                        .wide = strcmp(format, "table") != 0 };
     MST_AUTO(mst_buf) out = { 0 };
     MST_AUTO(mst_buf) json = { 0 };
     struct mst_err err;
-    mst_outcome_recorded(&r->trace, &report.recorded);
     const int fewest = (int)r->goal.fewest;
     for (int count = MST_MAX(fewest - SIZES_AROUND, 1); fewest && count <= fewest + SIZES_AROUND;
          count++) {
@@ -422,7 +487,6 @@ static int print_report(struct replay *r)
         mst_trace_json(&report, format[0] == 'j' ? &out : &json);
     else
         mst_trace_print(&report, mst_colours_wanted(), &out);
-    mst_outcome_done(&report.recorded);
     if (json.n && mst_output_yaml(mst_buf_span(&json), &out, &err)) {
         mst_print_error("muster simulate: %s\n", err.text);
         return MST_EXIT_FAILED;
@@ -445,6 +509,7 @@ static void replay_done(struct replay *r)
     for (uint32_t count = 0; count <= NODES_MAX + SIZES_AROUND; count++)
         if (r->sizes && r->sizes[count])
             mst_outcome_done(r->sizes[count]);
+    mst_outcome_done(&r->recorded);
     mst_live_done(&r->cluster);
     mst_trace_done(&r->trace);
     mst_arena_done(&r->arena);
@@ -458,16 +523,22 @@ int mst_trace_run(const struct mst_args *args)
     int code = check_flags(args);
     if (!code && !mst_args_duration(args, "until", &r.until_ns))
         code = MST_EXIT_BAD_INPUT;
+    if (!mst_is_alternative("json|yaml", mst_args_text(args, "output", "table")))
+        r.reruns = RERUNS; /* Scripts read the figures, and would only be slowed. */
+    if (!code && !mst_args_number(args, "reruns", 0, RERUNS_MAX, &r.reruns))
+        code = MST_EXIT_BAD_INPUT;
     if (!code)
         code = read_trace(&r);
+    if (!code)
+        choose_jobs(&r);
     if (!code && mst_args_has(args, "size-for"))
         code = read_goal(&r, mst_args_text(args, "size-for", ""));
     if (!code)
         code = load_variants(&r);
     if (!code)
         warn_of_no_moves(&r);
-    for (uint32_t i = 0; i < r.count && !code; i++)
-        code = run_variant(&r, &r.variants[i], false, &r.outcomes[i]);
+    if (!code)
+        code = run_variants(&r);
     if (!code && r.goal.jobs)
         code = find_size(&r);
     if (!code)

@@ -27,7 +27,14 @@
               "replay the trace again with other settings, side by side: nodes=N, nodes=+N,\n"     \
               "nodes=[+]COUNT:ITEM,..., config=FILE, profile=NAME, feature-gates=A=true,\n"        \
               "filename=FILE, queues=FILE, reclaim=MODE, movable=GPUS|all, move-cost=DURATION,\n"  \
-              "seed=N; may be given more than once" },                                             \
+              "seed=N, or a plugin's argument, as in smallJobsFirst=256h or\n"                     \
+              "DefaultPreemption.searchBudget=0; may be given more than once" },                   \
+        { .name = "reruns",                                                                        \
+          .arg = "N",                                                                              \
+          .help = "repeat each compared run with N other tie-breaks, to tell a gain from chance\n" \
+                  "(default 3; with -o json or yaml, 0)" },                                        \
+        { .name = "all-jobs",                                                                      \
+          .help = "also replay and count the jobs without GPUs of a trace that has GPU jobs" },    \
         { .name = "movable",                                                                       \
           .arg = "GPUS|all",                                                                       \
           .help =                                                                                  \

@@ -88,6 +88,8 @@ void mst_trace_doubt_jobs(struct mst_trace_reader *r)
                              "only ordered the queue, add --trace-column ignore=TITLE");
     if (trace->format == MST_TRACE_SACCT && !r->sources[F_ID].present)
         remark_on_all(trace, "no JobID, so steps may count as jobs unless sacct ran with -X");
+    trace->lacks_eligible = r->notation.slurm && !r->sources[F_ELIGIBLE].present;
+    trace->lacks_gres = r->notation.slurm && !gpus;
     if (!gpus && r->gpu_title.n)
         remark_on_all(trace, mst_arena_printf(&trace->arena,
                                               "no GPUs read; if the column %.*s gives them, %s",

@@ -13,6 +13,7 @@
 enum {
     MST_TRACE_SIZES = 6,
     MST_OUTCOME_SLICES = 256,
+    MST_OUTCOME_BANDS = 4,        /* teams with a colour of their own in the charts */
     MST_OUTCOME_UNFIT_MAX = 1000, /* more are counted, not listed */
 };
 
@@ -39,6 +40,11 @@ struct mst_outcome_slice {
     double running, waiting;
 };
 
+/* The teams with the most GPU hours, largest first. */
+struct mst_charted_teams {
+    uint32_t v[MST_OUTCOME_BANDS], n;
+};
+
 /* So many percent of the jobs should wait at most so long. */
 struct mst_goal {
     double percent;
@@ -62,6 +68,8 @@ struct mst_outcome {
     int64_t other_gpus; /* that pods of the manifests hold at the end */
     /* Requested share of the capacity, until the last submission and over the whole run. */
     double busy[MST_TRACE_RESOURCES], overall[MST_TRACE_RESOURCES];
+    double useful_busy, useful_overall; /* the same for the GPUs of work that was not lost */
+    int64_t peak_gpus; /* of a recorded history: the most that its jobs held at once */
     int64_t end_ms;
     uint32_t finished, running, waiting, unsubmitted; /* the last three: at `until` */
     uint32_t never_fit;
@@ -73,11 +81,15 @@ struct mst_outcome {
     double multi_node_gpu_hours, compact_gpu_hours;
     MST_LIST(struct mst_str) named_levels; /* These are the keys of compactLevels. */
     struct mst_wait_summary waits;
+    int64_t *waits_ms;                       /* of each job, negative if it did not start */
+    MST_VEC(struct mst_wait_summary) reruns; /* the waits with other tie-breaks */
     uint32_t late;       /* With a goal, so many of its jobs have waited too long or never fit. */
     bool gave_up, brief; /* A brief run appears only in the overview. */
     MST_VEC(struct mst_unfit_job) unfit; /* in the order of the trace */
     int64_t slice_ms;
     struct mst_outcome_slice slices[MST_OUTCOME_SLICES];
+    struct mst_charted_teams charted;
+    struct mst_outcome_slice bands[MST_OUTCOME_BANDS][MST_OUTCOME_SLICES]; /* their parts */
     struct mst_arena arena;
 };
 
@@ -91,6 +103,11 @@ void mst_waits_summarise(const struct mst_trace *trace, const int64_t *waits_ms,
 /* Fills an empty outcome with the waits that the file records, and with their jobs' GPUs. */
 void mst_outcome_recorded(const struct mst_trace *trace, struct mst_outcome *out);
 
+static inline double mst_outcome_useful_hours(const struct mst_outcome *outcome)
+{
+    return MST_MAX(outcome->gpu_hours - outcome->lost_gpu_hours, 0.0);
+}
+
 static inline bool mst_goal_is_met(const struct mst_goal *goal, const struct mst_outcome *outcome)
 {
     return outcome->late <= goal->late_max && outcome->never_fit <= goal->never_fit_max;
@@ -98,6 +115,9 @@ static inline bool mst_goal_is_met(const struct mst_goal *goal, const struct mst
 
 /* So many GPUs ran and waited from `end_ms` to `to_ms`, which becomes the end. */
 void mst_outcome_pass(struct mst_outcome *outcome, int64_t to_ms, int64_t running, int64_t waiting);
+/* Adds a job that ran or waited from `from_ms` to the end to its team's band, if there is one. */
+void mst_outcome_chart(struct mst_outcome *outcome, const struct mst_trace_job *job,
+                       int64_t from_ms, bool running);
 void mst_outcome_done(struct mst_outcome *outcome);
 
 #endif

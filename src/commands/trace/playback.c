@@ -32,6 +32,7 @@ struct active_job {
     int64_t since_ns; /* when it began to wait or to run */
     int64_t waited_ns;
     int64_t saved_ns;          /* the work that it has kept across moves */
+    int64_t early_ns;          /* its work before the last submission, unless lost since */
     MST_VEC(uint32_t) objects; /* indices into `served`: the pods, then the group */
     struct mst_arena arena;
 };
@@ -48,7 +49,8 @@ struct playback {
     MST_VEC(int64_t) due_ns; /* by tag; apart from the jobs, because the heap reads it often */
     MST_VEC(uint32_t) unused;
     struct mst_heap due;
-    int64_t *waits_ms;
+    double early_gpu_hours;               /* the sum of `early_ns` */
+    double offered_busy, offered_overall; /* the nodes' GPU hours in the outcome's two periods */
     uint32_t late_ended; /* jobs of the goal that have finished late, or exceed the nodes */
     int64_t gpus_running, gpus_waiting;
     struct mst_levels levels;
@@ -131,13 +133,19 @@ static struct mst_use use_of(const struct playback *p, mst_trace_resource resour
     return (struct mst_use){ 0 };
 }
 
-/* The requested share of each resource from the start until now. */
-static void take_shares(const struct playback *p, double out[MST_TRACE_RESOURCES])
+static double share_of(double part, double whole)
+{
+    return whole > 0 ? part / whole : NAN;
+}
+
+/* Takes the requested share of each resource until now. Returns the GPU hours on offer. */
+static double take_shares(const struct playback *p, double out[MST_TRACE_RESOURCES])
 {
     for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++) {
         const struct mst_use use = use_of(p, i);
-        out[i] = use.of_time > 0 ? (double)use.used_time / (double)use.of_time : NAN;
+        out[i] = share_of((double)use.used_time, (double)use.of_time);
     }
+    return (double)use_of(p, MST_TRACE_GPUS).of_time / MS_PER_HOUR;
 }
 
 /* Moves the outcome's end to now. Later events of the manifests and idle retries do not count. */
@@ -146,7 +154,26 @@ static void extend(struct playback *p)
     mst_outcome_pass(p->out, to_ms(p->run.clock.now_ns - p->run.clock.start_ns), p->gpus_running,
                      p->gpus_waiting);
     if (p->next == p->trace->jobs.n || p->run.end == MST_RUN_UNTIL)
-        take_shares(p, p->out->overall);
+        p->offered_overall = take_shares(p, p->out->overall);
+}
+
+static int64_t arrival_of(const struct playback *p, uint32_t index)
+{
+    return p->run.clock.start_ns + p->trace->jobs.v[index].submit_ms * MST_NS_PER_MS;
+}
+
+static void set_early(struct playback *p, struct active_job *job, int64_t early_ns)
+{
+    p->early_gpu_hours += gpu_hours(p, job, early_ns) - gpu_hours(p, job, job->early_ns);
+    job->early_ns = early_ns;
+}
+
+/* Charts the job's present state up to the outcome's end. */
+static void chart(struct playback *p, const struct active_job *job)
+{
+    if (job->state != JOB_UNUSED)
+        mst_outcome_chart(p->out, &p->trace->jobs.v[job->index],
+                          to_ms(job->since_ns - p->run.clock.start_ns), job->state == JOB_RUNNING);
 }
 
 /* Accounts for the time in the old state. */
@@ -154,8 +181,12 @@ static void enter(struct playback *p, struct active_job *job, job_state state)
 {
     const int64_t now_ns = p->run.clock.now_ns;
     extend(p);
+    chart(p, job);
     if (job->state == JOB_RUNNING) {
         const double hours = gpu_hours(p, job, now_ns - job->since_ns);
+        const int64_t last_ns = arrival_of(p, p->trace->jobs.n - 1);
+        if (job->since_ns < last_ns)
+            set_early(p, job, job->early_ns + MST_MIN(now_ns, last_ns) - job->since_ns);
         p->out->gpu_hours += hours;
         p->out->multi_node_gpu_hours += job->compactness != MST_COMPACTNESS_NONE ? hours : 0;
         p->out->compact_gpu_hours += job->compactness == MST_COMPACTNESS_COMPACT ? hours : 0;
@@ -196,7 +227,7 @@ static void start(struct playback *p, uint32_t tag)
     const int64_t last_ns = p->run.clock.start_ns + MST_DURATION_MAX_NS;
     enter(p, job, JOB_RUNNING);
     job->compactness = compactness_of(p, job);
-    p->waits_ms[job->index] = to_ms(job->waited_ns);
+    p->out->waits_ms[job->index] = to_ms(job->waited_ns);
     const int64_t run_ns = p->trace->jobs.v[job->index].duration_ms * MST_NS_PER_MS - job->saved_ns;
     /* Run times that add up to centuries end with the clock's range. */
     set_due(p, tag, job->since_ns + MST_MIN(run_ns, MST_MAX(last_ns - job->since_ns, (int64_t)0)));
@@ -231,8 +262,9 @@ static void evict(struct playback *p, uint32_t tag, loss_kind kind)
     job->saved_ns += ran_ns - lost_ns;
     p->out->lost_gpu_hours += gpu_hours(p, job, lost_ns);
     *(moved ? &p->out->moves : &p->out->evictions) += 1;
-    p->waits_ms[job->index] = -1;
+    p->out->waits_ms[job->index] = -1;
     enter(p, job, JOB_BROKEN);
+    set_early(p, job, MST_MIN(job->early_ns, job->saved_ns));
     set_due(p, tag, job->since_ns);
 }
 
@@ -280,8 +312,7 @@ static void submit(struct playback *p, uint32_t tag)
     struct mst_submission submission = { &p->trace->jobs.v[job->index], ++p->serial, &job->arena,
                                          .user_key = p->user_key };
     if (job->state != JOB_UNUSED)
-        submission.first_s =
-            (p->run.clock.start_ns + submission.job->submit_ms * MST_NS_PER_MS) / MST_NS_PER_S;
+        submission.first_s = arrival_of(p, job->index) / MST_NS_PER_S;
     const bool gang = mst_job_is_gang(maker, submission.job);
     struct mst_object object;
     uint32_t group = 0;
@@ -312,7 +343,7 @@ static void arrive(struct playback *p)
     const uint32_t index = p->next++;
     MST_AUTO(mst_buf) why = { 0 };
     if (p->next == p->trace->jobs.n)
-        take_shares(p, p->out->busy);
+        p->offered_busy = take_shares(p, p->out->busy);
     /* Submitted, such a job would only be attempted until the end of the trace. */
     if (mst_job_exceeds_nodes(p->options->maker, &p->trace->jobs.v[index], &why)) {
         if (p->out->never_fit++ < MST_OUTCOME_UNFIT_MAX)
@@ -329,7 +360,7 @@ static void arrive(struct playback *p)
     const uint32_t tag = p->unused.v[--p->unused.n];
     p->jobs.v[tag]->index = index;
     p->jobs.v[tag]->finished = false;
-    p->jobs.v[tag]->waited_ns = p->jobs.v[tag]->saved_ns = 0;
+    p->jobs.v[tag]->waited_ns = p->jobs.v[tag]->saved_ns = p->jobs.v[tag]->early_ns = 0;
     submit(p, tag);
 }
 
@@ -387,9 +418,7 @@ static void release(struct playback *p, uint32_t tag)
 
 static int64_t next_arrival(const struct playback *p)
 {
-    return p->next == p->trace->jobs.n
-               ? MST_NEVER
-               : p->run.clock.start_ns + p->trace->jobs.v[p->next].submit_ms * MST_NS_PER_MS;
+    return p->next == p->trace->jobs.n ? MST_NEVER : arrival_of(p, p->next);
 }
 
 static int64_t next_due(const struct playback *p)
@@ -491,11 +520,20 @@ static void conclude(struct playback *p)
         struct active_job *job = p->jobs.v[tag];
         if (job->state == JOB_RUNNING)
             enter(p, job, JOB_RUNNING);
+        else
+            chart(p, job);
         if (job->state == JOB_WAITING && !cut) {
             add_pending(p, job);
             out->waiting--;
         }
     }
+    /* Rounding to milliseconds must not lift a part above the whole. */
+    out->useful_overall = fmin(share_of(mst_outcome_useful_hours(out), p->offered_overall),
+                               out->overall[MST_TRACE_GPUS]);
+    out->useful_busy =
+        fmin(share_of(p->early_gpu_hours, p->offered_busy), out->busy[MST_TRACE_GPUS]);
+    if (out->unsubmitted)
+        out->useful_busy = out->useful_overall;
     mst_sort(out->unfit.v, out->unfit.n, sizeof(*out->unfit.v), by_job, NULL);
     out->unfit.n = MST_MIN(out->unfit.n, (uint32_t)MST_OUTCOME_UNFIT_MAX);
     out->nodes = mst_engine_cluster(p->run.engine)->nodes.count;
@@ -508,7 +546,7 @@ static void conclude(struct playback *p)
     for (uint32_t i = 0; i < p->trace->models.list.n; i++)
         out->model_nodes[i] = p->options->maker->models[i + 1].count;
     out->attempts = p->run.attempt_count;
-    mst_waits_summarise(p->trace, p->waits_ms, &out->arena, &out->waits);
+    mst_waits_summarise(p->trace, p->out->waits_ms, &out->arena, &out->waits);
 }
 
 static void on_progress(void *ctx, const struct mst_run *run)
@@ -556,7 +594,6 @@ static void playback_done(struct playback *p)
     mst_vec_done(&p->due_ns);
     mst_vec_done(&p->unused);
     mst_heap_done(&p->due);
-    mst_free(p->waits_ms);
 }
 
 mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_outcome *out,
@@ -578,9 +615,9 @@ mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_o
         p.user_key = mst_sym_of(p.run.server.syms, mst_user_label(&queues));
     p.run.server.feed = (struct mst_feed){ next, step, notify, &p };
     p.due = (struct mst_heap){ .before = due_before, .ctx = &p };
-    p.waits_ms = mst_calloc(p.trace->jobs.n, sizeof(*p.waits_ms));
+    out->waits_ms = mst_calloc(p.trace->jobs.n, sizeof(*out->waits_ms));
     for (uint32_t i = 0; i < p.trace->jobs.n; i++)
-        p.waits_ms[i] = -1;
+        out->waits_ms[i] = -1;
     *options->ret_clock = &p.run.clock.now_ns;
     mst_run_go(&p.run);
     *options->ret_clock = NULL;

@@ -26,7 +26,7 @@ struct mst_playback_options {
     void *ctx;
 };
 
-/* Fills `out`, which is empty but for its label. Errors: of mst_run_init. */
+/* Fills `out`, which is empty but for its label and teams. Errors: of mst_run_init. */
 mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_outcome *out,
                         struct mst_err *err) MST_WARN_UNUSED;
 

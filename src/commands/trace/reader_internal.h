@@ -10,7 +10,7 @@
 #include "trace/values.h"
 
 #define MST_SACCT_COMMAND                                                                          \
-    "sacct -a -D -X -P -o JobID,Account,User,Submit,Start,Elapsed,Timelimit,AllocTRES"
+    "sacct -a -D -X -P -o JobID,Account,User,Submit,Eligible,Start,Elapsed,Timelimit,AllocTRES"
 
 #define MST_DAMAGED_JSON "the JSON is damaged or cut off: %s; export it again"
 

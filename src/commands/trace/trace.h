@@ -76,6 +76,8 @@ struct mst_trace {
     MST_VEC(struct mst_trace_column) columns;
     struct mst_str gpu_resource; /* if a column is titled like "amd.com/gpu" */
     mst_trace_format format;
+    int64_t origin_ms;               /* the first submit time as the file gives it */
+    bool lacks_eligible, lacks_gres; /* what an export from Slurm cannot tell */
     struct mst_buf ids;
     struct mst_arena arena;
 };

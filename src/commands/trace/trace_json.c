@@ -4,7 +4,7 @@
 #include <math.h>
 
 #include "codec/json.h"
-#include "trace/trace_print.h"
+#include "trace/verdict.h"
 
 static void put_text(struct mst_json_writer *w, const char *key, struct mst_str value)
 {
@@ -76,6 +76,8 @@ static void put_input(struct mst_json_writer *w, const struct mst_trace_report *
                                            [MST_TRACE_LOG] = "log" };
     put_text(w, "format", mst_str_of(formats[trace->format]));
     mst_jw_put_int(w, "jobs", trace->jobs.n);
+    mst_jw_put_int(w, "jobsWithoutGPUs", report->without_gpus);
+    mst_jw_put_int(w, "jobsLeftOut", report->left_out);
     put_real(w, "lastSubmitSeconds", (double)trace->jobs.v[trace->jobs.n - 1].submit_ms / 1e3);
     mst_jw_put_array(w, "columns");
     for (uint32_t i = 0; i < trace->columns.n; i++) {
@@ -107,6 +109,10 @@ static void put_use(struct mst_json_writer *w, const struct mst_outcome *run)
         mst_jw_object_begin(w);
         put_real(w, "untilLastSubmit", run->busy[i]);
         put_real(w, "untilEnd", run->overall[i]);
+        if (i == MST_TRACE_GPUS) {
+            put_real(w, "usefulUntilLastSubmit", run->useful_busy);
+            put_real(w, "usefulUntilEnd", run->useful_overall);
+        }
         mst_jw_object_end(w);
     }
     mst_jw_object_end(w);
@@ -142,6 +148,7 @@ static void put_run(struct mst_json_writer *w, const struct mst_trace *trace,
     mst_jw_put_int(w, "evictions", (int64_t)run->evictions);
     mst_jw_put_int(w, "moves", (int64_t)run->moves);
     put_real(w, "gpuHours", run->gpu_hours);
+    put_real(w, "usefulGPUHours", mst_outcome_useful_hours(run));
     put_real(w, "lostGPUHours", run->lost_gpu_hours);
     if (run->compact_key.n) {
         put_text(w, "compactLevel", run->compact_key);
@@ -166,13 +173,65 @@ static void put_run(struct mst_json_writer *w, const struct mst_trace *trace,
     mst_jw_object_end(w);
 }
 
+static void put_change(struct mst_json_writer *w, struct mst_str key,
+                       const struct mst_wait_change *change, bool tested)
+{
+    static const char *const trends[] = {
+        [MST_WAITS_SAME] = "same", [MST_WAITS_LESS] = "less", [MST_WAITS_LONGER] = "longer"
+    };
+    if (!change->jobs)
+        return;
+    mst_jw_key_str(w, key);
+    mst_jw_object_begin(w);
+    mst_jw_put_int(w, "jobs", change->jobs);
+    put_real(w, "fromSeconds", (double)change->before_ms / 1e3);
+    put_real(w, "toSeconds", (double)change->after_ms / 1e3);
+    put_real(w, "chanceSeconds", tested ? (double)change->chance_ms / 1e3 : NAN);
+    put_text(w, "verdict", tested ? mst_str_of(trends[change->trend]) : MST_STR_NONE);
+    mst_jw_object_end(w);
+}
+
+static void put_comparison(struct mst_json_writer *w, const struct mst_trace *trace,
+                           const struct mst_comparison *c)
+{
+    const bool tested = c->after->reruns.n > 0;
+    mst_jw_object_begin(w);
+    put_text(w, "from", c->before->label);
+    put_text(w, "to", c->after->label);
+    put_change(w, MST_STR("all"), &c->all, tested);
+    mst_jw_put_object(w, "byGPUs");
+    for (uint32_t i = 0; i < MST_TRACE_SIZES; i++)
+        put_change(w, mst_str_of(mst_trace_size_name(i)), &c->sizes[i], tested);
+    mst_jw_object_end(w);
+    mst_jw_put_object(w, "byTeam");
+    for (uint32_t i = 0; i < trace->teams.list.n; i++)
+        put_change(w, trace->teams.list.v[i].text, &c->teams[i], tested);
+    mst_jw_object_end(w);
+    mst_jw_object_end(w);
+}
+
+static void put_verdict(struct mst_json_writer *w, const struct mst_trace_report *report)
+{
+    MST_AUTO(mst_trace_view) view = { 0 };
+    mst_verdict_warn(&view, report);
+    mst_jw_put_strs(w, "warnings", view.warnings.v, view.warnings.n);
+    mst_jw_put_array(w, "comparisons");
+    for (uint32_t i = 0; i < report->comparison_count; i++)
+        if (report->comparisons[i].all.jobs)
+            put_comparison(w, report->trace, &report->comparisons[i]);
+    mst_jw_array_end(w);
+}
+
 void mst_trace_json(const struct mst_trace_report *report, struct mst_buf *out)
 {
     struct mst_json_writer w = { .out = out, .indent = 2 };
     mst_jw_object_begin(&w);
     put_input(&w, report);
-    if (report->recorded.waits.all.started)
+    put_verdict(&w, report);
+    if (report->recorded.waits.all.started) {
+        mst_jw_put_int(&w, "recordedPeakGPUs", report->recorded.peak_gpus);
         put_summary(&w, "recordedWaits", report->trace, &report->recorded.waits);
+    }
     if (report->goal)
         put_real(&w, "fewestNodes", report->goal->fewest ? (double)report->goal->fewest : NAN);
     mst_jw_put_array(&w, "runs");

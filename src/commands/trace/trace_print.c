@@ -8,6 +8,8 @@
 #include "base/sort.h"
 #include "base/time_text.h"
 #include "codec/encoding.h"
+#include "trace/gpu_models.h"
+#include "trace/verdict.h"
 
 enum { TEAMS_SHOWN = 20, UNFIT_SHOWN = 5, LABEL_WIDTH = 24, NAME_WIDTH = 40, REASON_WIDTH = 100 };
 
@@ -17,17 +19,12 @@ struct builder {
     bool labelled; /* a group of jobs has several rows */
 };
 
-static struct mst_str duration(struct mst_arena *arena, int64_t ms)
+struct mst_str mst_trace_time_text(struct mst_arena *arena, int64_t ms)
 {
     MST_AUTO(mst_buf) text = { 0 };
     const int64_t s = MST_MIN((ms + 500) / 1000, INT64_MAX / MST_NS_PER_S);
     mst_duration_print_short(s * MST_NS_PER_S, &text);
     return mst_arena_str(arena, mst_buf_span(&text));
-}
-
-static const char *plural(uint64_t count)
-{
-    return count == 1 ? "" : "s";
 }
 
 #define NOTE(view, ...) mst_vec_push(&(view)->notes, mst_arena_printf(&(view)->arena, __VA_ARGS__))
@@ -52,8 +49,9 @@ static void note_columns(struct mst_trace_view *view, const struct mst_trace *tr
 static void add_labels(struct mst_trace_view *view, const struct mst_trace_report *report)
 {
     view->labels = MST_NEW_N(&view->arena, struct mst_str, report->run_count + 1);
-    view->labels[report->run_count] = MST_STR("recorded");
-    for (uint32_t i = 0; i < report->run_count; i++) {
+    view->labels[report->run_count] = report->recorded.label;
+    view->labels[0] = MST_STR("simulated"); /* JSON's "baseline" reads as the present scheduler. */
+    for (uint32_t i = 1; i < report->run_count; i++) {
         view->labels[i] = report->runs[i].label;
         if (view->labels[i].n <= LABEL_WIDTH)
             continue;
@@ -80,6 +78,17 @@ static void note_teams(struct mst_trace_view *view, const struct mst_outcome *ru
              MST_ARG(where), MST_ARG(list));
 }
 
+static const char *missing_model(struct mst_arena *arena, const char *model)
+{
+    const char *text = "no node has it, so run on any GPU";
+    const struct mst_str value = mst_model_label_value(model, arena);
+    if (!value.n)
+        return text;
+    return mst_arena_printf(arena, "%s; name it in --nodes with label:nvidia.com/gpu.product=%s",
+                            text, value.p)
+        .p;
+}
+
 /* A later run gets a note only where it differs from the first. */
 static void note_models(struct mst_trace_view *view, const struct mst_trace_report *report,
                         uint32_t i)
@@ -87,20 +96,29 @@ static void note_models(struct mst_trace_view *view, const struct mst_trace_repo
     MST_EACH_ITEM (model, report->trace->models.list) {
         const ptrdiff_t k = model - report->trace->models.list.v;
         const bool found = report->runs[i].model_nodes[k] > 0;
-        if (!i || found != (report->runs[0].model_nodes[k] > 0))
-            NOTE(view, "GPU model %s, %u job%s%s%s: %s%s", model->text.p, model->jobs,
-                 plural(model->jobs), i ? " in " : "", i ? view->labels[i].p : "",
-                 found ? "kept on its nodes"
-                       : "no node has it, so run on any GPU; name it in --nodes with "
-                         "label:nvidia.com/gpu.product=",
-                 found ? "" : model->text.p);
+        if (i && found == (report->runs[0].model_nodes[k] > 0))
+            continue;
+        NOTE(view, "GPU model %s, %u job%s%s%s: %s", model->text.p, model->jobs,
+             mst_trace_plural(model->jobs), i ? " in " : "", i ? view->labels[i].p : "",
+             found ? "kept on its nodes" : missing_model(&view->arena, model->text.p));
     }
+}
+
+static void note_other_jobs(struct mst_trace_view *view, const struct mst_trace_report *report)
+{
+    const uint32_t count = report->without_gpus;
+    if (report->left_out)
+        NOTE(view, "Left out: %u job%s without GPUs; --all-jobs replays and counts such jobs too",
+             count, mst_trace_plural(count));
+    else if (count && count < report->trace->jobs.n)
+        NOTE(view, "The figures include %u job%s without GPUs", count, mst_trace_plural(count));
 }
 
 static void add_notes(struct mst_trace_view *view, const struct mst_trace_report *report)
 {
     const struct mst_trace *trace = report->trace;
     const bool table = trace->format < MST_TRACE_OBJECTS;
+    note_other_jobs(view, report);
     if (table) {
         note_columns(view, trace, true);
         note_columns(view, trace, false);
@@ -111,7 +129,7 @@ static void add_notes(struct mst_trace_view *view, const struct mst_trace_report
              table             ? "row"
              : remark->skipped ? "record"
                                : "job",
-             plural(remark->rows), remark->rows == 1 ? "" : "first: ", remark->first_line,
+             mst_trace_plural(remark->rows), remark->rows == 1 ? "" : "first: ", remark->first_line,
              remark->text);
     }
     add_labels(view, report);
@@ -140,10 +158,11 @@ static void add_notes(struct mst_trace_view *view, const struct mst_trace_report
             NOTE(view,
                  "Partly bound until the end%.*s: %u job%s. Jobs that need those resources count "
                  "as never fitting, and not in the waits",
-                 MST_ARG(where), run->partly_bound, plural(run->partly_bound));
+                 MST_ARG(where), run->partly_bound, mst_trace_plural(run->partly_bound));
         if (run->other_gpus)
             NOTE(view, "Pods from outside the trace hold %lld GPU%s until the end%.*s",
-                 (long long)run->other_gpus, plural((uint64_t)run->other_gpus), MST_ARG(where));
+                 (long long)run->other_gpus, mst_trace_plural((uint64_t)run->other_gpus),
+                 MST_ARG(where));
     }
 }
 
@@ -165,7 +184,7 @@ struct figure {
     struct mst_str value;
 };
 
-enum { FIGURES = 21 };
+enum { FIGURES = 23 };
 
 static struct mst_str number(struct mst_arena *arena, int64_t value, bool shown)
 {
@@ -201,11 +220,14 @@ static void figures_of(const struct mst_trace_report *report, uint32_t i, struct
               : MST_STR_NONE },
         { "Goal", goal && replayed ? mst_str_of(mst_goal_is_met(goal, run) ? "met" : "missed")
                                    : MST_STR_NONE },
-        { "Mean wait", waits->started ? duration(arena, waits->mean_ms) : MST_STR("") },
-        { "Median wait", waits->started ? duration(arena, waits->median_ms) : MST_STR("") },
-        { "P99 wait", waits->started ? duration(arena, waits->p99_ms) : MST_STR("") },
+        { "Mean wait", waits->started ? mst_trace_time_text(arena, waits->mean_ms) : MST_STR("") },
+        { "Median wait",
+          waits->started ? mst_trace_time_text(arena, waits->median_ms) : MST_STR("") },
+        { "P99 wait", waits->started ? mst_trace_time_text(arena, waits->p99_ms) : MST_STR("") },
         { "GPU use until the last submission", percent(arena, run->busy[main], gpus) },
+        { "Useful until the last submission", percent(arena, run->useful_busy, gpus) },
         { "GPU use until the end", percent(arena, run->overall[main], gpus) },
+        { "Useful until the end", percent(arena, run->useful_overall, gpus) },
         { "CPU use until the last submission", percent(arena, run->busy[main], replayed && !gpus) },
         { "CPU use until the end", percent(arena, run->overall[main], replayed && !gpus) },
         { "Compact share", percent(arena, mst_outcome_compact_share(run), true) },
@@ -215,7 +237,7 @@ static void figures_of(const struct mst_trace_report *report, uint32_t i, struct
                                 ? mst_arena_printf(arena, "%.1f (%.1f%%)", run->lost_gpu_hours,
                                                    100 * run->lost_gpu_hours / run->gpu_hours)
                                 : number(arena, 0, replayed) },
-        { "End", duration(arena, run->end_ms) },
+        { "End", mst_trace_time_text(arena, run->end_ms) },
     };
     memcpy(out, figures, sizeof(figures));
 }
@@ -287,7 +309,8 @@ static void add_waits(const struct builder *b, struct mst_table *table, struct m
         mst_table_addf(table, style, "%u", waits->started);
         for (size_t k = 0; k < MST_COUNT(times); k++)
             mst_table_add(table, style,
-                          waits->started ? duration(&table->arena, times[k]) : MST_STR(""));
+                          waits->started ? mst_trace_time_text(&table->arena, times[k])
+                                         : MST_STR(""));
     }
 }
 
@@ -365,10 +388,11 @@ void mst_trace_view_init(struct mst_trace_view *view, const struct mst_trace_rep
     const struct builder b = { view, report,
                                report->run_count > 1 || report->recorded.waits.all.started };
     *view = (struct mst_trace_view){ 0 };
-    const struct mst_str span = duration(&view->arena, trace->jobs.v[trace->jobs.n - 1].submit_ms);
+    const struct mst_str span =
+        mst_trace_time_text(&view->arena, trace->jobs.v[trace->jobs.n - 1].submit_ms);
     view->headline =
         mst_arena_printf(&view->arena, "%.*s: %u job%s, submitted over %.*s", MST_ARG(report->file),
-                         trace->jobs.n, plural(trace->jobs.n), MST_ARG(span));
+                         trace->jobs.n, mst_trace_plural(trace->jobs.n), MST_ARG(span));
     add_notes(view, report);
     add_overview(view, report);
     struct mst_table *table = add_wait_section(&b, "Waits by job size", "GPUS");
@@ -376,19 +400,15 @@ void mst_trace_view_init(struct mst_trace_view *view, const struct mst_trace_rep
         add_waits(&b, table, mst_str_of(mst_trace_size_name(i)), false, i);
     add_teams(&b);
     add_unfit(&b);
-    const struct mst_goal *goal = report->goal;
-    if (goal)
-        NOTE(view, "Fewest nodes on which %g%% of the jobs%s start within %s: %s", goal->percent,
-             goal->jobs < trace->jobs.n ? " with GPUs" : "",
-             duration(&view->arena, goal->wait_ms).p,
-             goal->fewest ? number(&view->arena, goal->fewest, true).p
-                          : "no number of the first --nodes is enough");
+    mst_verdict_add(view, report);
 }
 
 void mst_trace_view_done(struct mst_trace_view *view)
 {
     for (uint32_t i = 0; i < view->section_count; i++)
         mst_table_done(&view->sections[i].table);
+    mst_vec_done(&view->warnings);
+    mst_vec_done(&view->verdict);
     mst_vec_done(&view->notes);
     mst_arena_done(&view->arena);
 }
@@ -399,6 +419,17 @@ void mst_trace_print(const struct mst_trace_report *report, bool colours, struct
     mst_trace_view_init(&view, report);
     mst_styled(out, colours, MST_STYLE_BOLD, view.headline);
     mst_buf_char(out, '\n');
+    MST_EACH_ITEM (warning, view.warnings) {
+        mst_styled(out, colours, MST_STYLE_BAD, MST_STR("Warning: "));
+        mst_buf_printf(out, "%s\n", warning->p);
+    }
+    MST_EACH_ITEM (line, view.verdict) {
+        mst_buf_text(out, line->style == MST_STYLE_BOLD ? "" : "  ");
+        mst_styled(out, colours, line->style, line->text);
+        mst_buf_char(out, '\n');
+    }
+    if (view.notes.n)
+        mst_buf_char(out, '\n');
     for (uint32_t i = 0; i < view.notes.n; i++) {
         mst_text_escape(view.notes.v[i], false, out);
         mst_buf_char(out, '\n');

@@ -4,7 +4,7 @@
 #ifndef MST_TRACE_PRINT_H
 #define MST_TRACE_PRINT_H
 
-#include "trace/outcome.h"
+#include "trace/comparison.h"
 #include "view/table.h"
 
 struct mst_trace_report {
@@ -13,6 +13,11 @@ struct mst_trace_report {
     const struct mst_outcome *runs;
     uint32_t run_count;
     struct mst_outcome recorded; /* No job has started if the file has no start times. */
+    /* One for each run but those of a sizing: the first with the history, others with the first. */
+    const struct mst_comparison *comparisons;
+    uint32_t comparison_count;
+    uint32_t without_gpus,
+        left_out;                /* jobs of the file; either all of those are left out or none */
     const struct mst_goal *goal; /* may be NULL */
     bool wide;                   /* all teams, and all listed jobs that never fit */
 };
@@ -22,9 +27,17 @@ struct mst_trace_section {
     struct mst_table table;
 };
 
+/* A bold line is a heading for the lines after it. */
+struct mst_verdict_line {
+    mst_style style;
+    struct mst_str text;
+};
+
 /* What the terminal and the page both show. Zero-initialised is valid and empty. */
 struct mst_trace_view {
     struct mst_str headline;
+    MST_VEC(struct mst_str) warnings; /* why the verdict may mislead */
+    MST_VEC(struct mst_verdict_line) verdict;
     struct mst_str *labels;        /* of the runs, then "recorded"; a long one becomes a number */
     MST_VEC(struct mst_str) notes; /* how the file was read, and what limits the figures */
     struct mst_trace_section sections[4];
@@ -34,6 +47,14 @@ struct mst_trace_view {
 
 void mst_trace_view_init(struct mst_trace_view *view, const struct mst_trace_report *report);
 void mst_trace_view_done(struct mst_trace_view *view);
+
+/* A duration for people, in whole seconds. */
+struct mst_str mst_trace_time_text(struct mst_arena *arena, int64_t ms);
+
+static inline const char *mst_trace_plural(uint64_t count)
+{
+    return count == 1 ? "" : "s";
+}
 
 /* The view as text. */
 void mst_trace_print(const struct mst_trace_report *report, bool colours, struct mst_buf *out);

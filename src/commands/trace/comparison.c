@@ -1,0 +1,79 @@
+/*
+ * comparison.c - see comparison.h.
+ */
+#include "trace/comparison.h"
+
+#include <stdlib.h>
+
+/* Recorded waits include rounding and the API server's delays, which no rerun shows. */
+enum { TRIVIAL_MS = 60000, TRIVIAL_PERCENT = 2 };
+
+/* Groups are numbered: all jobs, the sizes, the teams. */
+enum { FIRST_SIZE = 1, FIRST_TEAM = FIRST_SIZE + MST_TRACE_SIZES };
+
+static const struct mst_waits *waits_of(const struct mst_wait_summary *summary, uint32_t group)
+{
+    if (group >= FIRST_TEAM)
+        return &summary->teams[group - FIRST_TEAM];
+    return group ? &summary->sizes[group - FIRST_SIZE] : &summary->all;
+}
+
+/* The range of the group's mean wait over a run and its reruns. */
+static int64_t range_ms(const struct mst_outcome *run, uint32_t group)
+{
+    int64_t least = waits_of(&run->waits, group)->mean_ms, most = least;
+    MST_EACH_ITEM (rerun, run->reruns) {
+        least = MST_MIN(least, waits_of(rerun, group)->mean_ms);
+        most = MST_MAX(most, waits_of(rerun, group)->mean_ms);
+    }
+    return most - least;
+}
+
+/* The waits in `run` of the jobs that also started in `other`. */
+static struct mst_wait_summary shared_waits(const struct mst_trace *trace,
+                                            const struct mst_outcome *run,
+                                            const struct mst_outcome *other,
+                                            struct mst_arena *arena)
+{
+    struct mst_wait_summary summary;
+    int64_t *waits_ms = mst_calloc(trace->jobs.n, sizeof(*waits_ms));
+    for (uint32_t i = 0; i < trace->jobs.n; i++)
+        waits_ms[i] = other->waits_ms[i] < 0 ? -1 : run->waits_ms[i];
+    mst_waits_summarise(trace, waits_ms, arena, &summary);
+    mst_free(waits_ms);
+    return summary;
+}
+
+static struct mst_wait_change change_of(const struct mst_comparison *c,
+                                        const struct mst_wait_summary shared[2], uint32_t group)
+{
+    /* A history cannot be run again, so it is taken to vary as much as its replay. */
+    const struct mst_outcome *like_before = c->before->reruns.n ? c->before : c->after;
+    struct mst_wait_change change = {
+        .jobs = waits_of(&shared[0], group)->started,
+        .before_ms = waits_of(&shared[0], group)->mean_ms,
+        .after_ms = waits_of(&shared[1], group)->mean_ms,
+        .chance_ms = range_ms(like_before, group) + range_ms(c->after, group),
+    };
+    const int64_t gap_ms = llabs(change.after_ms - change.before_ms);
+    const bool trivial = gap_ms < TRIVIAL_MS || gap_ms < change.before_ms / 100 * TRIVIAL_PERCENT;
+    if (!trivial && gap_ms > change.chance_ms)
+        change.trend = change.after_ms < change.before_ms ? MST_WAITS_LESS : MST_WAITS_LONGER;
+    return change;
+}
+
+struct mst_comparison mst_comparison_of(const struct mst_trace *trace,
+                                        const struct mst_outcome *before,
+                                        const struct mst_outcome *after, struct mst_arena *arena)
+{
+    const struct mst_wait_summary shared[] = { shared_waits(trace, before, after, arena),
+                                               shared_waits(trace, after, before, arena) };
+    struct mst_comparison c = { .before = before, .after = after };
+    c.all = change_of(&c, shared, 0);
+    for (uint32_t i = 0; i < MST_TRACE_SIZES; i++)
+        c.sizes[i] = change_of(&c, shared, FIRST_SIZE + i);
+    c.teams = MST_NEW_N(arena, struct mst_wait_change, trace->teams.list.n);
+    for (uint32_t i = 0; i < trace->teams.list.n; i++)
+        c.teams[i] = change_of(&c, shared, FIRST_TEAM + i);
+    return c;
+}
