@@ -17,7 +17,7 @@ def line():
         job("lab/a", 5 * HOUR, on=[0], deadline=6 * HOUR),
         job("lab/b", 4 * HOUR, on=[1], deadline=6 * HOUR),
         *(job(f"lab/w{i}", (30 - i) * MINUTE, deadline=6 * HOUR) for i in range(4)),
-        job("lab/last", 10 * MINUTE, deadline=HOUR),
+        job("lab/last", 10 * MINUTE, deadline=6 * HOUR),
     ]
 
 
@@ -50,7 +50,7 @@ class Order(unittest.TestCase):
         assert "the jobs ahead of it would get that first" in c.explain("lab/last", "-o", "wide")
 
     def test_new_job_is_last_in_line(self):
-        assert Cluster(*line(), written("lab/new")).waits()[-1] == ("new", 840)
+        assert Cluster(*line(), written("lab/new", 6 * HOUR)).waits()[-1] == ("new", 840)
         pod = timeline.pod("lab/bare", deadline=HOUR, schedulerName="muster")
         assert Cluster(*line(), [pod]).waits()[-1] == ("bare", 840)
 
