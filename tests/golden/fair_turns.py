@@ -3,10 +3,11 @@
 import copy
 import json
 import random
+import subprocess
 import re
 from pathlib import Path
 
-from builders import GPU, muster
+from builders import GPU, MUSTER, muster
 from resume import ask, dump, exact, forecast
 from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, service, team
 
@@ -190,6 +191,16 @@ class Users(Case):
             self.expect(run, big=[2 * HOUR], small=[3 * HOUR])
             for now in 1800, HOUR + 600:
                 assert forecast(dump(run, now)) == {"big": 2 * HOUR, "small": 3 * HOUR}, (limit, now)
+
+    def test_a_replay_of_the_log_has_the_same_turns(self):
+        sweep = [of("ana", job(f"a/w{i}", at=i, run=5 * HOUR + i)) for i in range(6)]
+        Run(nodes(2), sweep, of("bo", job("a/own", at=60, run=HOUR)), teams=self.TEAM)
+        words = [MUSTER, "simulate", "-f", "in.yaml", "--config", "config.yaml", "-v", "2"]
+        Path("log").write_text(subprocess.run(words, capture_output=True, text=True, check=True).stderr)
+        Path("queues.yaml").write_text(json.dumps(self.TEAM))
+        got = json.loads(muster("simulate", "--trace", "log", "--nodes", f"2:cpu=9,{GPU}=8", "--queues", "queues.yaml",
+                                "-o", "json"))
+        assert abs(got["runs"][0]["waits"]["all"]["meanSeconds"] - got["recordedWaits"]["all"]["meanSeconds"]) < 5, got
 
     def test_a_sweep_of_gangs_lets_a_colleague_in(self):
         sweep = [job(f"a/w{i}", 2, at=i, **exact(HOUR + 60 * i)) for i in range(20)]

@@ -75,6 +75,21 @@ class Warnings(unittest.TestCase):
         self.assertRegex(verdict(text.replace("Eligible", "Other"))[0], "^Warning: .*dependencies.*export Eligible")
         self.assertIn("Submit,Eligible,Start", muster("JobID|Elapsed|AllocTRES\n1|01:00:00|cpu=1\n").stderr)
 
+    def test_shared_gpus_and_rows_of_totals_get_a_note(self) -> None:
+        for share in "shard", "mps":
+            text = f"JobID|Submit|Elapsed|AllocTRES\n1|{T}|01:00:00|cpu=8,gres/{share}=2,node=1\n"
+            self.assertIn("shares of a GPU", muster(text).stdout)
+        self.assertIn("row of totals", muster("job,submit,duration,gpus\na,5,60,1\nTotal,5,60,1\n").stdout)
+
+    def test_a_gain_over_objects_may_come_from_deleted_pods(self) -> None:
+        def history(start: str) -> str:
+            end = {"name": "c", "state": {"terminated": {"finishedAt": "2026-03-02T09:00:00Z"}}}
+            return json.dumps({"apiVersion": "v1", "kind": "Pod", "spec": {"containers": [{"name": "c"}]},
+                               "metadata": {"name": "p", "creationTimestamp": "2026-03-02T00:00:00Z"},
+                               "status": {"phase": "Succeeded", "startTime": start, "containerStatuses": [end]}})
+        self.assertIn("evicted or deleted", report(history("2026-03-02T05:00:00Z"))["warnings"][0])
+        self.assertEqual(report(history("2026-03-02T00:00:00Z"))["warnings"], [])
+
     def test_slurm_without_gpus(self) -> None:
         warning, = report(f"JobID|Submit|Elapsed|AllocTRES\n1|{T}|01:00:00|cpu=8,node=1\n")["warnings"]
         self.assertIn("AccountingStorageTRES", warning)

@@ -51,8 +51,7 @@ struct mst_starts_options {
     const struct mst_run_options *like; /* for the scenario, configuration and ties */
     int64_t until_ns; /* how far to look, whatever it costs; MST_NEVER: as the budget allows */
     uint32_t effort;  /* The budget is so many times that of a command that only adds times. */
-    int64_t
-        *work; /* If set, a budget that several runs draw on, and that until_ns does not lift. */
+    int64_t *work;    /* If set, a budget of several runs, which until_ns does not lift. */
 };
 
 struct mst_starts;

@@ -90,6 +90,7 @@ static bool read_event(struct mst_parts *all, const struct mst_log_entry *entry,
     part->owner = mst_str_of(slash + 1);
     part->owner_uid = uid.n ? mst_hash(uid.p, uid.n) : 0;
     part->queue = text_of(all, entry, "team");
+    part->user = text_of(all, entry, "user");
     part->priority = number_of(entry, "priority", 0) > MST_USER_PRIORITY_MAX
                          ? MST_STR("1000000000")
                          : text_of(all, entry, "priority");

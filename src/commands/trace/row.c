@@ -74,14 +74,21 @@ static void assume(struct row *row, const char *text)
 
 /* ---- rows that are no jobs ---- */
 
-static bool is_total(const struct row *row)
+/* Returns the column of the row's first text if that says "total", else UINT32_MAX. */
+static uint32_t total_column(const struct row *row)
 {
     const struct mst_csv *csv = &row->r->csv;
     uint32_t i = 0;
     while (i + 1 < csv->cells.n && !csv->cells.v[i].text.n)
         i++;
-    return mst_trace_word_in(csv->cells.v[i].text, "total|totals|total:|sum|grand total") &&
-           (!has(row, F_SUBMIT) || i == row->r->sources[F_SUBMIT].column);
+    const struct mst_str first = csv->cells.v[i].text;
+    return mst_trace_word_in(first, "total|totals|total:|sum|grand total") ? i : UINT32_MAX;
+}
+
+static bool is_total(const struct row *row)
+{
+    const uint32_t i = total_column(row);
+    return i != UINT32_MAX && (!has(row, F_SUBMIT) || i == row->r->sources[F_SUBMIT].column);
 }
 
 /* Older versions of Slurm give a job that is cancelled while it waits that time as its start. */
@@ -280,6 +287,8 @@ static void read_tres(struct row *row, mst_trace_field field)
             check(row, field, mst_trace_amount(value, &notation, MST_UNITS_NONE, 0, &amount));
         else if (mst_trace_word_in(name, "node|4"))
             row->job.pods = read_count(row, field, value);
+        else if (mst_trace_word_in(name, "gres/shard|gres/mps"))
+            assume(row, "shares of a GPU (shard or mps), replayed without them");
         if (amount && !by_id) {
             row->several_models = row->model.n > 0;
             row->model = (struct mst_str){ name.p + strlen(TYPED_GPU), name.n - strlen(TYPED_GPU) };
@@ -421,6 +430,8 @@ void mst_trace_row_read(struct mst_trace_reader *r)
     if (!row.job.amounts[MST_TRACE_GPUS] && !row.job.amounts[MST_TRACE_CPU] &&
         !row.job.amounts[MST_TRACE_MEMORY])
         assume(&row, "the job requests nothing");
+    if (total_column(&row) != UINT32_MAX)
+        assume(&row, "named like a row of totals, but replayed as a job; remove it if it is none");
     row.job.team = intern(&row, &trace->teams, F_TEAM, cell(&row, F_TEAM));
     if (cell(&row, F_USER).n)
         row.job.user = 1 + intern(&row, &trace->users, F_USER, cell(&row, F_USER));

@@ -16,8 +16,8 @@ struct mst_trace_report {
     /* One for each run but those of a sizing: the first with the history, others with the first. */
     const struct mst_comparison *comparisons;
     uint32_t comparison_count;
-    uint32_t without_gpus,
-        left_out;                /* jobs of the file; either all of those are left out or none */
+    uint32_t without_gpus;       /* jobs of the file */
+    uint32_t left_out;           /* all of those, or none */
     const struct mst_goal *goal; /* may be NULL */
     bool wide;                   /* all teams, and all listed jobs that never fit */
 };

@@ -32,6 +32,10 @@ void mst_verdict_warn(struct mst_trace_view *view, const struct mst_trace_report
     if (report->trace->lacks_eligible && report->recorded.waits.all.longest_ms)
         WARN(view, "the recorded waits include dependencies and holds, which favours the replay; "
                    "export Eligible too");
+    if (report->trace->format == MST_TRACE_OBJECTS && report->comparison_count &&
+        report->comparisons[0].all.trend == MST_WAITS_LESS)
+        WARN(view, "the objects lack any pods that were evicted or deleted, which favours the "
+                   "replay; Prometheus and muster's log have them");
     if (report->trace->lacks_gres)
         WARN(view, "no job has GPUs; AllocTRES lists them only if AccountingStorageTRES in "
                    "slurm.conf has gres/gpu");

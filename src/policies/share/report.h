@@ -67,6 +67,8 @@ static inline bool mst_share_concerns(const struct mst_share_report *report,
 uint32_t mst_share_leaf_of(struct mst_engine *engine, struct mst_ref entity);
 /* Returns the name of that leaf, or an absent span. */
 struct mst_str mst_share_leaf_name(struct mst_engine *engine, struct mst_ref entity);
+/* Returns the user that the pod's label names, or an empty span. Without queues there is none. */
+struct mst_str mst_share_labelled_user(const struct mst_engine *engine, uint32_t pod);
 
 /* A job's place among the waiting jobs of its leaf. Gated, held and exempt jobs have none. */
 struct mst_share_position {
