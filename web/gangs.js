@@ -30,7 +30,9 @@ function formatStart(gang, model) {
   const start = isPending(gang) && expectedStartOf(model, gang);
   if (!start) return undefined;
   const left = Date.parse(start) - model.now;
-  return left >= 2000 ? `in ${formatDuration(left)}` : "now";
+  if (left < 2000) return "now";
+  const unit = left < 120000 ? 1000 : 60000; // as the commands round it
+  return `in ${formatDuration(Math.round(left / unit) * unit)}`;
 }
 
 /** The trees in which a gang matches the search and the namespace. @param {Gang[]} gangs */
@@ -67,12 +69,17 @@ function causeParts({ summary, text, forecast, stored }) {
   return [plain, ...(stored ? details.reverse() : details)];
 }
 
+/** For stored pods, `text` ends with their scheduler's long message. @param {Cause} cause */
+function clearestWording({ layer, summary, text, forecast, stored }) {
+  if (!stored) return text;
+  return layer === "placement" ? forecast ?? summary : summary;
+}
+
 /** The table has one wording of the cause; selecting the job shows the others. @param {Gang} gang */
 function causeCell(gang) {
   const text = gang.cause?.text ?? (isPending(gang) || isUnhealthy(gang) || gang.state === "Restarting" ? gang.message : undefined);
   if (!text) return undefined;
-  const shown = gang.cause?.summary && !text.startsWith(gang.cause.summary) ? gang.cause.summary : text;
-  return Object.assign(el("div", "reason", shown), { title: text });
+  return Object.assign(el("div", "reason", gang.cause ? clearestWording(gang.cause) : text), { title: text });
 }
 
 /** @param {Domains} domains */

@@ -144,7 +144,7 @@ function show(model) {
   byId("notes").hidden = !notes;
   update(byId("notes-text"), [new Text(notes)]);
   byId("clock").hidden = byId("history").hidden = byId("sizes").hidden = !hasTimeline(model);
-  byId("colour-menu").hidden = hasTimeline(model);
+  byId("colour-menu").hidden = !model.jobList;
   byId("main").hidden = false;
   const namespaces = [...new Set(view.gangs.map(({ namespace }) => namespace))].sort(compareNames);
   setOptions("namespace", ["", ...namespaces], "", "All namespaces");

@@ -49,7 +49,7 @@
  * }} Job A row of `muster jobs -o json`.
  *
  * @typedef {object} Model
- * @property {{items: Job[]}} jobList
+ * @property {{items: Job[]}} [jobList] absent in a simulation
  * @property {"cluster" | "files" | "simulation"} mode
  * @property {string[]} sources
  * @property {string} notes
@@ -184,7 +184,7 @@ function completeGang(gang, model) {
 /** Adds the running pods without a group: to the row of their job, or as a row of their own. @param {Gang[]} gangs @param {Model} model */
 function addRunningPods(gangs, model) {
   const rows = groupBy(gangs, ({ namespace, label }) => `${namespace}/${label.split("+")[0]}`);
-  for (const job of model.jobList.items) {
+  for (const job of model.jobList?.items ?? []) {
     const own = rows.get(`${job.namespace}/${job.job}`) ?? [];
     const running = job.pods - job.waitingPods;
     for (const gang of own) gang.job = job;
@@ -200,6 +200,11 @@ function addRunningPods(gangs, model) {
       members: running, bound: running, priority: job.priority, nodes: job.nodes, depth: 0, tracks: [], spans: [], size: 0,
     });
   }
+}
+
+/** A finished job may leave its generated group behind. @param {Gang} gang */
+function isLeftOver({ label, name, job, members, cause }) {
+  return label !== name && !job && !members && !cause;
 }
 
 /** Joins status and tracks. @param {Model} model */
@@ -231,9 +236,12 @@ function collectGangs(model) {
 
 /** Unhealthy trees first, then pending ones by wait, priority and size. @param {Model} model */
 function gangsOf(model) {
-  const gangs = collectGangs(model);
+  let gangs = collectGangs(model);
   for (const gang of gangs) completeGang(gang, model);
-  if (model.mode !== "simulation") addRunningPods(gangs, model);
+  if (model.jobList) {
+    addRunningPods(gangs, model);
+    gangs = gangs.filter((gang) => !isLeftOver(gang));
+  }
   /** @param {Gang} gang */
   const rank = (gang) => (isUnhealthy(gang) ? 0 : isPending(gang) ? 1 : gang.cause ? 2 : gang.members ? 3 : 4);
   gangs.sort((a, b) => rank(a) - rank(b) || (b.wait ?? 0) - (a.wait ?? 0) ||

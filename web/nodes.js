@@ -133,7 +133,7 @@ function teamOf({ team, namespace }) {
 
 /** The team that uses most of each node's GPUs, by the node's name. @param {Model} model */
 function teamsByNode(model) {
-  const uses = model.jobList.items.flatMap((job) => job.nodes.map((node) => ({ node, job })));
+  const uses = (model.jobList?.items ?? []).flatMap((job) => job.nodes.map((node) => ({ node, job })));
   return new Map([...groupBy(uses, ({ node }) => node)].map(([node, own]) => {
     const sums = [...groupBy(own, ({ job }) => teamOf(job))].map(([team, parts]) =>
       ({ team, gpus: parts.reduce((sum, { job }) => sum + job.gpusInUse / job.nodes.length, 0) }));

@@ -4,7 +4,7 @@ _muster() {
     local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD-1]}
     local command=${COMP_WORDS[1]} words
     if [ "$COMP_CWORD" -eq 1 ]; then
-        COMPREPLY=($(compgen -W "scheduler simulate explain forecast doctor status top ui snapshot preflight config version completion help" -- "$cur"))
+        COMPREPLY=($(compgen -W "scheduler simulate jobs explain forecast doctor status top ui snapshot preflight config version completion help" -- "$cur"))
         return
     fi
     case $command:$prev in
@@ -320,6 +320,82 @@ _muster() {
         COMPREPLY=($(compgen -W "day-first month-first decimal-point decimal-comma" -- "$cur"))
         return
         ;;
+    jobs:--namespace | jobs:-n)
+        COMPREPLY=()
+        return
+        ;;
+    jobs:--team)
+        COMPREPLY=()
+        return
+        ;;
+    jobs:--user | jobs:-u)
+        COMPREPLY=()
+        return
+        ;;
+    jobs:--interval)
+        COMPREPLY=()
+        return
+        ;;
+    jobs:--output | jobs:-o)
+        COMPREPLY=($(compgen -W "table wide json" -- "$cur"))
+        return
+        ;;
+    jobs:--filename | jobs:-f)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    jobs:--nodes)
+        COMPREPLY=()
+        return
+        ;;
+    jobs:--kubeconfig)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    jobs:--context)
+        COMPREPLY=()
+        return
+        ;;
+    jobs:--queues)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    jobs:--scheduler-namespace)
+        COMPREPLY=()
+        return
+        ;;
+    jobs:--pool-label)
+        COMPREPLY=()
+        return
+        ;;
+    jobs:--reclaim)
+        COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
+        return
+        ;;
+    jobs:--config)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    jobs:--profile)
+        COMPREPLY=($(compgen -W "muster upstream" -- "$cur"))
+        return
+        ;;
+    jobs:--feature-gates)
+        COMPREPLY=()
+        return
+        ;;
+    jobs:--seed)
+        COMPREPLY=()
+        return
+        ;;
+    jobs:--verbosity | jobs:-v)
+        COMPREPLY=()
+        return
+        ;;
+    jobs:--log-format)
+        COMPREPLY=($(compgen -W "text json" -- "$cur"))
+        return
+        ;;
     explain:--filename | explain:-f)
         COMPREPLY=($(compgen -f -- "$cur"))
         return
@@ -448,6 +524,10 @@ _muster() {
         COMPREPLY=()
         return
         ;;
+    forecast:--interval)
+        COMPREPLY=()
+        return
+        ;;
     forecast:--output | forecast:-o)
         COMPREPLY=($(compgen -W "table wide json" -- "$cur"))
         return
@@ -554,6 +634,10 @@ _muster() {
         ;;
     status:--config)
         COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    status:--interval)
+        COMPREPLY=()
         return
         ;;
     status:--output | status:-o)
@@ -740,18 +824,19 @@ _muster() {
     case $command in
     scheduler) words="--config --write-config-to --kubeconfig --master --profile --dry-run --record --seed --feature-gates --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-skip-lookup --authentication-tolerate-lookup-failure --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --v -v --logging-format --kube-api-content-type --profiling --contention-profiling --vmodule --log-flush-frequency --http2-max-streams-per-connection --disable-http2-serving --permit-port-sharing --permit-address-sharing --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version --help" ;;
     simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --timing --record --replay --trace --size-for --compare --reruns --all-jobs --movable --move-cost --trace-column --trace-format --help" ;;
+    jobs) words="--namespace -n --all-namespaces -A --team --user -u --watch -w --interval --output -o --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --help" ;;
     explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --all-remedies --output -o --help" ;;
-    forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --output -o --help" ;;
+    forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --publish --watch -w --interval --output -o --help" ;;
     doctor) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --all-remedies --output -o --help" ;;
-    status) words="--namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o --help" ;;
-    top) words="--by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o nodes groups namespaces queues --help" ;;
+    status) words="--namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --watch -w --interval --output -o --help" ;;
+    top) words="--by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o nodes groups namespaces queues jobs --help" ;;
     ui) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --help" ;;
     snapshot) words="--kubeconfig --context --output -o --redact --no-messages --help" ;;
     preflight) words="--to --scheduler-name --identity --filename -f --kubeconfig --context --output -o --help" ;;
     config) words="--config --profile --feature-gates --output -o check show --help" ;;
     version) words="--help" ;;
     completion) words="bash zsh --help" ;;
-    help) words="scheduler simulate explain forecast doctor status top ui snapshot preflight config version completion help --help" ;;
+    help) words="scheduler simulate jobs explain forecast doctor status top ui snapshot preflight config version completion help --help" ;;
     esac
     COMPREPLY=($(compgen -W "$words" -- "$cur"))
 }

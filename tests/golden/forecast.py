@@ -51,7 +51,7 @@ class Order(unittest.TestCase):
 
     def test_new_job_is_last_in_line(self):
         assert Cluster(*line(), written("lab/new", 6 * HOUR)).waits()[-1] == ("new", 840)
-        pod = timeline.pod("lab/bare", deadline=HOUR, schedulerName="muster")
+        pod = timeline.pod("lab/bare", deadline=6 * HOUR, schedulerName="muster")
         assert Cluster(*line(), [pod]).waits()[-1] == ("bare", 840)
 
     def test_later_arrivals_do_not_come(self):
@@ -73,7 +73,7 @@ class Order(unittest.TestCase):
         assert c.forecast("--until", "200h")["stoppedAt"] == date(200 * HOUR)
 
     def test_namespace_is_a_filter_only(self):
-        c = Cluster(*line(), job("other/x", 0, deadline=HOUR))
+        c = Cluster(*line(), job("other/x", 0, deadline=6 * HOUR))
         assert c.waits("-n", "other") == [("x", 840)]
 
     def test_running_job_goes_on_with_its_other_completions(self):

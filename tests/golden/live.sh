@@ -151,7 +151,8 @@ expect 3 'may not list podgroups.scheduling.k8s.io' status -A -f "$work/guest.js
 
 # What goes wrong is said with what helps.
 expect 1 'list nodes: 403 Forbidden: nodes is forbidden: User "bob" cannot list it; grant access with' \
-    status --context denied
+    top --context denied
+expect 0 "you may not list the cluster's nodes" status --context denied
 expect 1 'is this a Kubernetes API server?' top --context html
 expect 1 'http://127.0.0.1:1: list ' snapshot --context gone
 expect 2 'no context "nope"' status --context nope

@@ -29,7 +29,7 @@ expect 3 'Job default/w: 3 pods, 3 pending' explain -f in.yaml --nodes 2:cpu=1 j
 expect 0 '3 schedulable' explain -f in.yaml --nodes 3:cpu=1 jobs.batch/default/w
 expect 0 'w-2-' explain -f in.yaml --nodes 3:cpu=1 job/w --scores
 expect 2 'no Job "x"' explain -f in.yaml --nodes 3:cpu=1 job/x
-expect 2 'invalid argument' explain -f in.yaml job
+expect 2 'no job "job" runs or waits' explain -f in.yaml job
 expect 3 'job/w' status -f in.yaml
 expect 0 'job/w' top groups -f in.yaml
 round_trip 3

@@ -245,9 +245,12 @@ test("a busy cluster at 1440 by 900", async (t) => {
     assert.match(row("pod/z-0").Cause, /nvidia.com\/gpu/);
   });
   await t.test("a stored pod is pending for its scheduler's reason, and what muster would do is marked", async () => {
-    assert.deepEqual([row("pod/refused-0").State, row("pod/refused-0").Bound], ["Unschedulable", "0/1"]);
-    assert.deepEqual(await texts(page, "#rows tr:has-text('refused') :is(.reason, .forecast)"),
-      ["Forecast muster would schedule it now", `other reports: ${MARKUP}`]);
+    assert.deepEqual([row("pod/refused-0").State, row("pod/refused-0").Bound], ["Waiting", "0/1"]);
+    assert.equal(row("pod/refused-0").Cause, "fits, but its scheduler has not bound it");
+    await pick(page, "pod/refused-0");
+    await see(page, "#detail .forecast", "muster would schedule it now");
+    assert.deepEqual(await texts(page, "#detail .reason"), [`other reports: ${MARKUP}`]);
+    await page.keyboard.press("Escape");
   });
   await t.test("namespaces have totals", async () => {
     assert.deepEqual((await rowsOf(page, "#team-columns", "#teams")).slice(0, 2), [
@@ -292,6 +295,19 @@ function markedCluster(size, idle = 0) {
   return { url, path: manifest(items) };
 }
 
+test("running pods without a group are jobs, and nodes can have their team's colour", async (t) => {
+  const lone = (name, namespace, nodeName) => gang(name, 1, { namespace, spec: { schedulingGroup: undefined, nodeName } })[1];
+  const path = manifest(["a", "b", "c", "d"].map(node), lone("x", "red", "a"), lone("y", "red", "b"), lone("z", "blue", "c"));
+  const page = await open(t, (await serve(t, "-f", path)).url);
+  assert.deepEqual((await rowsOf(page, "#columns", "#rows")).map(({ Job, State, GPUs }) => [Job, State, GPUs]),
+    ["x", "y", "z"].map((name) => [`pod/${name}-0`, "Running", "8"]));
+  await see(page, "#summary div", "Jobs3");
+  await page.selectOption("#colour", "team");
+  const [a, b, c, d] = await page.locator("#map i").evaluateAll((all) => all.map(({ style }) => style.backgroundColor));
+  assert.deepEqual([a === b, a === c, d], [true, false, ""]);
+  assert.deepEqual(await texts(page, "#team-legend span"), [" blue", " red"]);
+});
+
 test("the map says why nodes are empty, and for whom", async (t) => {
   const { url, path } = markedCluster(7);
   const live = await open(t, (await serve(t, "-f", path)).url);
@@ -299,7 +315,7 @@ test("the map says why nodes are empty, and for whom", async (t) => {
   for (const page of [live, simulated]) {
     const cells = page.locator("#map i");
     assert.deepEqual(await cells.evaluateAll((all) => all.map(({ className }) => className)),
-      ["use0 lost", "use0 closing", "use4", "use0 held", "use4 reserved", "use0 reserved", "use0"]);
+      ["use0 lost", "use0 closing", "use4", "use0 held", "use4", "use0 reserved", "use0"]);
     for (const [i, note] of [[0, "7 stranded\n1 device lost"], [1, "8 closing for maintenance at 2026-06-01T02:00:00Z"],
       [3, "8 held for PodGroup default/broken (restart)"], [5, "8 reserved for PodGroup default/big"]]) {
       await cells.nth(i).hover();
@@ -336,8 +352,8 @@ test("the map fills its panel, and many namespaces hide nothing", async (t) => {
       return `${td.textContent}, ${range.getClientRects().length} line`;
     }), "default, 1 line");
     if (viewport.height > 1000) assert.equal(await inSight(page, "#queue-rows tr"), 2);
-    const parts = page.locator("#rows tr:has-text('big') .why > div > *");
-    assert.deepEqual(await parts.evaluateAll((all) => all.map(({ className }) => className)), ["plain", "forecast", "reason"]);
+    const parts = page.locator("#rows tr:has-text('big') .why div");
+    assert.deepEqual(await parts.evaluateAll((all) => all.map(({ className }) => className)), ["reason"]);
     assert.ok((await texts(page, "#causes td")).includes(await parts.first().textContent()));
   }
 });
@@ -384,7 +400,7 @@ test("a report shows health and the wait so far", async (t) => {
   const page = await open(t, report("-f", manifest(node("a"), node("b"), broken, next), "--until", "20m"));
   const [first, second] = await texts(page, "#rows tr");
   assert.match(first, /^broken.*Broken.*1\/1/);
-  assert.match(second, /^next.*2m18mnot enough nvidia.com\/gpu1 of 2 required pods fit/);
+  assert.match(second, /^next.*2m18m1 of 2 required pods fit/);
 });
 
 test("markup in an annotation and a message stays text", async (t) => {
@@ -533,7 +549,7 @@ test("a real API server: empty, then updated, lost and back", async (t) => {
   const ui = await serve(t, ...kubeconfig);
   const page = await open(t, ui.url);
   await see(page, "#map", "No nodes");
-  await see(page, "#count", "No gangs");
+  await see(page, "#count", "No jobs");
   await screenshot(page, "empty");
 
   create(node("a"), node("b"), gang("old", 1, { spec: { nodeName: "a" } }), gang("train", 2));

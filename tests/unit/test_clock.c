@@ -55,7 +55,7 @@ static void test_duration_parse_refused(struct mst_test *t)
         { "", "not a duration" },
         { "+", "not a duration" },
         { "5", "missing unit" },
-        { "5d", "unknown unit" },
+        { "5w", "unknown unit" },
         { "1h30", "missing unit" },
         { "s", "not a duration" },
         { ".s", "not a duration" },

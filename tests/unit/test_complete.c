@@ -16,7 +16,7 @@ static void test_complete(struct mst_test *t)
         { { "status", "-o", "" }, 3, "table\nwide\njson\nyaml\n:4\n" },
         { { "status", "--output", "j" }, 3, "json\n:4\n" },
         { { "status", "-n", "" }, 3, ":4\n" },
-        { { "top", "" }, 2, "nodes\ngroups\nnamespaces\nqueues\n:4\n" },
+        { { "top", "" }, 2, "nodes\ngroups\nnamespaces\nqueues\njobs\n:4\n" },
         { { "top", "groups", "--sort" }, 3, "--sort-by\n:4\n" },
         { { "explain", "-f", "" }, 3, ":0\n" },
         { { "nothing", "" }, 2, ":4\n" },

@@ -335,12 +335,12 @@ static void test_a_volcano_profile_can_refuse_the_marker(struct mst_test *t)
 static void test_a_standby_keeps_no_events(struct mst_test *t)
 {
     struct host *h = foreign_cluster_with(9, "");
-    foreign_pods(h, "ab", "annotations: {scheduling.muster/max-runtime: 1d}", "");
+    foreign_pods(h, "ab", "annotations: {scheduling.muster/max-runtime: 1w}", "");
     foreign_pods(h, "c", LABELS(2) ", annotations: {scheduling.muster/release-broken-after: x}",
                  "");
     host_apply(h,
                "{apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, spec: {schedulingPolicy: "
-               "{basic: {}}}, metadata: {name: g, annotations: {scheduling.muster/max-runtime: 1d, "
+               "{basic: {}}}, metadata: {name: g, annotations: {scheduling.muster/max-runtime: 1w, "
                "scheduling.muster/release-broken-after: x}}}");
     host_remove(h, MST_KIND_POD, "a");
     t_ok(t, !mst_engine_has_left(h->engine));

@@ -109,6 +109,7 @@ static void put_subject(const struct notice *notice, struct mst_json_writer *w)
 
 static void event_json(const struct notice *notice, int64_t now_s, struct mst_buf *out)
 {
+    const char *reason = MST_REASON_EXPECTED_START;
     struct mst_json_writer w = { .out = out };
     MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_buf) now = { 0 };
@@ -122,7 +123,7 @@ static void event_json(const struct notice *notice, int64_t now_s, struct mst_bu
     mst_jw_object_end(&w);
     put_subject(notice, &w);
     mst_jw_put_text(&w, "type", "Normal");
-    mst_jw_put_text(&w, "reason", MST_REASON_EXPECTED_START);
+    mst_jw_put_text(&w, "reason", reason);
     mst_jw_put_str(&w, "message", mst_prospect_message(&notice->row->prospect, &arena));
     mst_jw_put_object(&w, "source");
     mst_jw_put_text(&w, "component", REPORTER);

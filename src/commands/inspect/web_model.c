@@ -285,7 +285,8 @@ void mst_web_model_json(const struct mst_web_model *m, struct mst_buf *out)
     nodes_json(m, &w);
     resources_json(m->history, &w);
     status_json(m, diagnosis, &w);
-    job_list_json(diagnosis, &w);
+    if (m->mode != MST_WEB_SIMULATION)
+        job_list_json(diagnosis, &w);
     tracks_json(m, &w);
     mst_web_pending_json(m, diagnosis, &w);
     mst_jw_object_end(&w);
