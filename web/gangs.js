@@ -41,7 +41,7 @@ function filterGangs(gangs) {
   const words = control("search").value.toLowerCase().split(/\s+/).filter(Boolean);
   /** @param {Gang} gang */
   const matches = (gang) => {
-    const text = [`${gang.namespace}/${gang.name}`, gang.label, stateName(gang), gang.health, gang.job?.team, gang.job?.user,
+    const text = [`${gang.namespace}/${gang.name}`, gang.label, stateName(gang), gang.health, gang.listed?.team, gang.listed?.user,
       isPending(gang) ? `pending ${gang.cause?.summary ?? ""} ${gang.cause?.text ?? gang.message ?? ""}` : ""].join(" ").toLowerCase();
     return (!namespace || gang.namespace === namespace) && words.every((word) =>
       text.includes(word) || gang.nodes?.includes(word) || gang.tracks.some(({ phases }) => phases.some(({ nodes }) => nodes.includes(word))));
@@ -106,7 +106,7 @@ function columnsOf(model) {
   return [
     { title: "Job", className: "name", cell: nameButton },
     { title: "Namespace", className: "namespace wide", cell: ({ namespace }) => namespace },
-    { title: "User", className: "wide", cell: ({ job, namespace }) => (job?.user === namespace ? undefined : job?.user) },
+    { title: "User", className: "wide", cell: ({ listed, namespace }) => (listed?.user === namespace ? undefined : listed?.user) },
     { title: hasTimeline(model) ? "State at the end" : "State", className: "", cell: stateLabel },
     { title: "Health", className: "wide",
       cell: ({ health, state }) => (health === "Running" || health === state ? undefined : health) },

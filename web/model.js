@@ -74,7 +74,7 @@
  * @typedef {{from: number, to: number, running: boolean}} Span
  * @typedef {Status & {
  *   id: string, kind: string, label: string, rootId: string, depth: number, tracks: Track[], spans: Span[],
- *   size: number, wait?: number, cause?: Cause, requests?: Amounts, job?: Job,
+ *   size: number, wait?: number, cause?: Cause, requests?: Amounts, listed?: Job,
  * }} Gang A row of the table: a group, a tree, or an entry of `ungrouped`. `tracks` are those of all PodGroups in it.
  *
  * @typedef {object} View
@@ -109,7 +109,7 @@ function amountOf(amounts, resource) {
 
 /** @param {Gang} gang @param {string} resource */
 function requestOf(gang, resource) {
-  if (gang.job && !gang.job.grouped && gang.bound && unitName(resource) === "GPUs") return gang.job.gpus;
+  if (gang.listed && !gang.listed.grouped && gang.bound && unitName(resource) === "GPUs") return gang.listed.gpus;
   return gang.tracks.reduce((sum, { requests }) => sum + amountOf(requests, resource), amountOf(gang.requests, resource));
 }
 
@@ -187,7 +187,7 @@ function addRunningPods(gangs, model) {
   for (const job of model.jobList?.items ?? []) {
     const own = rows.get(`${job.namespace}/${job.job}`) ?? [];
     const running = job.pods - job.waitingPods;
-    for (const gang of own) gang.job = job;
+    for (const gang of own) gang.listed = job;
     if (job.grouped || (own.length && (!running || own.some(({ bound }) => bound)))) continue;
     if (own.length) {
       Object.assign(own[0], { state: job.state, bound: running, members: own[0].members + running, nodes: job.nodes });
@@ -196,15 +196,15 @@ function addRunningPods(gangs, model) {
     if (job.waitingPods) continue; // The row of equal pods stands for this one.
     const id = `Running/${job.namespace}/${job.job}`;
     gangs.push({
-      id, rootId: id, kind: "Running", namespace: job.namespace, name: job.name, label: job.job, state: job.state, job,
+      id, rootId: id, kind: "Running", namespace: job.namespace, name: job.name, label: job.job, state: job.state, listed: job,
       members: running, bound: running, priority: job.priority, nodes: job.nodes, depth: 0, tracks: [], spans: [], size: 0,
     });
   }
 }
 
 /** A finished job may leave its generated group behind. @param {Gang} gang */
-function isLeftOver({ label, name, job, members, cause }) {
-  return label !== name && !job && !members && !cause;
+function isLeftOver({ label, name, listed, members, cause }) {
+  return label !== name && !listed && !members && !cause;
 }
 
 /** Joins status and tracks. @param {Model} model */

@@ -6,6 +6,7 @@ import re
 import subprocess
 import time
 from datetime import datetime
+from pathlib import Path
 
 from harness import charts, procs
 from harness.env import CPU, NODES
@@ -35,6 +36,15 @@ def publish_once(env):
     done = subprocess.run(words, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, ""), done
     return {key: int(count) for key, count in re.findall(r"(\w+)=(\d+)", done.stdout)}
+
+
+def peak_memory(env, rounds):
+    with subprocess.Popen(forecast_command(env), stdout=subprocess.PIPE, text=True) as publisher:
+        try:
+            assert all(any("written=0" in line for line in publisher.stdout) for _ in range(rounds))
+            return re.search(r"VmHWM:\s*(.*)", Path(f"/proc/{publisher.pid}/status").read_text())[1]
+        finally:
+            publisher.terminate()
 
 
 class Researcher:
@@ -127,6 +137,7 @@ def researcher_events_are_bounded(env):
                       {"message": "place 999 of 999 in line: edited"})
         assert publish_once(env)["written"] == 1
         assert len(env.events("ExpectedStart")) == count
+        env.note(f"peak memory with {count} waiting jobs: {peak_memory(env, 3)}")
         env.plane.kubectl("-n", env.ns, "delete", "--raw", f"/api/v1/namespaces/{env.ns}/pods")
         rights = env.plane.kubectl("auth", "can-i", "--list", "--no-headers", f"--as={ACCOUNT}").splitlines()
         writes = [line.split()[0] for line in rights if re.search(r"create|update|patch|delete|\[\*\]$", line)]

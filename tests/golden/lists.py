@@ -22,7 +22,8 @@ MUSTER = os.environ["MUSTER"]
 ROOT = Path(__file__).resolve().parents[2]
 STRING = r'"(?:\\.|[^"\\\n])*"'
 DEFINE = re.compile(rf"^#define (\w+) +((?:{STRING}|[A-Z_ ])+)$", re.M)
-WRITERS = ("commands/cli/publish", "engine/", "policies/", "scheduling/", "state/", "objects/adapters/", "objects/teams/")
+WRITERS = ("engine/", "policies/", "scheduling/", "state/", "objects/adapters/", "objects/teams/",
+           "commands/cli/publish.c")
 MARKER_SOURCES = ("objects/adapters/", "formats/manifest/markers.c", "objects/api/redact.c", "objects/api/scale_down.h")
 checked: Counter[str] = Counter()
 faults: list[str] = []

@@ -295,9 +295,12 @@ function markedCluster(size, idle = 0) {
   return { url, path: manifest(items) };
 }
 
-test("running pods without a group are jobs, and nodes can have their team's colour", async (t) => {
+test("running pods without a group are jobs, a finished Job is none, and nodes can have their team's colour", async (t) => {
   const lone = (name, namespace, nodeName) => gang(name, 1, { namespace, spec: { schedulingGroup: undefined, nodeName } })[1];
-  const path = manifest(["a", "b", "c", "d"].map(node), lone("x", "red", "a"), lone("y", "red", "b"), lone("z", "blue", "c"));
+  const finished = job("done", 2, 8, { annotations: { "simulate.muster/run-for": "1m" } });
+  const past = muster("simulate", "-f", manifest(["a", "b", "c", "d"].map(node), finished), "-o", "json").stdout;
+  const { items } = JSON.parse(past.replaceAll("simulate.muster/", "past/"));
+  const path = manifest(items, lone("x", "red", "a"), lone("y", "red", "b"), lone("z", "blue", "c"));
   const page = await open(t, (await serve(t, "-f", path)).url);
   assert.deepEqual((await rowsOf(page, "#columns", "#rows")).map(({ Job, State, GPUs }) => [Job, State, GPUs]),
     ["x", "y", "z"].map((name) => [`pod/${name}-0`, "Running", "8"]));

@@ -231,6 +231,6 @@ void mst_job_row_explain(struct mst_job_list *list, const struct mst_job_row *ro
     out->situation.reporter = mst_sym_str(d->syms, pod->spec.scheduler_name);
     out->situation.reported = refusal_of(list, row);
     out->situation.start = expected_start(list, row);
-    out->situation.advice = MST_STR("remedies need a view of the whole cluster; ask an "
-                                    "administrator for the ClusterRole muster-reader");
+    out->situation.advice = MST_STR("unknown without a view of the whole cluster, which the "
+                                    "ClusterRole muster-reader gives");
 }
