@@ -28,21 +28,24 @@ markdown_extensions:
     # The anchors are the same as on GitHub.
     slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
 nav:
-- Guide:
+- First steps:
   - index.md
   - getting-started.md
   - how-muster-decides.md
+  - repository/examples/README.md
+- For users:
+  - guide/run-a-job.md
+  - guide/why-a-job-waits.md
+  - guide/serve-a-model.md
+  - guide/terms.md
+- For administrators:
   - guide/evaluate.md
   - guide/install.md
-  - guide/run-a-job.md
   - guide/teams.md
-  - guide/serve-a-model.md
   - guide/autoscaler.md
   - guide/operate.md
-  - guide/why-a-job-waits.md
   - guide/kueue.md
   - guide/switch.md
-  - repository/examples/README.md
 - Reference:
   - Lists: [arguments.md, labels.md, metrics.md, alerts.md, plugins.md]
   - Gangs: [inferred-gangs.md, operators.md, adapters.md, gang-health.md, restarts.md]
