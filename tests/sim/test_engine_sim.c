@@ -368,6 +368,7 @@ static void test_past_failures(struct mst_test *t)
         { 7026, NULL },     /* A holder's second plan gave up on what its first had found. */
         { 14585, NULL },    /* A plan was skipped although a holder replaced other pods. */
         { 14669, NULL },    /* A card counted as free for a placeholder, although a pod had it. */
+        { 1383, "queues" }, /* Each failure of a team's first pod woke that pod again. */
         { 3632, "queues" }, /* Two nominees took turns on one node. */
         { 7934, "queues" }, /* Past usage changed the order of teams before any deadline. */
         { 9436, "queues" }, /* A reservation took a nominee's remote device, and gave it back. */

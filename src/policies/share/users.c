@@ -59,6 +59,13 @@ static bool reserves(const struct mst_share *s, uint32_t slot)
     return mst_reservation_is_held(s->engine, mst_slot_entity(s, slot));
 }
 
+/* Such a pod would take all jobs of its user ahead, and each failure would reorder the line. */
+static bool is_sent_back(const struct mst_share *s, uint32_t slot)
+{
+    const struct mst_ref entity = mst_slot_entity(s, slot);
+    return !mst_ref_is_group(entity) && mst_queue_entity(s->engine->queue, entity).sent_back;
+}
+
 static bool is_first_holder(const struct mst_share *s, const struct mst_share_job *job)
 {
     struct mst_ref holder;
@@ -73,7 +80,8 @@ static bool is_first_holder(const struct mst_share *s, const struct mst_share_jo
 void mst_users_offer_turn(struct mst_share *s, uint32_t slot)
 {
     const struct mst_share_job *job = mst_pending_job(s, slot);
-    if (!job || !job->user || s->teams[job->leaf].users.front || !is_first_holder(s, job))
+    if (!job || !job->user || s->teams[job->leaf].users.front || !is_first_holder(s, job) ||
+        is_sent_back(s, slot))
         return;
     /* The next pod of a sweep would always have reserved the first room that becomes free. */
     const struct mst_ref entity = mst_slot_entity(s, slot);
@@ -246,7 +254,7 @@ void mst_users_poll(struct mst_share *s)
 {
     for (uint32_t i = s->engine->begun ? s->users.fronts.n : 0; i-- > 0;) {
         const uint32_t leaf = s->users.fronts.v[i], front = s->teams[leaf].users.front;
-        if (front && reserves(s, front - 1))
+        if (front && reserves(s, front - 1) && !is_sent_back(s, front - 1))
             continue;
         set_front(s, leaf, 0);
         s->users.fronts.v[i] = s->users.fronts.v[--s->users.fronts.n];

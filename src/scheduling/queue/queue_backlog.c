@@ -29,6 +29,7 @@ struct mst_queued_group mst_queue_entity(const struct mst_queue *queue, struct m
                                       .priority = e->priority,
                                       .tracked = e->tracked,
                                       .keeps_turn = e->keeps_turn,
+                                      .sent_back = e->attempts && !e->keeps_turn,
                                       .since_ns = e->since_ns,
                                       .since_serial = e->since_serial };
 }
