@@ -357,7 +357,7 @@ test("the map fills its panel, and many namespaces hide nothing", async (t) => {
     if (viewport.height > 1000) assert.equal(await inSight(page, "#queue-rows tr"), 2);
     const parts = page.locator("#rows tr:has-text('big') .why div");
     assert.deepEqual(await parts.evaluateAll((all) => all.map(({ className }) => className)), ["reason"]);
-    assert.ok((await texts(page, "#causes td")).includes(await parts.first().textContent()));
+    assert.match(await parts.textContent(), /^1 of 2 required pods fit/);
   }
 });
 
