@@ -364,6 +364,8 @@ static void test_past_failures(struct mst_test *t)
         uint64_t seed;
         const char *with;
     } seeds[] = {
+        { 2818, NULL },     /* The log gave all restored holds one made-up name. */
+        { 2829, NULL },     /* A replica that grew from one pod was released. */
         { 3526, NULL },     /* A terminating pod became a victim without a stamp on its node. */
         { 7026, NULL },     /* A holder's second plan gave up on what its first had found. */
         { 14585, NULL },    /* A plan was skipped although a holder replaced other pods. */

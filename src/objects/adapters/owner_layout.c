@@ -120,6 +120,12 @@ static mst_sym current_revision(struct mst_adapters *a, struct mst_known_owner *
     return owner->revision = revision;
 }
 
+/* Such a leader starts with all its followers, and has lost none if the replica grows later. */
+static bool is_lone_leader(const struct mst_known_owner *owner, const struct mst_layout *l)
+{
+    return owner->kind == MST_KIND_LEADER_WORKER_SET && l->parts.v[0].min == 1;
+}
+
 static void expect_followers(struct mst_adapters *a, struct mst_foreign_gang *gang,
                              struct mst_layout *l)
 {
@@ -329,7 +335,7 @@ void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
         l->parts.v[0].min = MST_MAX(rest, (int64_t)1);
     } else if (mst_owner_is_in_tree(owner, role))
         join_jobs(a, gang, role && role->waits ? role : NULL, l);
-    else if (exclusive || owner->leader_first)
+    else if (exclusive || owner->leader_first || is_lone_leader(owner, l))
         expect_followers(a, gang, l);
     else if (owner->late)
         mst_followers_lay_out_late(a, gang, l, mst_buf_span(&owner->templates), owner->late);

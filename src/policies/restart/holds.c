@@ -1,15 +1,11 @@
 /*
  * holds.c - the stand-ins of one gang, from a member's loss until its replacement has a node.
  */
-
-#include <stdio.h>
-
 #include "share/holds.h"
 
 #include "cluster/job_queue.h"
 #include "cluster/victims.h"
 #include "effects/effects.h"
-#include "effects/job_log.h"
 #include "health/health.h"
 #include "placement/placement.h"
 #include "restart/restart.h"
@@ -68,15 +64,7 @@ static struct mst_restart_hold *begin(struct mst_engine *engine, struct mst_rest
     engine->restarts->hold_at.v[stand_in.row] = gang->holds.n;
     if (!gang->holds.n)
         gang->end = MST_HOLD_WHOLE;
-    if (gang->log == MST_HOLD_LOG_NONE) {
-        gang->logged = mst_logged_job_new(engine, pod);
-        if (gang->logged && gang->service) { /* The pod's gang may have holds of its own. */
-            gang->logged->grouped = true;
-            snprintf(gang->logged->part, sizeof(gang->logged->part), "%.*s", MST_ARG(gang->name));
-        }
-        gang->logged_ns = engine->now_ns;
-        gang->log = MST_HOLD_LOG_PENDING;
-    }
+    mst_hold_log_begin(engine, gang, pod);
     mst_vec_push(&gang->holds, hold);
     part->count++;
     engine->cluster.restart_holds++;
@@ -552,50 +540,12 @@ bool mst_restart_unblock(struct mst_engine *engine, struct mst_restart_gang *gan
     return mst_stand_ins_make_way(engine, stand_ins_of(engine, gang), others);
 }
 
-/* The first line waits for the cause, since a member that has succeeded has a hold until then. */
-static void log_holds(struct mst_engine *engine, struct mst_restart_gang *gang)
-{
-    static const char *const reasons[MST_HOLD_ENDS] = {
-        [MST_HOLD_WHOLE] = "Whole",
-        [MST_HOLD_EVICTED] = "Evicted",
-        [MST_HOLD_NOT_REPLACED] = "NotReplaced",
-        [MST_HOLD_CREDIT_SPENT] = "HeldTooLong",
-        [MST_HOLD_WORKLOAD_ENDED] = "WorkloadEnded",
-        [MST_HOLD_VANISHED] = "Vanished",
-        [MST_HOLD_OUTRANKED] = "Outranked",
-        [MST_HOLD_OVER_LIMIT] = "QueueLimit",
-        [MST_HOLD_OVER_QUOTA] = "ResourceQuota",
-        [MST_HOLD_OUT_OF_TIME] = "DeadlinePassed",
-        [MST_HOLD_STRANGERS] = "OtherPods",
-    };
-    struct mst_logged_job *job = gang->logged;
-    if (job && gang->holds.n > job->sum.pods) {
-        job->sum = (struct mst_job_sum){ 0 };
-        MST_EACH_RESTART_HOLD (h, gang)
-            mst_job_sum_add(engine, &job->sum, h->stand_in.row);
-    }
-    if (gang->holds.n && gang->log == MST_HOLD_LOG_PENDING &&
-        engine->now_ns >= gang->logged_ns + MST_RESTART_CAUSE_NS) {
-        gang->log = MST_HOLD_LOG_BEGUN;
-        if (job)
-            mst_job_line(engine, "Hold began", job, MST_STR("PodsLost"), NULL, 0);
-    }
-    if (gang->holds.n)
-        return;
-    if (job && gang->log == MST_HOLD_LOG_BEGUN)
-        MST_JOB_LINE(engine, "Hold ended", job, mst_str_of(reasons[gang->end]),
-                     MST_KINT("heldSeconds", (engine->now_ns - gang->logged_ns) / MST_NS_PER_S));
-    mst_free(job);
-    gang->logged = NULL;
-    gang->log = MST_HOLD_LOG_NONE;
-}
-
 void mst_restart_discard(struct mst_engine *engine, struct mst_restart_gang *gang)
 {
     mst_assert(!engine->begun);
     mst_restart_give_up(gang, MST_HOLD_NOT_REPLACED);
     drop_holds(engine, gang, MST_ROW_NONE);
-    log_holds(engine, gang);
+    mst_hold_log_update(engine, gang);
 }
 
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root)
@@ -621,7 +571,7 @@ void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang
         mst_service_match(engine, gang, moved);
     gang->patient = is_patient(c, gang, root);
     gang->overdue_ns = INT64_MAX;
-    log_holds(engine, gang);
+    mst_hold_log_update(engine, gang);
     MST_EACH_RESTART_HOLD (h, gang) {
         gang->overdue_ns = MST_MIN(gang->overdue_ns, overdue_from(c, h));
         c->pods.v[h->stand_in.row].runtime.deleted_s =

@@ -275,6 +275,13 @@ bool mst_standby_yields(struct mst_engine *engine, struct mst_restart_gang *gang
 /* Gives holds to the members that a drain is evicting, if the engine has not seen that begin. */
 void mst_standby_take_over(struct mst_engine *engine);
 
+/* ---- hold_log.c ---- */
+
+/* For each new hold. The first one names the job. */
+void mst_hold_log_begin(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t pod);
+/* Writes the line that is due, after the gang's holds have changed. */
+void mst_hold_log_update(struct mst_engine *engine, struct mst_restart_gang *gang);
+
 /* ---- restore.c ---- */
 
 /* Appends the message of stored.h with as many stand-ins as fit, and returns whether any does. */

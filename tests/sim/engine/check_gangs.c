@@ -39,7 +39,8 @@ static bool has_accelerators(const struct sim_world *w, const struct sim_pod *p)
 /* The domain of a foreign gang does not bind a member without accelerators beside one with them. */
 static bool may_run_outside(const struct sim_world *w, const struct sim_pod *p)
 {
-    bool workers = false;
+    /* A task group declares workers that need not exist yet. */
+    bool workers = w->groups[p->group].form == SIM_YUNIKORN && w->groups[p->group].extras.device;
     for (const struct sim_pod *o = w->pods; o < w->pods + SIM_PODS; o++)
         workers |= o->uid && o->group == p->group && has_accelerators(w, o);
     return workers && w->groups[p->group].form != SIM_NATIVE && !has_accelerators(w, p);
