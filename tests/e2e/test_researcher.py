@@ -31,10 +31,10 @@ def forecast_command(env):
     return [env.command[0], *pod.container["command"][1:], *pod.arguments, f"--kubeconfig={pod.kubeconfig}"]
 
 
-def publish_once(env):
+def publish_once(env, code=0):
     words = [w for w in forecast_command(env) if not w.startswith(("--watch", "--interval"))]
     done = subprocess.run(words, capture_output=True, text=True, check=False)
-    assert (done.returncode, done.stderr) == (0, ""), done
+    assert (done.returncode, bool(done.stderr)) == (code, code != 0), done
     return {key: int(count) for key, count in re.findall(r"(\w+)=(\d+)", done.stdout)}
 
 
@@ -125,6 +125,26 @@ def researcher_sees_the_queue(env):
         assert max(map(abs, late.values())) <= 30, late
 
 
+def check_broken_webhook(env):
+    """The server answers 500 to the Events of the neighbour, whose job is the first in line."""
+    other = f"hidden-{env.ns}"
+    submit(env, other, "refused", 1, 10)
+    procs.until("the neighbour waits", 60, lambda: len(env.api.items(f"/api/v1/namespaces/{other}/pods")) > NODES)
+    env.api.create("/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", {
+        "metadata": {"name": other},
+        "webhooks": [{"name": "broken.muster.test", "admissionReviewVersions": ["v1"], "sideEffects": "None",
+                      "clientConfig": {"service": {"namespace": other, "name": "missing"}},
+                      "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": other}},
+                      "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["*"],
+                                 "resources": ["events"]}]}]})
+    try:
+        time.sleep(3)
+        env.pod("last", cpu=str(CPU), activeDeadlineSeconds=3600)
+        assert publish_once(env, code=3) == {"waiting": 2, "written": 1, "refused": 1, "postponed": 0}
+    finally:
+        env.plane.kubectl("delete", "validatingwebhookconfiguration", other)
+
+
 @test("the forecast's account writes only Events, at most 200 in a round, and only news")
 def researcher_events_are_bounded(env):
     count = int(os.environ.get("WAITING_JOBS", "210"))
@@ -139,6 +159,7 @@ def researcher_events_are_bounded(env):
         assert len(env.events("ExpectedStart")) == count
         env.note(f"peak memory with {count} waiting jobs: {peak_memory(env, 3)}")
         env.plane.kubectl("-n", env.ns, "delete", "--raw", f"/api/v1/namespaces/{env.ns}/pods")
+        check_broken_webhook(env)
         rights = env.plane.kubectl("auth", "can-i", "--list", "--no-headers", f"--as={ACCOUNT}").splitlines()
         writes = [line.split()[0] for line in rights if re.search(r"create|update|patch|delete|\[\*\]$", line)]
         assert [w for w in writes if not w.startswith("selfsubject")] == ["events"], rights

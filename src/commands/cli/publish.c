@@ -138,7 +138,8 @@ struct writing {
     struct mst_live *live;
     const struct notice *notice;
     uint32_t written, refused;
-    bool server_fails; /* The rest waits for the next round. */
+    struct mst_map refusing; /* These namespaces wait for the next round. */
+    bool server_fails;       /* The rest waits for the next round. */
 };
 
 static void on_reply(void *ctx, const struct mst_reply *reply)
@@ -149,7 +150,9 @@ static void on_reply(void *ctx, const struct mst_reply *reply)
         w->written++;
         return;
     }
-    w->server_fails = reply->net != MST_NET_OK || reply->status == 429 || reply->status >= 500;
+    w->server_fails = reply->net != MST_NET_OK || reply->status == 429;
+    if (reply->status >= 500) /* A broken webhook may concern only this namespace. */
+        mst_map_set(&w->refusing, w->notice->row->ns, 0);
     if (!w->refused++)
         mst_print_error("muster forecast: cannot write the Event of %s in namespace %s: %.*s\n",
                         w->notice->row->job.p, w->notice->row->ns.p, MST_ARG(reply->problem));
@@ -182,8 +185,10 @@ int mst_publish_starts(struct mst_live *live, struct mst_job_list *list)
     MST_AUTO(mst_buf) out = { 0 };
     uint32_t waiting = 0;
     const notices due = find_due(list, &waiting);
-    for (uint32_t i = 0; i < due.n && i < WRITES_MAX && !w.server_fails; i++)
-        write_event(&w, &due.v[i], list->now_s);
+    for (uint32_t i = 0; i < due.n && w.written + w.refused < WRITES_MAX && !w.server_fails; i++)
+        if (!mst_map_has(&w.refusing, due.v[i].row->ns))
+            write_event(&w, &due.v[i], list->now_s);
+    mst_map_done(&w.refusing);
     mst_time_print(list->now_s, 0, &out);
     mst_buf_printf(&out, " waiting=%u written=%u refused=%u postponed=%u\n", waiting, w.written,
                    w.refused, due.n - w.written - w.refused);
