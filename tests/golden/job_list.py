@@ -60,6 +60,7 @@ class Table(unittest.TestCase):
         for flags, names in {"--team b": "notebook", "--team d": "train notebook next", "--team c": "",
                              "--user bo": "next", "-n a": "train next", "-n a -u b": ""}.items():
             assert list(rows(busy(), *flags.split())) == names.split(), flags
+        assert 'no team "typo"' in refusal(busy(), "jobs", "--team", "typo")
         assert "no team queues" in refusal(Cluster(nodes(1)), "jobs", "--team", "a")
 
     def test_long_names_keep_their_ends_within_120_columns(self):
@@ -80,7 +81,7 @@ class Table(unittest.TestCase):
         owner = job("a/later", HOUR, size=4)[0]
         owner["spec"]["suspend"], owner["status"] = True, {}
         row = rows(busy([owner]))["later"]
-        assert (row["state"], row["gpus"], row["gpusInUse"]) == ("Suspended", 32, 0), row
+        assert (row["state"], row["gpus"], row["gpusInUse"], row["team"]) == ("Suspended", 32, 0, "a"), row
 
     def test_a_service_counts_only_with_gpus(self):
         pods = [job(f"c/s{gpus}", HOUR, on=[2], gpus=gpus)[1] for gpus in (0, 1)]
@@ -88,6 +89,68 @@ class Table(unittest.TestCase):
             pod["metadata"]["ownerReferences"][0].update(apiVersion="apps/v1", kind="StatefulSet")
             pod["spec"]["restartPolicy"] = "Always"
         assert list(rows(busy(pods), "-n", "c")) == ["s1"]
+
+
+def owned_by(kind, name, thing, version="v1"):
+    thing["metadata"]["ownerReferences"] = [
+        {"apiVersion": version, "kind": kind, "name": name, "uid": f"{kind}-a-{name}", "controller": True}]
+    return thing
+
+
+class Untidy(unittest.TestCase):
+    FULL = (*nodes(1), *job("b/run", HOUR, on=[0], deadline=49 * HOUR))
+
+    def test_an_endless_array_leaves_others_their_forecast(self):
+        array = job("c/array", 5, on=[0] * 20, gpus=0, deadline=10, total=1000000)
+        assert Cluster(self.FULL, array, job("a/next", MINUTE)).waits() == [("next", 48 * 60)]
+
+    def test_an_array_under_a_quota_has_a_start(self):
+        array = job("a/array", MINUTE, deadline=HOUR)
+        array[0]["spec"] |= {"parallelism": 4, "completions": 8}
+        one = {"pods": "1"}
+        quota = stored("v1", "ResourceQuota", "a/q", spec={"hard": one}, status={"hard": one, "used": one})
+        c = Cluster(self.FULL, array, [quota])
+        row = rows(c)["array"]
+        assert (row["position"], row["cause"]) == (1, "a ResourceQuota allows 1 of 4 pods"), row
+        assert row["expectedStart"] == date(48 * HOUR) and c.waits() == [("array", 48 * 60)]
+        text = c.explain("a/array")
+        assert date(48 * HOUR) in text and "they run in turns" in text, text
+
+    def test_a_pod_and_its_replacement_count_once(self):
+        old = job("a/evicted", HOUR, on=[0])
+        old[1]["metadata"]["deletionTimestamp"] = date(20)
+        row = rows(Cluster(nodes(1), old, job("a/evicted", 1, size=2)[2:]))["evicted"]
+        assert (row["gpus"], row["gpusInUse"]) == (8, 8), row
+
+    def test_a_waiting_pod_hides_no_failing_one(self):
+        both = job("a/typo", HOUR, size=2, total=2)
+        both[1] = job("a/typo", HOUR, on=[0])[1]
+        both[1]["status"] |= {"phase": "Pending", "containerStatuses": [
+            {"name": "c", "state": {"waiting": {"reason": "ImagePullBackOff"}}}]}
+        for visible in nodes(1), []:
+            row = rows(Cluster(visible, both))["typo"]
+            assert row["state"] == "Failing" and "image" in row["cause"].lower(), row
+
+    def test_a_pod_that_a_pod_owns_is_explained(self):
+        driver = job("a/driver", HOUR, on=[0])[1]
+        del driver["metadata"]["ownerReferences"]
+        c = Cluster(nodes(1), [driver, owned_by("Pod", "driver-bbbbb", job("a/worker", MINUTE)[1])])
+        for name in "driver-bbbbb", "worker-bbbbb":
+            assert c.run("explain", name) == c.run("explain", "pod/a/worker-bbbbb")
+
+    def test_the_job_of_a_cron_job_is_found_by_name(self):
+        run = job("a/nightly-2", MINUTE)
+        owned_by("CronJob", "nightly", run[0], "batch/v1")
+        assert list(rows(Cluster(self.FULL, run), "nightly-2")) == ["nightly"]
+
+    def test_a_failed_job_is_found_by_name(self):
+        failed = job("a/crashed", HOUR)[0]
+        failed["status"] = {"failed": 1, "conditions": [
+            {"type": "Failed", "status": "True", "reason": "BackoffLimitExceeded", "lastTransitionTime": date()}]}
+        c = Cluster(self.FULL, [failed])
+        assert c.run("explain", "crashed") == c.explain("a/crashed")
+        for command in "jobs", "status":
+            assert "failed" in c.run(command, "crashed").lower()
 
 
 def said(reason, message, age=MINUTE):

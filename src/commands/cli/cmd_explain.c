@@ -563,16 +563,18 @@ static void resolve_part(struct explaining *x)
     }
 }
 
-/* A name without a kind stands for its job. Returns an exit code. */
+/* A name without a kind stands for a job or a pod. Returns an exit code. */
 static int resolve_name(struct explaining *x)
 {
     const int code = mst_job_argument_select(x->args, &x->jobs, &x->scope);
     if (code)
         return code;
+    const struct mst_str pod = mst_job_argument_pod(x->target.name, &x->jobs, &x->scope);
+    const struct mst_str word =
+        pod.n ? mst_arena_printf(&x->arena, "pod/%.*s", MST_ARG(pod)) : x->scope.job;
     x->target = (struct mst_explain_target){ .ns = x->scope.ns };
-    return mst_explain_target_parse(x->scope.job.p, &x->target)
-               ? MST_EXIT_OK
-               : mst_explain_target_invalid(x->args);
+    return mst_explain_target_parse(word.p, &x->target) ? MST_EXIT_OK
+                                                        : mst_explain_target_invalid(x->args);
 }
 
 static int finish(struct explaining *x)
@@ -586,7 +588,7 @@ static int answer_from_events(struct explaining *x)
 {
     struct mst_hold *hold = x->target.any || x->target.bare ? NULL : hold_of_target(x);
     x->hold_shown = MST_NEW_N(&x->arena, bool, x->diagnosis.holds.n + 1);
-    if (hold && hold->deliberate) /* A job that has failed is in no list. */
+    if (hold && hold->deliberate)
         explain_hold(x, hold);
     else if (!x->target.any && !x->target.workload && x->target.kind == MST_ENTITY_POD)
         explain_ended(x);
@@ -597,6 +599,9 @@ static int answer_from_events(struct explaining *x)
         return code;
     mst_job_list_filter(&x->jobs, &(struct mst_job_filter){ .scope = x->scope });
     mst_job_list_read_events(&x->jobs);
+    hold = mst_hold_of_job(&x->diagnosis, x->scope.ns, x->scope.job);
+    if (hold && !x->jobs.rows.n) /* A job that has failed has no row. */
+        explain_hold(x, hold);
     MST_EACH_ITEM (row, x->jobs.rows) {
         const bool pending = row->state > MST_JOB_ENDING && row->state != MST_JOB_SUSPENDED;
         struct mst_explanation e;

@@ -22,6 +22,10 @@ static int answer(struct mst_job_view *view)
         return mst_usage_error(view->args->command,
                                "flag --team: there are no team queues, or you may not read them; "
                                "select a namespace with -n");
+    if (filter.team && !mst_job_list_knows_team(&view->list, filter.team))
+        return mst_usage_error(view->args->command,
+                               "flag --team: there is no team \"%s\"; muster top queues lists them",
+                               filter.team);
     mst_job_list_filter(&view->list, &filter);
     if (!has_nodes)
         mst_job_list_read_events(&view->list);

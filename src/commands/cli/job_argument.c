@@ -6,16 +6,16 @@
 #include "adapters/adapters.h"
 #include "manifest/job_names.h"
 
-static bool names_job(const struct mst_explain_target *t, const struct mst_job_row *row)
+static bool names_job(const struct mst_explain_target *t, struct mst_str job)
 {
     MST_AUTO(mst_arena) arena = { 0 };
     const struct mst_str name = { t->name.p, strcspn(t->name.p, "+") };
-    const struct mst_str own = mst_job_own_name(row->job);
+    const struct mst_str own = mst_job_own_name(job);
     if (t->workload)
-        return mst_str_eq(row->job, mst_workload_argument(t->workload, name, &arena));
-    if (!t->bare && mst_str_has_prefix(row->job, "pod/") != (t->kind == MST_ENTITY_POD))
+        return mst_str_eq(job, mst_workload_argument(t->workload, name, &arena));
+    if (!t->bare && mst_str_has_prefix(job, "pod/") != (t->kind == MST_ENTITY_POD))
         return false;
-    const char *colon = strchr(row->job.p, ':'); /* A foreign gang has its system as a prefix. */
+    const char *colon = strchr(job.p, ':'); /* A foreign gang has its system as a prefix. */
     return mst_str_eq(own, name) || (colon && mst_str_is(name, colon + 1));
 }
 
@@ -29,6 +29,9 @@ static bool names_part(const struct mst_explain_target *t, const struct mst_job_
                 return true;
             continue;
         }
+        const struct mst_owner *owner = mst_controlling_owner(&pod->meta);
+        if (t->bare && owner && mst_str_eq(owner->name, t->name))
+            return true;
         if ((t->bare || t->kind == MST_ENTITY_POD) && mst_str_eq(pod->meta.name, t->name))
             return true;
         if ((t->bare || t->kind == MST_ENTITY_GROUP) && mst_str_eq(pod->spec.group_name, t->name))
@@ -42,7 +45,7 @@ const char *mst_job_argument_hint(const struct mst_explain_target *target,
 {
     MST_EACH_ITEM (row, list->rows)
         if (!mst_str_eq(row->ns, target->ns) &&
-            (names_job(target, row) || names_part(target, list, row)))
+            (names_job(target, row->job) || names_part(target, list, row)))
             return mst_arena_printf(&list->arena, "; did you mean -n %s?", row->ns.p).p;
     return "";
 }
@@ -55,7 +58,7 @@ static matches find(const struct mst_explain_target *target, struct mst_job_list
 {
     matches found = { MST_NEW_N(&list->arena, const struct mst_job_row *, list->rows.n + 1), 0 };
     MST_EACH_ITEM (row, list->rows)
-        if (mst_scope_has(scope, row->ns) && names_job(target, row))
+        if (mst_scope_has(scope, row->ns) && names_job(target, row->job))
             found.v[found.n++] = row;
     if (found.n)
         return found;
@@ -63,6 +66,18 @@ static matches find(const struct mst_explain_target *target, struct mst_job_list
         if (mst_scope_has(scope, row->ns) && names_part(target, list, row))
             found.v[found.n++] = row;
     return found;
+}
+
+/* A job that has failed has no row. */
+static const struct mst_hold *find_failed(const struct mst_explain_target *target,
+                                          const struct mst_job_list *list,
+                                          const struct mst_ns_scope *scope)
+{
+    MST_EACH_ITEM (hold, list->diagnosis->holds)
+        if (mst_hold_is_failure(hold) && mst_scope_has(scope, hold->ns) &&
+            names_job(target, hold->job))
+            return hold;
+    return NULL;
 }
 
 static int report_unknown(const struct mst_args *args, const struct mst_explain_target *target,
@@ -89,16 +104,40 @@ int mst_job_argument_select(const struct mst_args *args, struct mst_job_list *li
     if (target.qualified)
         *scope = (struct mst_ns_scope){ .ns = target.ns };
     const matches found = find(&target, list, scope);
-    if (!found.n)
-        return report_unknown(args, &target, list, scope);
+    bool *pods = MST_NEW_N(&list->arena, bool, list->diagnosis->server->served.n + 1);
+    if (!found.n) {
+        const struct mst_hold *failed = find_failed(&target, list, scope);
+        if (!failed)
+            return report_unknown(args, &target, list, scope);
+        *scope = (struct mst_ns_scope){ .ns = mst_arena_str(&list->arena, failed->ns),
+                                        .job = mst_arena_str(&list->arena, failed->job),
+                                        .pods = pods };
+        return MST_EXIT_OK;
+    }
     const struct mst_job_row *row = found.v[0];
     if (found.n > 1)
         return mst_usage_error(args->command, "\"%s\" is ambiguous: choose %s -n %s, or %s -n %s",
                                args->words.v[0], row->job.p, row->ns.p, found.v[1]->job.p,
                                found.v[1]->ns.p);
-    bool *pods = MST_NEW_N(&list->arena, bool, list->diagnosis->server->served.n + 1);
     MST_EACH_ITEM (index, row->pods)
         pods[*index] = true;
     *scope = (struct mst_ns_scope){ .ns = row->ns, .job = row->job, .pods = pods };
     return MST_EXIT_OK;
+}
+
+struct mst_str mst_job_argument_pod(struct mst_str name, const struct mst_job_list *list,
+                                    const struct mst_ns_scope *scope)
+{
+    const bool led_by_pod = mst_str_has_prefix(scope->job, "pod/");
+    const bool names_whole = mst_str_eq(mst_job_own_name(scope->job), name);
+    for (uint32_t i = 0; i < list->diagnosis->server->served.n; i++) {
+        const struct mst_pod *pod = scope->pods[i] ? mst_job_list_pod(list, i) : NULL;
+        if (!pod)
+            continue;
+        if (names_whole && led_by_pod && mst_facts_pending_pod(&list->diagnosis->facts, i))
+            return pod->meta.name;
+        if (!names_whole && mst_str_eq(pod->meta.name, name))
+            return name;
+    }
+    return MST_STR_NONE;
 }

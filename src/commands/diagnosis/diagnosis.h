@@ -50,6 +50,18 @@ struct mst_hold {
     struct mst_forecast forecast;
 };
 
+/* A quota that refuses further pods of a job does not stop one that exists and starts alone. */
+static inline bool mst_hold_only_throttles(const struct mst_hold *hold, struct mst_ref entity)
+{
+    return hold->layer == MST_LAYER_QUOTA && !mst_ref_is_group(entity) &&
+           entity.row != MST_ROW_NONE;
+}
+
+static inline bool mst_hold_is_failure(const struct mst_hold *hold)
+{
+    return hold->check && (hold->deliberate || strcmp(hold->check, "failed-job") == 0);
+}
+
 static inline uint32_t mst_hold_bound(const struct mst_hold *hold)
 {
     return hold->layer == MST_LAYER_START ? hold->pods.n : 0;

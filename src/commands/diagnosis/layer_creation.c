@@ -216,7 +216,9 @@ static struct mst_wait judge_quota(struct mst_diagnosis *d, const struct mst_hol
         return wait;
     pods.v->count = 1;
     const struct mst_holder *self = mst_holder_of_hold(d, hold);
-    if ((self->bound && self->ending <= MST_ENDS_UNKNOWN) ||
+    const struct mst_pod_set *set = plan->sets.v;
+    const bool has_tasks = set->total > set->parallelism && hold->uncreated < set->parallelism;
+    if ((self->bound && self->ending <= MST_ENDS_UNKNOWN) || has_tasks ||
         mst_quota_judge(d, hold, pods).kind <= MST_WAIT_UNKNOWN)
         wait.advice =
             TEXT(d, "if its pods work independently, they run in turns as others end; if not, %s",

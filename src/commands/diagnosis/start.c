@@ -18,8 +18,9 @@ const struct mst_start *mst_diagnosis_start(struct mst_diagnosis *d, struct mst_
 {
     const struct mst_hold *hold = mst_hold_of_entity(d, entity);
     const bool recreates = hold && hold->layer == MST_LAYER_CREATION && hold->passes;
-    if ((hold && hold->layer != MST_LAYER_TEAM_QUEUE && !recreates) ||
-        !mst_diagnosis_is_pending(d, entity) || !mst_diagnosis_starts(d))
+    const bool blocked = hold && hold->layer != MST_LAYER_TEAM_QUEUE && !recreates &&
+                         !mst_hold_only_throttles(hold, entity);
+    if (blocked || !mst_diagnosis_is_pending(d, entity) || !mst_diagnosis_starts(d))
         return NULL;
     entity = mst_whole_of(d->cluster, entity);
     const struct mst_entity_meta meta = mst_ref_meta(d->cluster, entity);
@@ -182,9 +183,10 @@ void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, stru
                     struct mst_explanation *e)
 {
     struct mst_situation *s = &e->situation;
-    if (s->layer < MST_LAYER_TEAM_QUEUE && !s->evicts.n && !start->timers.backoff_s)
+    const bool throttled = s->layer == MST_LAYER_QUOTA;
+    if (s->layer < MST_LAYER_TEAM_QUEUE && !throttled && !s->evicts.n && !start->timers.backoff_s)
         return;
-    if (overlooks_obstacle(d, start, e)) {
+    if (!throttled && overlooks_obstacle(d, start, e)) {
         s->start.text = MST_STR(NO_ESTIMATE "the forecast does not cover this cause");
         return;
     }
@@ -223,5 +225,6 @@ void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, stru
         e->fixes.n = 0;
         e->notes = MST_STR_NONE;
     }
-    reword_advice(start, arena, s);
+    if (!throttled)
+        reword_advice(start, arena, s);
 }

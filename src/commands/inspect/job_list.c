@@ -83,6 +83,7 @@ static void add_engine_facts(struct gathering *g, uint32_t pod, mst_pod_state st
             row->entity = mst_pod_entity(c, pod);
     } else if (p->assigned && !(p->lost && g->gangs.knows_nodes)) {
         row->held_cards += cards;
+        row->leaving_cards += p->deleting ? cards : 0;
         keep_earliest(&row->started_s,
                       mst_runtime_start(c, pod, g->list->now_s * MST_NS_PER_S) / MST_NS_PER_S);
     }
@@ -128,6 +129,16 @@ static int64_t container_cards(const struct mst_value *container)
     return cards;
 }
 
+static struct mst_str team_of_template(struct gathering *g, const struct mst_plan *plan,
+                                       const struct mst_value *labels)
+{
+    const struct mst_value *named = labels ? mst_value_get(labels, MST_LABEL_QUEUE) : NULL;
+    const mst_sym queue = named && named->type == MST_STRING
+                              ? mst_sym_of(g->d->syms, mst_value_str(named))
+                              : MST_SYM_EMPTY;
+    return mst_share_leaf_name_for(g->engine, plan->head.meta.namespace_, queue);
+}
+
 static void add_templates(struct gathering *g, const struct mst_plan *plan, struct mst_job_row *row)
 {
     const char *label = mst_sym_str(g->d->syms, g->user_label).p;
@@ -137,6 +148,8 @@ static void add_templates(struct gathering *g, const struct mst_plan *plan, stru
         const struct mst_value *user = labels ? mst_value_get(labels, label) : NULL;
         if (user && user->type == MST_STRING)
             row->user = mst_value_str(user);
+        if (!row->prospect.team.n)
+            row->prospect.team = team_of_template(g, plan, labels);
         if (!containers || containers->type != MST_ARRAY)
             continue;
         MST_EACH_ELEMENT (container, containers)
@@ -150,8 +163,7 @@ static void add_podless(struct gathering *g, const struct mst_hold *hold)
         hold->workload == MST_WORKLOAD_NONE
             ? NULL
             : mst_reconciler_status(g->d->server->reconciler, hold->workload).plan;
-    const bool has_failed = hold->deliberate && hold->check;
-    if (hold->pods.n || has_failed || hold->unsupported || (plan && plan->finished))
+    if (hold->pods.n || mst_hold_is_failure(hold) || hold->unsupported || (plan && plan->finished))
         return;
     const struct mst_str outer =
         plan ? mst_job_of_pod(g->d->scenario, &plan->head.meta) : MST_STR_NONE;
@@ -180,6 +192,8 @@ struct mst_hold *mst_job_row_hold(const struct mst_job_list *list, const struct 
 
 static mst_job_state state_of(const struct mst_job_row *row, const struct mst_hold *hold)
 {
+    if (hold && hold->layer == MST_LAYER_START && !hold->passes)
+        return MST_JOB_FAILING;
     if (row->waiting)
         return row->running ? MST_JOB_PARTIAL : MST_JOB_WAITING;
     if (!hold || (hold->deliberate && row->pods.n))
@@ -188,8 +202,6 @@ static mst_job_state state_of(const struct mst_job_row *row, const struct mst_ho
         return MST_JOB_SUSPENDED;
     if (hold->layer != MST_LAYER_START)
         return row->running ? MST_JOB_PARTIAL : MST_JOB_WAITING;
-    if (!hold->passes)
-        return MST_JOB_FAILING;
     return hold->check ? MST_JOB_RUNNING : MST_JOB_STARTING;
 }
 
@@ -197,9 +209,10 @@ static void judge(struct mst_job_list *list, struct mst_job_row *row)
 {
     const struct mst_hold *hold = mst_job_row_hold(list, row);
     row->state = state_of(row, hold);
-    if (!hold || (hold->layer == MST_LAYER_START && row->waiting))
+    if (!hold || (hold->layer == MST_LAYER_START && hold->passes && row->waiting))
         return;
-    row->blocked = hold->layer < MST_LAYER_TEAM_QUEUE;
+    row->throttled = mst_hold_only_throttles(hold, row->entity);
+    row->blocked = hold->layer < MST_LAYER_TEAM_QUEUE && !row->throttled;
     row->prospect.cause = mst_arena_str(&list->arena, hold->short_cause);
     row->note = mst_arena_str(&list->arena, hold->cause);
 }
@@ -267,13 +280,17 @@ struct filtering {
     struct mst_map teams;
 };
 
+static struct mst_queues_view queues_of(struct mst_job_list *list)
+{
+    const struct mst_run *run = list->diagnosis->options.run;
+    return mst_queues_view_of(run->engine, run->options.config, &list->arena);
+}
+
 /* The report lists the queues depth first. */
 static void add_team_and_descendants(struct mst_job_list *list, const char *team,
                                      struct mst_map *names)
 {
-    const struct mst_run *run = list->diagnosis->options.run;
-    const struct mst_queues_view view =
-        mst_queues_view_of(run->engine, run->options.config, &list->arena);
+    const struct mst_queues_view view = queues_of(list);
     uint32_t top_depth = UINT32_MAX;
     mst_map_set(names, mst_str_of(team), 0);
     MST_EACH_ITEM (queue, view.report.queues)
@@ -283,6 +300,18 @@ static void add_team_and_descendants(struct mst_job_list *list, const char *team
             top_depth = mst_str_is(queue->name, team) ? queue->team->depth : UINT32_MAX;
 }
 
+bool mst_job_list_knows_team(struct mst_job_list *list, const char *team)
+{
+    const struct mst_queues_view view = queues_of(list);
+    MST_EACH_ITEM (queue, view.report.queues)
+        if (mst_str_is(queue->name, team))
+            return true;
+    MST_EACH_ITEM (row, list->rows)
+        if (mst_str_is(row->prospect.team, team))
+            return true;
+    return false;
+}
+
 static bool passes(const struct mst_job_row *row, const void *ctx)
 {
     const struct filtering *f = ctx;
@@ -290,7 +319,9 @@ static bool passes(const struct mst_job_row *row, const void *ctx)
         return false;
     if (f->filter->user && !mst_str_is(row->user, f->filter->user))
         return false;
-    if (f->filter->only_waiting && row->state != MST_JOB_WAITING && row->state != MST_JOB_PARTIAL)
+    const bool waits =
+        row->waiting || row->state == MST_JOB_WAITING || row->state == MST_JOB_PARTIAL;
+    if (f->filter->only_waiting && !waits)
         return false;
     return mst_scope_has_job(&f->filter->scope, row->ns, row->job);
 }

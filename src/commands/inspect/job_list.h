@@ -32,11 +32,13 @@ struct mst_job_row {
     MST_VEC(mst_sym) nodes; /* one for each pod that has a node */
     uint32_t running, waiting;
     int64_t held_cards, asked_cards; /* in units of MST_CARD */
+    int64_t leaving_cards;           /* the part of held_cards whose pods terminate */
     int32_t priority;
     int64_t started_s, waits_since_s; /* Each is 0 without such a pod. */
     bool grouped;                     /* Some pod is in a group. */
     bool batch;                       /* Some pod belongs to no service or daemon. */
     bool blocked;                     /* A layer before the team queues gives the cause. */
+    bool throttled;                   /* see mst_hold_only_throttles */
     struct mst_ref entity;            /* what starts next; its row may be MST_ROW_NONE */
     struct mst_prospect prospect;
     struct mst_str note; /* on what occasion the job starts, or why it has no time */
@@ -62,6 +64,7 @@ struct mst_job_filter {
 };
 /* Drops the other rows. A team includes those below it. */
 void mst_job_list_filter(struct mst_job_list *list, const struct mst_job_filter *filter);
+bool mst_job_list_knows_team(struct mst_job_list *list, const char *team);
 void mst_job_list_sort(struct mst_job_list *list);
 
 /* Takes an entry of a row's `pods`. */

@@ -53,11 +53,17 @@ static mst_basis worst_basis(const struct mst_job_list *list)
 
 /* ---- the table ---- */
 
+/* Terminating pods do not add to the size of a job that awaits their replacements. */
+static int64_t kept_cards(const struct mst_job_row *row)
+{
+    return row->held_cards - MST_MIN(row->leaving_cards, row->asked_cards);
+}
+
 static struct mst_str cards_cell(const struct mst_job_row *row, struct mst_arena *arena)
 {
-    if (!row->held_cards || !row->asked_cards)
-        return mst_cards_text(row->held_cards + row->asked_cards, arena);
-    return mst_arena_printf(arena, "%s+%s", mst_cards_text(row->held_cards, arena).p,
+    if (!kept_cards(row) || !row->asked_cards)
+        return mst_cards_text(kept_cards(row) + row->asked_cards, arena);
+    return mst_arena_printf(arena, "%s+%s", mst_cards_text(kept_cards(row), arena).p,
                             mst_cards_text(row->asked_cards, arena).p);
 }
 
@@ -142,6 +148,13 @@ void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours
         mst_buf_text(out, "no jobs found\n");
         return;
     }
+    const struct mst_hold *named =
+        mst_hold_of_job(list->diagnosis, list->scope.ns, list->scope.job);
+    if (!list->rows.n && named && mst_hold_is_failure(named)) {
+        mst_buf_printf(out, "%s has failed; muster explain %s says why\n", named->job.p,
+                       named->job.p);
+        return;
+    }
     if (!list->rows.n) {
         mst_buf_printf(out, "no jobs found in namespace %.*s%s\n", MST_ARG(list->scope.ns),
                        list->from_events ? "" : "; -A looks in all");
@@ -215,7 +228,7 @@ static void row_json(const struct mst_job_list *list, const struct mst_job_row *
     mst_jw_put_int(w, "priority", row->priority);
     mst_jw_put_int(w, "pods", row->running + row->waiting);
     mst_jw_put_int(w, "waitingPods", row->waiting);
-    put_cards(w, "gpus", row->held_cards + row->asked_cards);
+    put_cards(w, "gpus", kept_cards(row) + row->asked_cards);
     put_cards(w, "gpusInUse", row->held_cards);
     put_nodes(list, row, w);
     if (row->started_s)

@@ -152,10 +152,13 @@ static void read_event(struct mst_job_list *list, struct mst_job_row *row)
     const struct mst_failure_event *event =
         forecast ? forecast : mst_job_row_event(list, row, MST_SAID_WAITS);
     const struct mst_str refusal = refusal_of(list, row);
+    const struct mst_str own_cause = row->prospect.cause;
     if (event)
         row->prospect = mst_prospect_read(event->message);
     else
         row->prospect.cause = refusal.n ? refusal : MST_STR("not attempted yet");
+    if (row->throttled || row->state == MST_JOB_FAILING)
+        row->prospect.cause = own_cause;
     if (row->prospect.start_s && row->prospect.start_s < list->now_s - OVERDUE_S) {
         row->prospect.start_s = 0;
         row->note = MST_STR("the published start has passed");
@@ -202,7 +205,7 @@ void mst_job_row_explain(struct mst_job_list *list, const struct mst_job_row *ro
 {
     struct mst_diagnosis *d = list->diagnosis;
     struct mst_hold *hold = mst_job_row_hold(list, row);
-    if (hold && (row->blocked || !row->waiting)) {
+    if (hold && (row->blocked || !row->waiting || row->state == MST_JOB_FAILING)) {
         mst_diagnosis_explain_hold(d, hold, out);
         return;
     }

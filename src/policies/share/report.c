@@ -3,6 +3,7 @@
  */
 #include "base/sort.h"
 #include "cluster/eligible.h"
+#include "cluster/job_queue.h"
 #include "cluster/victims.h"
 #include "share/share_internal.h"
 
@@ -121,6 +122,16 @@ struct mst_str mst_share_labelled_user(const struct mst_engine *engine, uint32_t
     const mst_sym ns = engine->cluster.pods.v[pod].ns;
     const mst_sym user = engine->share ? mst_share_pod(engine->share, pod)->user_name : ns;
     return mst_sym_str(engine->syms, user == ns ? MST_SYM_EMPTY : user);
+}
+
+struct mst_str mst_share_leaf_name_for(struct mst_engine *engine, mst_sym ns, mst_sym queue)
+{
+    const struct mst_ledger *ledger = mst_ledger_of(engine);
+    if (!ledger)
+        return MST_STR_NONE;
+    const uint32_t leaf =
+        mst_team_choose(ledger->tree, mst_queue_request_of(&engine->cluster, ns, queue)).leaf;
+    return mst_sym_str(engine->syms, engine->share->teams[leaf].name);
 }
 
 struct mst_str mst_share_leaf_name(struct mst_engine *engine, struct mst_ref entity)
