@@ -165,7 +165,7 @@ compare: release deps-e2e ## benchmark muster and kube-scheduler end to end (one
 
 ### Release
 
-upgrade-test: release deps-e2e ## hand the Lease between an earlier release and this build (FROM=c5d3d8c5; ten minutes)
+upgrade-test: release deps-e2e ## hand the Lease between an earlier release and this build (FROM=0d8e9b4f; ten minutes)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/upgrade $(if $(FROM),--from $(FROM))
 
 package: release deps-package ## build the Debian package

@@ -1,6 +1,6 @@
 #!/bin/sh
 # stored.sh - files written by the releases ade1a56, ebe6682 (v3), ac255a2 (v4), 0fbdecaa (0.3.0), c5d3d8c5 (0.4.0)
-# and 0.5.0 still open. Never regenerate them.
+# and 0d8e9b4f (0.5.0) still open. Never regenerate them.
 set -eu
 stored=$PWD/tests/golden/stored
 . tests/support/expect.sh
@@ -43,4 +43,8 @@ check "usage and guarantee are per pool" grep -Eq 'vision +cpu@fast +8 +8 ' out
 expect 3 'capacity for 1 lost pod is held on t2-gpu-0' status -A -f "$stored/0.4.0-hold.yaml"
 expect 0 'reclaim Guarantee' top queues -f "$stored/0.4.0-hold.yaml"
 check "the held place counts" grep -Eq '^b +nvidia.com/gpu +16 +16 ' out
+
+# This one has a kept node and a cap on running jobs. Its timeline's annotations were renamed to past/.
+expect 3 'n1 just became usable: no backfill until 2026-06-01T00:20:00Z' explain -A -f "$stored/0.5.0-kept.yaml"
+check "the cap is read" grep -q 'running 1, maxRunningJobs 1' out
 finish
