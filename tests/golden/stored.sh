@@ -45,6 +45,6 @@ expect 0 'reclaim Guarantee' top queues -f "$stored/0.4.0-hold.yaml"
 check "the held place counts" grep -Eq '^b +nvidia.com/gpu +16 +16 ' out
 
 # This one has a kept node and a cap on running jobs. Its timeline's annotations were renamed to past/.
-expect 3 'n1 just became usable: no backfill until 2026-06-01T00:20:00Z' explain -A -f "$stored/0.5.0-kept.yaml"
+expect 3 'n1 just became usable: no backfill until 2026-06-01T00:20:00Z' explain -A -o wide -f "$stored/0.5.0-kept.yaml"
 check "the cap is read" grep -q 'running 1, maxRunningJobs 1' out
 finish
