@@ -194,6 +194,11 @@ class Commands(Case):
             assert answer in " ".join(text.split()), (command, text[-2000:])
             assert "pod/lost" not in text, command
 
+    def test_a_snapshot_says_that_a_limit_is_still_to_come(self):
+        for queue, later in (timed("default"), True), ({"name": "default"}, False):
+            run(1, pod("running", nodeName="n0"), pod("waiting"), teams=[queue], until=60)
+            assert ("for now; muster forecast looks further" in muster("simulate", *self.INPUT)) == later
+
     def test_a_simulation_of_endless_turns_ends(self):
         run(1, job("t/a", run=3 * HOUR), job("t/b", at=9, run=3 * HOUR))
         text = muster("simulate", *self.INPUT)

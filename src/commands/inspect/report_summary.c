@@ -180,8 +180,10 @@ static struct counts count_pods(const struct mst_apiserver *server)
     return n;
 }
 
-static const char *end_text(const struct mst_run *run)
+static const char *end_text(const struct mst_run *run, bool any_pending)
 {
+    if (run->end == MST_RUN_SETTLED && any_pending && mst_run_skips_timers(run))
+        return "nothing more can change for now; muster forecast looks further";
     switch (run->end) {
     case MST_RUN_SETTLED: return "nothing more can change";
     case MST_RUN_UNTIL: return "stopped by --until";
@@ -223,5 +225,5 @@ void mst_report_summary_print(struct mst_reporting *r, struct mst_buf *out)
         mst_buf_printf(out, ", failed bindings: %u", run->bind_failed_count);
     mst_buf_text(out, "\nvirtual time: ");
     mst_report_span(mst_run_elapsed(run), out);
-    mst_buf_printf(out, ", %s\n", end_text(run));
+    mst_buf_printf(out, ", %s\n", end_text(run, n.pending > 0));
 }

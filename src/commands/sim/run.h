@@ -103,6 +103,8 @@ mst_rc mst_run_init(struct mst_run *run, const struct mst_run_options *options, 
 /* Only what is there from the start, no attempt: for looking at a snapshot as it is. */
 void mst_run_load(struct mst_run *run);
 void mst_run_go(struct mst_run *run);
+/* Returns whether a snapshot has reservations, time limits or maintenance, which no run awaits. */
+bool mst_run_skips_timers(const struct mst_run *run);
 void mst_run_done(struct mst_run *run);
 /* Written pods are all new, so a look at the start outlasts the waits that only new pods have. */
 bool mst_run_waits_briefly(const struct mst_run *run);
