@@ -215,8 +215,9 @@ static int find_entitled(const struct trial *t, uint64_t *ret_victims)
         seen |= p->group == SIM_NONE ? 0 : 1u << p->group;
         const int count = claim_of(t, i);
         *ret_victims = count ? sim_candidates_for(s, i, count) : 0;
+        const int needed = p->group != SIM_NONE && w->groups[p->group].gang ? count : 1;
         if (!*ret_victims ||
-            sim_excuse(t->s, SIM_EXCUSE_AWAITS_TERMINATING, awaits_terminating(s, i, count)))
+            sim_excuse(t->s, SIM_EXCUSE_AWAITS_TERMINATING, awaits_terminating(s, i, needed)))
             continue;
         struct sim_plan plan = sim_plan_of(s, false);
         const int64_t end_s =
