@@ -33,6 +33,8 @@ void mst_reservation_await_nodes(struct mst_engine *engine, uint32_t root, bool 
 bool mst_reservations_have_node(const struct mst_engine *engine, mst_sym node, int64_t by_ns);
 /* For the rest of the trial, the anti-affinity of reserved members counts only on their nodes. */
 void mst_reservations_lift_domains(struct mst_engine *engine);
+/* For the rest of the trial, no member is reserved on the node. */
+void mst_reservations_lift_node(struct mst_engine *engine, mst_sym node);
 
 /* Whether nodes are reserved for the entity. */
 bool mst_reservation_is_held(const struct mst_engine *engine, struct mst_ref entity);

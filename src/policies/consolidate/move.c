@@ -396,13 +396,20 @@ void mst_move_victim_spared(struct mst_engine *engine, uint32_t pod)
 /*
  * A pod does not meet its own stand-in. Replacements also try their destinations first, and ignore
  * reservations: the plan respected those ahead of the job, and the rest are behind it.
+ * So does the job on the nodes that were cleared for it.
  */
 void mst_move_trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)
 {
     uint32_t replacements = 0;
     EACH_HOLD(h, engine->consolidation)
-    if (mst_stand_in_lift(engine, &h->stand_in, trial) && h->owner && trial->kind != MST_WORK_PLAN)
-        replacements += engine->cluster.pods.v[pod_of(engine, h)].inherits;
+    {
+        if (!mst_stand_in_lift(engine, &h->stand_in, trial) || trial->kind == MST_WORK_PLAN)
+            continue;
+        if (h->owner)
+            replacements += engine->cluster.pods.v[pod_of(engine, h)].inherits;
+        else if (!engine->consolidation->victims.n)
+            mst_reservations_lift_node(engine, h->stand_in.node);
+    }
     if (!replacements || replacements < trial->popped->pod_count)
         return;
     mst_reservations_lift(engine);
