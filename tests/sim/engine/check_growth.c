@@ -37,16 +37,27 @@ static void step(struct sim *s)
             s->waits_since_s[job] = 0;
 }
 
-/* Returns the nodes that the condition names. A gang that does not fit reserves no others. */
-static unsigned kept_nodes(struct sim *s, int job, struct mst_str message)
+/* Returns whether a later effect of the step sets the same condition. */
+static bool is_superseded(const struct sim *s, const struct mst_effect *e)
 {
+    for (const struct mst_effect *next = e + 1; next < s->out.list.v + s->out.list.n; next++)
+        if (next->kind == e->kind && next->condition_set && mst_str_eq(next->name, e->name) &&
+            mst_str_eq(next->condition.type, e->condition.type))
+            return true;
+    return false;
+}
+
+/* Returns the nodes that the condition names. A gang that does not fit reserves no others. */
+static unsigned kept_nodes(struct sim *s, int job, const struct mst_effect *e)
+{
+    const struct mst_str message = e->condition.message;
     struct sim_world *w = &s->world;
     const char *names = strstr(mst_arena_str(&w->event, message).p, "unless more follow:");
     unsigned nodes = 0;
     mst_assert(names);
     for (const char *at = strstr(names, " n"); at; at = strstr(at + 1, " n"))
         nodes |= 1u << sim_index(mst_str_of(at));
-    if (!mst_str_has_prefix(message, "keeping new nodes"))
+    if (!mst_str_has_prefix(message, "keeping new nodes") || is_superseded(s, e))
         return nodes;
     for (int i = 0; i < SIM_PODS; i++)
         if (sim_waits(&w->pods[i]) && sim_job_of(w, w->pods[i].group) == job)
@@ -64,7 +75,7 @@ static void check_kept_nodes(struct sim *s, const struct mst_effect *e)
     const int64_t waits_s = s->waits_since_s[job];
     /* In its first minute, a new leader dates a wait by the gang's oldest objects. */
     const bool inherited = waits_s <= s->takeover_s + 60;
-    const unsigned nodes = kept_nodes(s, job, e->condition.message);
+    const unsigned nodes = kept_nodes(s, job, e);
     for (int i = 0; i < SIM_NODES; i++) {
         if (!(nodes >> i & 1) || !w->nodes[i].live)
             continue;

@@ -27,8 +27,8 @@ static bool rests_on_evidence(const struct sim_world *w, int group)
     bool started = false;
     for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
         started |= p->group == group &&
-                   (p->succeeded ||
-                    (p->live && (p->node != SIM_NONE || p->owner_life != w->groups[group].life)));
+                   (p->succeeded || (p->live && (p->node != SIM_NONE || p->ownerless ||
+                                                 p->owner_life != w->groups[group].life)));
     return !started && w->groups[group].owner_kind == 1 && w->groups[group].min > 1;
 }
 

@@ -223,6 +223,11 @@ static void queue_write(struct sim *s, const struct mst_effect *e)
     mst_vec_push(&s->writes, write);
 }
 
+static void note_ownerless(const struct sim_world *w, struct sim_pod *p)
+{
+    p->ownerless = p->group != SIM_NONE && !w->groups[p->group].live;
+}
+
 static void take(struct sim *s, const struct mst_effect *e)
 {
     switch (e->kind) {
@@ -234,6 +239,7 @@ static void take(struct sim *s, const struct mst_effect *e)
         break;
     case MST_EFFECT_BIND:
         sim_trace(s, "  -> bind %.*s %.*s\n", MST_ARG(e->name), MST_ARG(e->node));
+        note_ownerless(&s->world, &s->world.pods[sim_index(e->name)]);
         s->attempts[sim_index(e->name)].bound_now = true;
         s->attempts[sim_index(e->name)].preparing = false;
         mst_vec_push(&s->binds, request_of(s, e));

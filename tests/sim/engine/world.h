@@ -119,6 +119,7 @@ struct sim_pod {
     struct sim_pvc pvc;
     struct sim_charge charge;
     bool recreated; /* in place of a victim */
+    bool ownerless; /* Its binding was sent while its group did not exist. */
     struct sim_cond cond, carried[SIM_CARRIED];
     int64_t created_s, started_s;
     int64_t first_start_s;    /* It may have inherited this start from a hold; else it is 0. */
