@@ -388,10 +388,14 @@ static void test_past_failures(struct mst_test *t)
     t_int(t, tally.failures, 0);
 }
 
-/* These failed in `make hold-seeds`. */
-static void test_past_failures_with_holds(struct mst_test *t)
+/* These seeds run exactly as in `make queue-seeds` and `make hold-seeds`. */
+static void test_campaign_failures(struct mst_test *t)
 {
-    static const uint64_t seeds[] = {
+    static const uint64_t with_queues[] = {
+        7559, /* An explanation saw a passing order of users, which caused a round of plans. */
+        8151, /* The holders of two teams overlooked each other in a cycle. */
+    };
+    static const uint64_t with_holds[] = {
         1693, /* A reservation took the room that a move had cleared for another job. */
         2288, /* No deadline ended the time in which a holder could pass reserved room. */
         4288, /* A plan was skipped although an overdue pod had changed the order of ends. */
@@ -399,11 +403,13 @@ static void test_past_failures_with_holds(struct mst_test *t)
     struct tally tally = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
-    t_ok(t, take_option("--with", "queues") && take_option("--with", "pools") &&
-                take_option("--with", "moves"));
+    t_ok(t, take_option("--with", "queues"));
+    for (size_t i = 0; i < MST_COUNT(with_queues); i++)
+        run_seed(with_queues[i], MUSTER, &tally);
+    t_ok(t, take_option("--with", "pools") && take_option("--with", "moves"));
     t_ok(t, take_option("--without", "no_holds") && take_option("--without", "racks"));
-    for (size_t i = 0; i < MST_COUNT(seeds); i++)
-        run_seed(seeds[i], MUSTER, &tally);
+    for (size_t i = 0; i < MST_COUNT(with_holds); i++)
+        run_seed(with_holds[i], MUSTER, &tally);
     t_int(t, tally.failures, 0);
 }
 
@@ -411,7 +417,7 @@ int main(int argc, char **argv)
 {
     static const struct mst_test_entry tests[] = { T(test_engine_sim), T(test_scenarios),
                                                    T(test_past_failures),
-                                                   T(test_past_failures_with_holds) };
+                                                   T(test_campaign_failures) };
     const size_t count = argc >= 3 ? 1 : MST_COUNT(tests); /* options choose the seeds */
     (void)setvbuf(stdout, NULL, _IOLBF, 0); /* an assertion must not lose the trace */
     (void)signal(SIGABRT, say_seed);

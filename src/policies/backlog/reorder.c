@@ -35,7 +35,13 @@ void mst_backlog_reorder_users(struct mst_engine *engine, uint32_t team)
     MST_EACH_ITEM (line, lines)
         mst_line_reorder(engine, *line, false);
     mst_vec_done(&lines);
-    MST_EACH_ITEM (holder, b->holders)
+}
+
+void mst_backlog_doubt_team(struct mst_engine *engine, uint32_t team)
+{
+    if (!engine->backlog)
+        return;
+    MST_EACH_ITEM (holder, engine->backlog->holders)
         if (mst_job_team(&engine->cluster, (*holder)->entity) == team)
             doubt_holder(engine, *holder);
 }

@@ -210,22 +210,30 @@ static uint32_t drop_idle_users(struct mst_share *s, struct mst_team_users *team
     return waiting;
 }
 
+static bool ranks_differ(const struct mst_user *a, const struct mst_user *b)
+{
+    return a->load != b->load || a->keeps != b->keeps ||
+           (a->keeps && mst_turn_compare(&a->kept, &b->kept, 0));
+}
+
 /* Returns whether the user's jobs may have changed places. */
-static bool show(const struct mst_share *s, struct mst_share_user *user)
+static bool show(struct mst_share *s, struct mst_share_user *user)
 {
     const struct mst_team_users *team = &s->teams[user->leaf].users;
     const struct mst_share_job *front = team->front ? &s->jobs.v[team->front - 1] : NULL;
     struct mst_user *shown = &user->shown;
     const int64_t load = team->contested ? user->cards + (team->vacated == user) : 0;
     const bool keeps = team->contested && front && front->user == user;
-    const bool changed = load != shown->load || keeps != shown->keeps ||
-                         (keeps && mst_turn_compare(&shown->kept, &front->entry.turn, 0));
+    const struct mst_user old = *shown;
     shown->has_rival = team->contested;
     shown->load = load;
     shown->keeps = keeps;
     if (keeps)
         shown->kept = front->entry.turn;
-    return changed && user->jobs;
+    if (!ranks_differ(&old, shown))
+        return false;
+    mst_group_log_add(&s->users.reordered, user->leaf);
+    return user->jobs > 0;
 }
 
 void mst_users_settle(struct mst_share *s, uint32_t leaf)
@@ -247,7 +255,20 @@ void mst_users_settle(struct mst_share *s, uint32_t leaf)
     mst_group_log_add(&s->loosened, leaf);
     if (s->teams[leaf].bounded)
         mst_group_log_add(&s->tightened, leaf);
-    mst_group_log_add(&s->users.reordered, leaf);
+}
+
+/* An explanation between two events can see an order that never lasts until a step. */
+static void tell_backlog(struct mst_share *s, uint32_t leaf)
+{
+    bool changed = false;
+    MST_EACH_ITEM (item, s->teams[leaf].users.all) {
+        struct mst_share_user *user = *item;
+        changed |= user->jobs && ranks_differ(&user->polled, &user->shown);
+        user->polled = user->shown;
+    }
+    mst_backlog_reorder_users(s->engine, leaf);
+    if (changed)
+        mst_backlog_doubt_team(s->engine, leaf);
 }
 
 void mst_users_poll(struct mst_share *s)
@@ -261,7 +282,7 @@ void mst_users_poll(struct mst_share *s)
     }
     (void)mst_ledger_of(s->engine);
     for (uint32_t i = 0; i < s->users.reordered.rows.n; i++)
-        mst_backlog_reorder_users(s->engine, s->users.reordered.rows.v[i]);
+        tell_backlog(s, s->users.reordered.rows.v[i]);
     mst_group_log_clear(&s->users.reordered);
     (void)mst_ledger_of(s->engine);
 }

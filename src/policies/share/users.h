@@ -20,6 +20,7 @@ struct mst_group_try;
 
 struct mst_share_user {
     struct mst_user shown;
+    struct mst_user polled; /* `shown` at the last poll */
     uint32_t leaf;
     uint32_t pods, jobs; /* that run; that wait */
     int64_t cards;
