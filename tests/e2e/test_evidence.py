@@ -60,10 +60,10 @@ def evidence_in_snapshots(env):
             snapshot.write_text(procs.run([env.command[0], "snapshot", *flags, *live]))
             assert answers(env, "-f", str(snapshot)) == seen, (flags, answers(env, "-f", str(snapshot)), seen)
 
-        # A recording has every object as the scheduler has decoded it.
+        # A recording has every object as the scheduler has decoded it: with waiting reasons, and without Events.
         recorded = Path(recording).read_text()
-        assert plugin in recorded
-        assert not [text for text in ("CrashLoopBackOff", "ContainerCreating", "no such share") if text in recorded]
+        assert plugin in recorded and "CrashLoopBackOff" in recorded
+        assert "no such share" not in recorded
         env.check_permissions()  # Its role does not allow it to read Events.
     finally:
         for plural in ("deployments", "daemonsets"):

@@ -99,10 +99,10 @@ def helm_queues(env):
     def checksum(output):
         return next(line for line in output.splitlines() if "checksum/config" in line)
 
-    assert "muster-queues" not in render() + render("queues=null")
+    assert "name: muster-queues" not in render() + render("queues=null")
     one = render("queues.list[0].name=a", "queues.list[0].limit.cpu=8", "queues.reclaim=Share")
     assert '{"args":{"queues":{"reclaim":"Share","source":"ConfigMap"}},"name":"GangScheduling"}' in one
-    assert "queues/status" not in one
+    assert "name: muster-queues" in one and "queues/status" not in one
     assert checksum(one) == checksum(render("queues.list[0].name=b", "queues.reclaim=Share"))
     with open(env.plane.path("chart.yaml"), "w") as f:
         f.write(one)

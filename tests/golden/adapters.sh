@@ -206,8 +206,17 @@ spec:
       restartPolicy: Never
       containers: [{name: main, image: busybox, resources: {requests: {cpu: 2}}}]
 END
-awk '/^```/ { file = /yaml/ ? "block" ++n ".yaml" : ""; next } file { print >file }' \
-    "$docs/adapters.md"
+cat >two-adapters.yaml <<END
+apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+profiles:
+- schedulerName: volcano
+  pluginConfig:
+  - name: GangScheduling
+    args:
+      groups: [labels, volcano]
+      topologyLevels: {"1": example.com/rack, "2": example.com/block}
+END
 expect 0 'pods: 3 bound' simulate -f render.yaml --nodes 3:cpu=2
 sed 's/^  parallelism:/  scheduling: {schedulingPolicy: {basic: {}}}\n&/' render.yaml >basic.yaml
 "$MUSTER" simulate -f basic.yaml --nodes 3:cpu=2 -o yaml >state.yaml
@@ -216,7 +225,7 @@ expect 0 'groups: 1 of 1' simulate -f state.yaml
 expect 0 labels:render status -f state.yaml
 absent Empty
 expect 3 'labels:render' explain -f render.yaml --nodes 2:cpu=2 job/render
-expect 0 'pods: 3 bound' simulate -f "$resnet" --config block1.yaml
-sed 's/labels, volcano/vulcano/' block1.yaml >config.yaml
+expect 0 'pods: 3 bound' simulate -f "$resnet" --config two-adapters.yaml
+sed 's/labels, volcano/vulcano/' two-adapters.yaml >config.yaml
 expect 2 '"vulcano": must be one of labels, coscheduling' simulate -f "$resnet" --config config.yaml
 finish
