@@ -1,6 +1,7 @@
 """Another scheduler takes the node that a preemptor has cleared."""
 
 from builders import make
+from stored_jobs import Cluster
 from timeline import Case, Run, main, members, node, nodes, pod, team
 
 CAUSE = "another scheduler took the node"
@@ -27,6 +28,10 @@ class Races(Case):
             self.expect(run, {"web": [60]}, job=[])
             assert run.text.count("PreemptionSuspended") == 1
             assert CAUSE in " ".join(run.at(200, "-o", "yaml").split())
+
+    def test_the_forecast_promises_no_second_eviction(self):
+        for run in self.runs(nodes(1), foreign("web"), foreign("again", at=61)):
+            assert [wait for _, wait in Cluster(run.snapshot(200)).waits()] == [None]
 
     def test_nor_is_another_pod_of_that_scheduler(self):
         more = priority("middle", 5), node("n1"), foreign("next", "n1", 8, rank="middle")

@@ -1,6 +1,7 @@
 """A job that cannot run is the first victim, can be released, and stops evicting others."""
 
 from builders import make
+from stored_jobs import Cluster
 from timeline import GANG, HOUR, Case, Run, job, main, members, node, nodes, pod, team
 
 RELEASE = "scheduling.muster/release-broken-after"
@@ -142,6 +143,10 @@ class FalseStarts(Case):
             self.expect(run, {"low": [100, 200, 900, 2200]})
             assert run.text.count('"PreemptionSuspended"') == 3
             assert "keeps failing right after its start" in run.at(305, "--explain")
+
+    def test_the_forecast_promises_no_eviction_during_a_suspension(self):
+        waits = Cluster(self.attempts([100, 200, 300], 20).snapshot(305)).waits()
+        assert [wait for name, wait in waits if "loop" in name] == [None], waits
 
     def test_late_failures_do_not_count(self):
         self.expect(self.attempts([100, 600, 1100, 1600], 400), {"low": [100, 600, 1100, 1600]})

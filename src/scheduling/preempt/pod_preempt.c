@@ -25,22 +25,33 @@ static bool volumes_are_leaving(const struct mst_preempt *x, uint32_t pod,
            mst_awaits_volumes(view, view->cluster->pods.v[pod].uid, view->nodes->name[row]);
 }
 
+#define BECAUSE "not eligible because "
+
+/* The words before and after the pod's name. */
+static const char *const setback_words[][2] = {
+    [MST_SETBACK_EVICTIONS] = { BECAUSE "earlier evictions for", "did not let it start" },
+    [MST_SETBACK_WRITES] = { BECAUSE "binding", "keeps failing" },
+    [MST_SETBACK_FALSE_STARTS] = { BECAUSE "the job of", "keeps failing right after its start" },
+};
+
+bool mst_preempt_says_suspended(struct mst_str message)
+{
+    for (size_t i = 0; i < MST_COUNT(setback_words); i++)
+        if (mst_str_contains(message, setback_words[i][0]))
+            return true;
+    return false;
+}
+
 struct mst_str mst_preempt_suspended(const struct mst_preempt *x, uint32_t pod)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
-    static const char *const words[][2] = {
-        [MST_SETBACK_EVICTIONS] = { "earlier evictions for", "did not let it start" },
-        [MST_SETBACK_WRITES] = { "binding", "keeps failing" },
-        [MST_SETBACK_FALSE_STARTS] = { "the job of", "keeps failing right after its start" },
-    };
     if (p->setbacks.suspensions && x->now_ns < p->setbacks.resume_ns && !p->assigned)
-        return mst_arena_printf(x->arena, "not eligible because %s pod %.*s %s.",
-                                words[p->setbacks.cause][0], MST_ARG(p->name),
-                                words[p->setbacks.cause][1]);
+        return mst_arena_printf(x->arena, "%s pod %.*s %s.", setback_words[p->setbacks.cause][0],
+                                MST_ARG(p->name), setback_words[p->setbacks.cause][1]);
     if (!mst_apis_unreadable(&c->apis, MST_KIND_PDB))
         return MST_STR_NONE;
-    return mst_arena_printf(x->arena, "not eligible because %s.",
+    return mst_arena_printf(x->arena, BECAUSE "%s.",
                             mst_apis_reason(&c->apis, MST_KIND_BIT(MST_KIND_PDB), x->arena).p);
 }
 
