@@ -25,7 +25,6 @@ void mst_apiserver_quotas_done(struct mst_apiserver *server)
     mst_map_done(&q->namespaces);
     mst_map_done(&q->admitted);
     mst_map_done(&q->samples);
-    mst_map_done(&q->tasks);
     mst_vec_done(&q->waiting);
     mst_vec_done(&q->refused);
 }
@@ -73,26 +72,12 @@ static struct mst_str charge(struct mst_apiserver *server, const struct mst_pod 
     return limit;
 }
 
-/* A forecast has its own quota, so that one tenant's arrays cannot use up the budget of all. */
-static bool charge_task(struct mst_apiserver *server, uint32_t workload)
-{
-    enum { TASKS_MAX = 2000 };
-    const mst_sym ns =
-        mst_reconciler_status(server->reconciler, workload).plan->head.meta.namespace_;
-    uint64_t count = 0;
-    (void)mst_map_get(&server->quotas.tasks, MST_KEY(ns), &count);
-    mst_map_set(&server->quotas.tasks, MST_KEY(ns), count + 1);
-    return count < TASKS_MAX;
-}
-
 bool mst_apiserver_admit_member(void *ctx, uint32_t workload, const struct mst_pod_set *set,
                                 struct mst_str name)
 {
     struct mst_apiserver *server = ctx;
     struct mst_quota_admission *q = &server->quotas;
     MST_AUTO(mst_arena) arena = { 0 };
-    if (server->without_timeline && set->total > set->parallelism && !charge_task(server, workload))
-        return false;
     const struct mst_pod *pod =
         q->ledger && q->exempt != workload + 1 ? mst_apiserver_sample_pod(server, set) : NULL;
     if (!pod || !charge(server, pod, name, &arena).n)
