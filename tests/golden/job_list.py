@@ -104,6 +104,18 @@ class Untidy(unittest.TestCase):
         array = job("c/array", 5, on=[0] * 20, gpus=0, deadline=10, total=1000000)
         assert Cluster(self.FULL, array, job("a/next", MINUTE)).waits() == [("next", 48 * 60)]
 
+    def test_a_long_array_does_not_end_early(self):
+        array = job("a/array", 0, on=[0] * 8, gpus=1, deadline=HOUR, total=2400)
+        c = Cluster(nodes(1), queues(team("a", 8), team("g")), array, job("g/next", MINUTE))
+        assert c.waits() == [("next", None)] and "--until" in c.run("forecast")
+        assert c.waits("--until", "20d")[0][1] // 60 == 300
+
+    def test_a_long_array_cuts_no_other_short(self):
+        long = job("a/cpu", 0, on=[0] * 20, gpus=0, deadline=10, total=5000)
+        short = job("a/gpu", 0, on=[0], deadline=HOUR, total=10)
+        c = Cluster(nodes(1), queues(team("a", 8), team("g")), long, short, job("g/next", MINUTE))
+        assert c.waits() == [("next", 600)], c.waits()
+
     def test_an_array_under_a_quota_has_a_start(self):
         array = job("a/array", MINUTE, deadline=HOUR)
         array[0]["spec"] |= {"parallelism": 4, "completions": 8}
@@ -115,6 +127,8 @@ class Untidy(unittest.TestCase):
         assert row["expectedStart"] == date(48 * HOUR) and c.waits() == [("array", 48 * 60)]
         text = c.explain("a/array")
         assert date(48 * HOUR) in text and "they run in turns" in text, text
+        array[1] = job("a/array", MINUTE, gpus=16)[1]
+        assert "larger than any node" in rows(Cluster(self.FULL, array, [quota]))["array"]["cause"]
 
     def test_a_pod_and_its_replacement_count_once(self):
         old = job("a/evicted", HOUR, on=[0])
@@ -142,6 +156,10 @@ class Untidy(unittest.TestCase):
         run = job("a/nightly-2", MINUTE)
         owned_by("CronJob", "nightly", run[0], "batch/v1")
         assert list(rows(Cluster(self.FULL, run), "nightly-2")) == ["nightly"]
+        first = job("a/nightly-1", HOUR, on=[0])
+        owned_by("CronJob", "nightly", first[0], "batch/v1")
+        c = Cluster(nodes(1), first, run)
+        assert c.run("explain", "nightly-1") == c.explain("a/nightly-1")
 
     def test_a_failed_job_is_found_by_name(self):
         failed = job("a/crashed", HOUR)[0]
@@ -151,6 +169,9 @@ class Untidy(unittest.TestCase):
         assert c.run("explain", "crashed") == c.explain("a/crashed")
         for command in "jobs", "status":
             assert "failed" in c.run(command, "crashed").lower()
+        assert "muster explain -n a job/crashed" in c.run("jobs", "crashed")
+        twin = job("c/crashed", HOUR)[0] | {"status": failed["status"]}
+        assert "ambiguous" in refusal(Cluster(self.FULL, [failed, twin]), "jobs", "crashed")
 
 
 def said(reason, message, age=MINUTE):

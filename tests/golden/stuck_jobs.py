@@ -145,8 +145,8 @@ class FalseStarts(Case):
             assert "keeps failing right after its start" in run.at(305, "--explain")
 
     def test_the_forecast_promises_no_eviction_during_a_suspension(self):
-        waits = Cluster(self.attempts([100, 200, 300], 20).snapshot(305)).waits()
-        assert [wait for name, wait in waits if "loop" in name] == [None], waits
+        text = Cluster(self.attempts([100, 200, 300], 20).snapshot(305)).run("forecast", "-n", "a")
+        assert "pod/b/low-2 ends" in text and "evicted" not in text, text
 
     def test_late_failures_do_not_count(self):
         self.expect(self.attempts([100, 600, 1100, 1600], 400), {"low": [100, 600, 1100, 1600]})

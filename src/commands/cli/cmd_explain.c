@@ -569,9 +569,7 @@ static int resolve_name(struct explaining *x)
     const int code = mst_job_argument_select(x->args, &x->jobs, &x->scope);
     if (code)
         return code;
-    const struct mst_str pod = mst_job_argument_pod(x->target.name, &x->jobs, &x->scope);
-    const struct mst_str word =
-        pod.n ? mst_arena_printf(&x->arena, "pod/%.*s", MST_ARG(pod)) : x->scope.job;
+    const struct mst_str word = mst_job_argument_part(x->target.name, &x->jobs, &x->scope);
     x->target = (struct mst_explain_target){ .ns = x->scope.ns };
     return mst_explain_target_parse(word.p, &x->target) ? MST_EXIT_OK
                                                         : mst_explain_target_invalid(x->args);

@@ -6,6 +6,8 @@
 #include "adapters/adapters.h"
 #include "manifest/job_names.h"
 
+#define AMBIGUOUS "\"%s\" is ambiguous: choose %.*s -n %.*s, or %.*s -n %.*s"
+
 static bool names_job(const struct mst_explain_target *t, struct mst_str job)
 {
     MST_AUTO(mst_arena) arena = { 0 };
@@ -68,15 +70,19 @@ static matches find(const struct mst_explain_target *target, struct mst_job_list
     return found;
 }
 
-/* A job that has failed has no row. */
+/* A job that has failed has no row. This finds the first one that is not `except`. */
 static const struct mst_hold *find_failed(const struct mst_explain_target *target,
                                           const struct mst_job_list *list,
-                                          const struct mst_ns_scope *scope)
+                                          const struct mst_ns_scope *scope,
+                                          const struct mst_hold *except)
 {
-    MST_EACH_ITEM (hold, list->diagnosis->holds)
+    MST_EACH_ITEM (hold, list->diagnosis->holds) {
+        if (except && mst_str_eq(hold->ns, except->ns) && mst_str_eq(hold->job, except->job))
+            continue;
         if (mst_hold_is_failure(hold) && mst_scope_has(scope, hold->ns) &&
             names_job(target, hold->job))
             return hold;
+    }
     return NULL;
 }
 
@@ -106,9 +112,13 @@ int mst_job_argument_select(const struct mst_args *args, struct mst_job_list *li
     const matches found = find(&target, list, scope);
     bool *pods = MST_NEW_N(&list->arena, bool, list->diagnosis->server->served.n + 1);
     if (!found.n) {
-        const struct mst_hold *failed = find_failed(&target, list, scope);
+        const struct mst_hold *failed = find_failed(&target, list, scope, NULL);
         if (!failed)
             return report_unknown(args, &target, list, scope);
+        const struct mst_hold *other = find_failed(&target, list, scope, failed);
+        if (other)
+            return mst_usage_error(args->command, AMBIGUOUS, args->words.v[0], MST_ARG(failed->job),
+                                   MST_ARG(failed->ns), MST_ARG(other->job), MST_ARG(other->ns));
         *scope = (struct mst_ns_scope){ .ns = mst_arena_str(&list->arena, failed->ns),
                                         .job = mst_arena_str(&list->arena, failed->job),
                                         .pods = pods };
@@ -116,17 +126,16 @@ int mst_job_argument_select(const struct mst_args *args, struct mst_job_list *li
     }
     const struct mst_job_row *row = found.v[0];
     if (found.n > 1)
-        return mst_usage_error(args->command, "\"%s\" is ambiguous: choose %s -n %s, or %s -n %s",
-                               args->words.v[0], row->job.p, row->ns.p, found.v[1]->job.p,
-                               found.v[1]->ns.p);
+        return mst_usage_error(args->command, AMBIGUOUS, args->words.v[0], MST_ARG(row->job),
+                               MST_ARG(row->ns), MST_ARG(found.v[1]->job), MST_ARG(found.v[1]->ns));
     MST_EACH_ITEM (index, row->pods)
         pods[*index] = true;
     *scope = (struct mst_ns_scope){ .ns = row->ns, .job = row->job, .pods = pods };
     return MST_EXIT_OK;
 }
 
-struct mst_str mst_job_argument_pod(struct mst_str name, const struct mst_job_list *list,
-                                    const struct mst_ns_scope *scope)
+struct mst_str mst_job_argument_part(struct mst_str name, struct mst_job_list *list,
+                                     const struct mst_ns_scope *scope)
 {
     const bool led_by_pod = mst_str_has_prefix(scope->job, "pod/");
     const bool names_whole = mst_str_eq(mst_job_own_name(scope->job), name);
@@ -135,9 +144,13 @@ struct mst_str mst_job_argument_pod(struct mst_str name, const struct mst_job_li
         if (!pod)
             continue;
         if (names_whole && led_by_pod && mst_facts_pending_pod(&list->diagnosis->facts, i))
-            return pod->meta.name;
+            return mst_arena_printf(&list->arena, "pod/%.*s", MST_ARG(pod->meta.name));
         if (!names_whole && mst_str_eq(pod->meta.name, name))
-            return name;
+            return mst_arena_printf(&list->arena, "pod/%.*s", MST_ARG(name));
+        const struct mst_owner *owner = mst_controlling_owner(&pod->meta);
+        if (!names_whole && owner && mst_str_eq(owner->name, name) &&
+            mst_str_is(owner->kind, "Job"))
+            return mst_arena_printf(&list->arena, "job/%.*s", MST_ARG(name));
     }
-    return MST_STR_NONE;
+    return scope->job;
 }

@@ -20,10 +20,10 @@ const char *mst_job_argument_hint(const struct mst_explain_target *target,
                                   struct mst_job_list *list);
 
 /*
- * After that selection by a name without a kind: returns the pod of that name, or a waiting member
- * of a job that a pod owns. The span is absent if the job can be explained as a whole.
+ * After that selection by a name without a kind: returns KIND/NAME of the pod or Job of that name,
+ * of a waiting member of a job that a pod owns, or else of the whole job.
  */
-struct mst_str mst_job_argument_pod(struct mst_str name, const struct mst_job_list *list,
-                                    const struct mst_ns_scope *scope);
+struct mst_str mst_job_argument_part(struct mst_str name, struct mst_job_list *list,
+                                     const struct mst_ns_scope *scope);
 
 #endif

@@ -151,8 +151,8 @@ void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours
     const struct mst_hold *named =
         mst_hold_of_job(list->diagnosis, list->scope.ns, list->scope.job);
     if (!list->rows.n && named && mst_hold_is_failure(named)) {
-        mst_buf_printf(out, "%s has failed; muster explain %s says why\n", named->job.p,
-                       named->job.p);
+        mst_buf_printf(out, "%s has failed; muster explain -n %.*s %s says why\n", named->job.p,
+                       MST_ARG(named->ns), named->job.p);
         return;
     }
     if (!list->rows.n) {

@@ -50,6 +50,9 @@ static void add_start(struct mst_job_list *list, struct mst_starts *starts, stru
     row->entity = mst_start_entity(first, list->diagnosis->cluster);
     if (first->at_ns == MST_NEVER) {
         row->note = mst_no_start_text(starts, first, MST_STR_NONE, &list->arena);
+        struct mst_str cause;
+        if (row->throttled && mst_start_why_none(starts, first, &cause) == MST_NO_START_FITS_NOT)
+            row->prospect.cause = mst_arena_str(&list->arena, cause); /* No quota would help. */
         return;
     }
     p->start_s = list->now_s + mst_start_seconds(starts, first);
