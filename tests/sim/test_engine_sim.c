@@ -388,14 +388,21 @@ static void test_past_failures(struct mst_test *t)
     t_int(t, tally.failures, 0);
 }
 
-/* These seeds run exactly as in `make queue-seeds` and `make hold-seeds`. */
+/* These seeds run exactly as in `make seeds`, `make queue-seeds` and `make hold-seeds`. */
 static void test_campaign_failures(struct mst_test *t)
 {
+    static const uint64_t plain[] = {
+        2079, /* The model counted from a binding's request, not from its arrival. */
+        2803, /* The model gave a pod the hold of a moved pod with the same name. */
+    };
     static const uint64_t with_queues[] = {
+        6336, /* The model overlooked a binding in flight of a pod without an owner. */
+        6416, /* The model checked a condition that the same step superseded. */
         7559, /* An explanation saw a passing order of users, which caused a round of plans. */
         8151, /* The holders of two teams overlooked each other in a cycle. */
     };
     static const uint64_t with_holds[] = {
+        857,  /* The model expected a basic group not to await terminating pods. */
         1693, /* A reservation took the room that a move had cleared for another job. */
         2288, /* No deadline ended the time in which a holder could pass reserved room. */
         4288, /* A plan was skipped although an overdue pod had changed the order of ends. */
@@ -403,6 +410,8 @@ static void test_campaign_failures(struct mst_test *t)
     struct tally tally = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
+    for (size_t i = 0; i < MST_COUNT(plain); i++)
+        run_seed(plain[i], MUSTER, &tally);
     t_ok(t, take_option("--with", "queues"));
     for (size_t i = 0; i < MST_COUNT(with_queues); i++)
         run_seed(with_queues[i], MUSTER, &tally);

@@ -34,6 +34,8 @@ bool sim_bind_refused(const struct sim_pod *p, const struct sim_request *b)
 static void bind(struct sim *s, const struct sim_request *b)
 {
     struct sim_pod *p = &s->world.pods[b->pod];
+    if (p->group != SIM_NONE)
+        s->world.groups[p->group].bound_ns = s->now;
     p->node = b->node;
     p->nominated = SIM_NONE;
     p->started_s = s->now / SIM_SECOND;

@@ -131,6 +131,21 @@ static bool is_early(const struct mst_cluster *c, const struct mst_holding *of, 
     return false;
 }
 
+/* The world reuses names, so a holding can include the stand-in of an unrelated, moved pod. */
+static bool is_for_namesake(const struct mst_cluster *c, const struct mst_holding *from,
+                            struct mst_str node)
+{
+    const uint32_t at = mst_nodes_row(&c->nodes, mst_sym_find(c->syms, node));
+    for (uint32_t row = mst_cluster_nominated_first(c, at); row != MST_ROW_NONE;
+         row = c->pods.v[row].nominated_next) {
+        const struct mst_pod_row *p = &c->pods.v[row];
+        if (p->nominee == MST_NOMINEE_MOVE && p->stands_for == MST_ROW_NONE &&
+            mst_str_eq(mst_stand_in_holder(p), from->name))
+            return true;
+    }
+    return false;
+}
+
 static void add_holding(const struct sim *s, const struct mst_holding *from, sim_holds *out)
 {
     const struct mst_cluster *c = mst_engine_cluster(s->engine);
@@ -138,7 +153,8 @@ static void add_holding(const struct sim *s, const struct mst_holding *from, sim
         const struct mst_held_node *node = &from->nodes.v[i];
         struct sim_hold h =
             hold_of(&s->world, from->name, from->kind == MST_HOLDING_MOVE, from->priority);
-        h.taken = c->pods.v[from->nominee].stands_for != MST_ROW_NONE;
+        h.taken = c->pods.v[from->nominee].stands_for != MST_ROW_NONE &&
+                  !(h.move && h.pod != SIM_NONE && is_for_namesake(c, from, node->name));
         h.node = sim_index(node->name);
         for (uint32_t row =
                  mst_cluster_nominated_first(c, mst_nodes_row(&c->nodes,
