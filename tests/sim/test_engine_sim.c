@@ -400,18 +400,22 @@ static void test_campaign_failures(struct mst_test *t)
         6416, /* The model checked a condition that the same step superseded. */
         7559, /* An explanation saw a passing order of users, which caused a round of plans. */
         8151, /* The holders of two teams overlooked each other in a cycle. */
+        8609, /* The model saw no drain while the pods were still terminating. */
     };
     static const uint64_t with_holds[] = {
         857,  /* The model expected a basic group not to await terminating pods. */
         1693, /* A reservation took the room that a move had cleared for another job. */
         2288, /* No deadline ended the time in which a holder could pass reserved room. */
         4288, /* A plan was skipped although an overdue pod had changed the order of ends. */
+        4914, /* The model kept a restarting gang off the surge node of another. */
     };
     struct tally tally = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
     for (size_t i = 0; i < MST_COUNT(plain); i++)
         run_seed(plain[i], MUSTER, &tally);
+    for (int round = 0; round < CONTESTS; round++) /* The model ranked by start, not by age. */
+        run_seed(8779, CONTEST + round, &tally);
     t_ok(t, take_option("--with", "queues"));
     for (size_t i = 0; i < MST_COUNT(with_queues); i++)
         run_seed(with_queues[i], MUSTER, &tally);

@@ -27,6 +27,10 @@ bool sim_hold_may_be_for(const struct sim *s, const struct sim_hold *h, int pod)
 {
     const struct sim_world *w = &s->world;
     const struct sim_pod *p = &w->pods[pod], *m;
+    if (h->early && p->group != SIM_NONE) /* A surge node is for any gang that restarts. */
+        SIM_EACH_HOLD (own, &s->holds)
+            if (!own->early && own->group == sim_job_of(w, p->group))
+                return true;
     for (uint32_t at = 0; (m = sim_hold_model(s, h, &at));)
         if (m == p || (p->controller && m->controller == p->controller) ||
             (p->group != SIM_NONE && sim_root(w, m) == sim_root(w, p)))

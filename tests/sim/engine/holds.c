@@ -42,6 +42,8 @@ void sim_note_termination(struct sim *s, const struct sim_pod *p)
     struct sim_hold_clock *clock = clock_of(s, p->group, p->controller);
     if (clock)
         clock->termination_ns = s->now;
+    if (p->node != SIM_NONE && s->world.nodes[p->node].unschedulable) /* a drain */
+        sim_note_advance(s, p);
 }
 
 int64_t sim_hold_deadline(struct sim *s, const struct sim_hold *h)

@@ -15,6 +15,7 @@ struct rank {
     bool minimum;    /* the pod is part of its job's minimum, and the scheduler knows that start */
     int64_t first_s; /* After a restart or a move, the job may rank by this earlier start. */
     bool reclaimed, expired, stalled;
+    int64_t submitted_s; /* A running job ranks by a time between this one and start_s. */
 };
 
 static bool is_flat_gang(const struct sim *s, int group)
@@ -44,7 +45,8 @@ static struct rank rank_of(const struct sim *s, int pod)
                          INT64_MAX,
                          false,
                          sim_has_expired(s, pod),
-                         false };
+                         false,
+                         INT64_MAX };
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
         if (!o->live || !sim_together(w, i, pod))
@@ -52,6 +54,8 @@ static struct rank rank_of(const struct sim *s, int pod)
         rank.priority_high = MST_MAX(rank.priority_high, o->priority);
         rank.start_s = o->node == SIM_NONE ? rank.start_s : MST_MIN(rank.start_s, o->started_s);
         rank.first_s = o->first_start_s ? MST_MIN(rank.first_s, o->first_start_s) : rank.first_s;
+        if (o->node != SIM_NONE)
+            rank.submitted_s = MST_MIN(rank.submitted_s, o->created_s - o->extras.age_s);
         rank.stalled |= o->stalled;
         rank.reclaimed |= o->evicted_others;
         rank.minimum &= o->charge.pinned && !o->deleting && !s->attempts[i].victim &&
@@ -60,13 +64,15 @@ static struct rank rank_of(const struct sim *s, int pod)
     if (sim_is_marked(w, p) || (p->group != SIM_NONE && w->groups[p->group].led))
         rank.priority_high = INT32_MAX; /* the start of a placeholder is not known */
     rank.first_s = MST_MIN(rank.first_s, rank.start_s);
+    rank.submitted_s = MST_MIN(rank.submitted_s, rank.first_s);
     return rank;
 }
 
 static bool precedes(struct rank a, struct rank b)
 {
-    return a.priority_low > b.priority_high || (a.priority_low == b.priority_high && a.minimum &&
-                                                !a.expired && !a.stalled && a.start_s < b.first_s);
+    return a.priority_low > b.priority_high ||
+           (a.priority_low == b.priority_high && a.minimum && !a.expired && !a.stalled &&
+            a.start_s < b.submitted_s);
 }
 
 /* At most: the usage of the pod's leaf down to its unit. */
