@@ -394,6 +394,7 @@ static void test_campaign_failures(struct mst_test *t)
     static const uint64_t plain[] = {
         2079, /* The model counted from a binding's request, not from its arrival. */
         2803, /* The model gave a pod the hold of a moved pod with the same name. */
+        9941, /* The model overlooked a hold that began in the same step. */
     };
     static const uint64_t with_queues[] = {
         6336, /* The model overlooked a binding in flight of a pod without an owner. */

@@ -19,6 +19,8 @@ static void step(struct sim *s)
 {
     if (!s->any_refused || s->holds.n || s->switched_off & SIM_NO_AVOIDANCE)
         return;
+    if (mst_engine_cluster(s->engine)->restart_holds) /* These began in this step. */
+        return;
     for (int i = 0; i < SIM_PODS; i++)
         if (s->attempts[i].preparing)
             return; /* The API does not show which node such a pod holds. */
