@@ -4,7 +4,7 @@ import json
 import random
 
 from builders import document
-from timeline import HOUR, Case, Run, job, main, nodes, pod, team
+from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
 
 
 def effects(run, op):
@@ -17,6 +17,15 @@ class Lines(Case):
         run = Run(nodes(2), line, teams=[team("a")])
         assert [run.starts[f"j{i}"] for i in range(40)] == [[1 + 600 * i] for i in range(40)]
         assert len(effects(run, "attempt")) <= 2 * len(line)
+
+    def test_a_job_that_a_node_is_too_small_for_does_not_hide_that_node(self):
+        for make in pod, lambda name, **how: job(name, 2, gpus=4, **how):
+            for joins in 0, 100:
+                small = node("small", at=joins)
+                small["status"]["allocatable"]["cpu"] = 8
+                busy = pod("long", nodeName="n0"), pod("short", nodeName="small", at=joins, delete=200)
+                waiting = make("greedy", cpu=32, at=10), make("modest", cpu=4, at=20)
+                self.expect(Run(nodes(1), small, *busy, *waiting, until=HOUR), greedy=[], modest=[200])
 
     def test_a_gang_behind_another_says_so(self):
         run = Run(nodes(2), [job(f"j{i}", 2, at=i, run=HOUR) for i in range(4)], until=600)
