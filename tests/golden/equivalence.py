@@ -25,6 +25,7 @@ from random_timeline import FEATURES, SPAN_S, Timeline
 ALWAYS = ("queues", "moves", "time limits", "faults", "workloads", "services", "priorities")
 UNTIL_S, HANG_S, SAMPLE, LOOP = 6 * SPAN_S, 300, 12, 2000
 STEP = re.compile('"op":"(bind|delete|evict)","kind":"Pod"')
+PAST_FAILURES = (34,)  # A reservation that yields only within its department gave way to the plans of others.
 ATTEMPTS_RATIO_MAX, ATTEMPTS_SLACK = 1.5, 20
 
 
@@ -114,7 +115,7 @@ def main():
         with tempfile.TemporaryDirectory() as folder:
             return check(seed, args, args.keep or Path(folder))
 
-    seeds = range(1, args.count + 1) if args.seed is None else [args.seed]
+    seeds = sorted({*range(1, args.count + 1), *PAST_FAILURES}) if args.seed is None else [args.seed]
     agreed, attempts, operations, failed = Counter(), Counter(), Counter(), False
     with ThreadPoolExecutor(args.jobs) as pool:
         for seed, (plain, others) in zip(seeds, pool.map(attempt, seeds), strict=True):
