@@ -392,9 +392,12 @@ static void test_past_failures(struct mst_test *t)
 static void test_campaign_failures(struct mst_test *t)
 {
     static const uint64_t plain[] = {
-        2079, /* The model counted from a binding's request, not from its arrival. */
-        2803, /* The model gave a pod the hold of a moved pod with the same name. */
-        9941, /* The model overlooked a hold that began in the same step. */
+        2079,  /* The model counted from a binding's request, not from its arrival. */
+        2803,  /* The model gave a pod the hold of a moved pod with the same name. */
+        9941,  /* The model overlooked a hold that began in the same step. */
+        12577, /* A plan rested although a stand-in's end had come within the horizon. */
+        13250, /* The first job of a line hid a small node from the others. */
+        16896, /* A plan rested past the drain wait, which revived an overdue pod's end. */
     };
     static const uint64_t with_queues[] = {
         6336, /* The model overlooked a binding in flight of a pod without an owner. */
