@@ -52,7 +52,8 @@ void mst_casualties_pod_removed(struct mst_casualties *all, const struct mst_clu
         return;
     for (uint32_t g = p->group, depth = 0; g != MST_ROW_NONE && depth < MST_TREE_DEPTH_MAX;
          g = c->groups.v[g].tree.parent, depth++)
-        mst_casualties_set(all, g, true);
+        if (c->groups.v[g].known) /* Other rows are reused without a removal of the group. */
+            mst_casualties_set(all, g, true);
 }
 
 /* A branch that its tree can do without still misses its own members, and remembers that. */
