@@ -42,8 +42,9 @@ void mst_placeholder_moved(struct mst_engine *engine, uint32_t pod)
 static void pod_failing(struct mst_engine *engine, uint32_t pod, const struct mst_failure *failure,
                         struct mst_pod_report *report)
 {
-    (void)failure;
     (void)report;
+    if (!failure->error) /* A failed binding is first retried on the same nodes. */
+        mst_placeholders_member_failed(engine, pod);
     mst_placeholder_moved(engine, pod);
 }
 
@@ -261,6 +262,7 @@ static void done(struct mst_engine *engine)
 {
     mst_map_done(&engine->placeholders->changed);
     mst_map_done(&engine->placeholders->await_claims);
+    mst_map_done(&engine->placeholders->stranded);
     mst_free(engine->placeholders);
 }
 

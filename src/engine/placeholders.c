@@ -158,6 +158,25 @@ void mst_placeholders_node_removed(struct mst_engine *engine, uint32_t node)
     }
 }
 
+void mst_placeholders_member_failed(struct mst_engine *engine, uint32_t member)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const uint32_t root = mst_pod_root(c, member);
+    if (!engine->placeholders->made || root == MST_ROW_NONE || !c->groups.v[root].adapted)
+        return;
+    const uint32_t first = mst_tree_first_pod(c, root);
+    for (uint32_t pod = first; pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, root, pod)) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->placeholder && (p->assigned || p->assumed))
+            return;
+    }
+    for (uint32_t pod = first; pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, root, pod)) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (p->assumed && mst_map_set(&engine->placeholders->stranded, MST_KEY(p->group), 0))
+            mst_adapters_resend(engine->adapters, p->ns, c->groups.v[root].name);
+    }
+}
+
 struct mst_str mst_placeholder_name(struct mst_str group, struct mst_str task_group, uint32_t index,
                                     struct mst_arena *arena)
 {
@@ -181,7 +200,8 @@ static bool set_leaf(struct mst_engine *engine, uint32_t group,
         return false;
     const uint32_t model = real_member(c, group);
     MST_AUTO(mst_map) missing = { 0 }; /* name -> index into `expected` */
-    bool changed = false, overdue = false, claims = false;
+    bool changed = mst_map_delete(&engine->placeholders->stranded, MST_KEY(group));
+    bool overdue = false, claims = false;
     /* Those that were made before a member had its claims are made again. */
     const bool renew = mst_map_delete(&engine->placeholders->await_claims, MST_KEY(group));
     for (uint32_t i = 0; i < n; i++) {
