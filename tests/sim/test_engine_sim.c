@@ -397,6 +397,10 @@ static void test_campaign_failures(struct mst_test *t)
         9941,  /* The model overlooked a hold that began in the same step. */
         12577, /* A plan rested although a stand-in's end had come within the horizon. */
         13250, /* The first job of a line hid a small node from the others. */
+        15489, /* A group inherited a loss from the last user of its row, and was released. */
+        15671, /* Placeholders kept their nodes for ever after all bindings had failed. */
+        16515, /* A plan rested although it needed the end of a pod elsewhere, under a limit. */
+        18850, /* The model kept a service's replacement off a surge node. */
         16896, /* A plan rested past the drain wait, which revived an overdue pod's end. */
     };
     static const uint64_t with_queues[] = {

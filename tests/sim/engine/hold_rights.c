@@ -23,13 +23,20 @@ bool sim_hold_is_for(const struct sim *s, const struct sim_hold *h, int pod)
     return unmatched <= 0;
 }
 
+static bool is_of_job(const struct sim_world *w, const struct sim_hold *h, const struct sim_pod *p)
+{
+    if (p->group == SIM_NONE)
+        return h->service && h->service == p->controller;
+    return h->group == sim_job_of(w, p->group);
+}
+
 bool sim_hold_may_be_for(const struct sim *s, const struct sim_hold *h, int pod)
 {
     const struct sim_world *w = &s->world;
     const struct sim_pod *p = &w->pods[pod], *m;
-    if (h->early && p->group != SIM_NONE) /* A surge node is for any gang that restarts. */
+    if (h->early) /* A surge node is for any gang or service that restarts. */
         SIM_EACH_HOLD (own, &s->holds)
-            if (!own->early && own->group == sim_job_of(w, p->group))
+            if (!own->early && is_of_job(w, own, p))
                 return true;
     for (uint32_t at = 0; (m = sim_hold_model(s, h, &at));)
         if (m == p || (p->controller && m->controller == p->controller) ||
