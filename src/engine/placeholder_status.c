@@ -43,8 +43,7 @@ static void pod_failing(struct mst_engine *engine, uint32_t pod, const struct ms
                         struct mst_pod_report *report)
 {
     (void)report;
-    if (!failure->error) /* A failed binding is first retried on the same nodes. */
-        mst_placeholders_member_failed(engine, pod);
+    mst_placeholders_member_failed(engine, pod, failure->error);
     mst_placeholder_moved(engine, pod);
 }
 
@@ -263,6 +262,7 @@ static void done(struct mst_engine *engine)
     mst_map_done(&engine->placeholders->changed);
     mst_map_done(&engine->placeholders->await_claims);
     mst_map_done(&engine->placeholders->stranded);
+    mst_map_done(&engine->placeholders->erred);
     mst_free(engine->placeholders);
 }
 

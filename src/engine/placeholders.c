@@ -158,11 +158,18 @@ void mst_placeholders_node_removed(struct mst_engine *engine, uint32_t node)
     }
 }
 
-void mst_placeholders_member_failed(struct mst_engine *engine, uint32_t member)
+void mst_placeholders_member_failed(struct mst_engine *engine, uint32_t member, bool error)
 {
     const struct mst_cluster *c = &engine->cluster;
     const uint32_t root = mst_pod_root(c, member);
     if (!engine->placeholders->made || root == MST_ROW_NONE || !c->groups.v[root].adapted)
+        return;
+    if (error) {
+        mst_map_set(&engine->placeholders->erred, MST_KEY(root), 0);
+        return;
+    }
+    /* Only once for each error, because new placeholders are attempted without a back-off. */
+    if (!mst_map_delete(&engine->placeholders->erred, MST_KEY(root)))
         return;
     const uint32_t first = mst_tree_first_pod(c, root);
     for (uint32_t pod = first; pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, root, pod)) {

@@ -32,8 +32,11 @@ void mst_placeholders_claim(struct mst_engine *engine, uint32_t group);
 /* No garbage collector deletes the placeholders of that node, so the next sync replaces them. */
 void mst_placeholders_node_removed(struct mst_engine *engine, uint32_t node);
 
-/* For a member that fits nowhere. Placeholders give up their nodes if no real member has one. */
-void mst_placeholders_member_failed(struct mst_engine *engine, uint32_t member);
+/*
+ * A failed binding is an `error`, and is retried on the same nodes. If the member then fits nowhere
+ * and no real member has a node, the placeholders give up theirs.
+ */
+void mst_placeholders_member_failed(struct mst_engine *engine, uint32_t member, bool error);
 
 /* For any change of a pod or its claims. Placeholders may be waiting to copy those. */
 void mst_placeholders_claim_reported(struct mst_engine *engine, uint32_t pod);
@@ -41,6 +44,7 @@ void mst_placeholders_claim_reported(struct mst_engine *engine, uint32_t pod);
 struct mst_placeholders {
     uint64_t made;
     struct mst_map await_claims; /* The keys are rows of PodGroups with an awaited sample. */
+    struct mst_map erred;        /* The keys are rows of roots whose last failure was an error. */
     struct mst_map stranded;     /* The next sync remakes the placeholders of these PodGroups. */
     /*
      * The condition MST_COND_PLACEHOLDERS (placeholder_status.c). Only through it do the commands
