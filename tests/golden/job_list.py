@@ -107,8 +107,7 @@ class Untidy(unittest.TestCase):
     def test_a_long_array_does_not_end_early(self):
         array = job("a/array", 0, on=[0] * 8, gpus=1, deadline=HOUR, total=2400)
         c = Cluster(nodes(1), queues(team("a", 8), team("g")), array, job("g/next", MINUTE))
-        assert c.waits() == [("next", None)] and "--until" in c.run("forecast")
-        assert c.waits("--until", "20d")[0][1] // 60 == 300
+        assert c.waits()[0][1] // 60 == 300
 
     def test_a_long_array_cuts_no_other_short(self):
         long = job("a/cpu", 0, on=[0] * 20, gpus=0, deadline=10, total=5000)

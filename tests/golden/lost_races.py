@@ -33,6 +33,13 @@ class Races(Case):
         for run in self.runs(nodes(1), foreign("web"), foreign("again", at=61)):
             assert [wait for _, wait in Cluster(run.snapshot(200)).waits()] == [None]
 
+    def test_the_forecast_still_evicts_pods_of_muster(self):
+        first = foreign("first", "n1", 4, rank="high", run=600, deadline=600)
+        others = pod("own", 4, deadline=36000, nodeName="n1"), foreign("web"), foreign("again", at=61, deadline=36000)
+        run = Run(nodes(2), first, *others, pod("job", at=60, rank="high"))
+        text = Cluster(run.snapshot(200)).run("forecast", "--config", "config.yaml")
+        assert "pod/own is evicted" in text, text
+
     def test_nor_is_another_pod_of_that_scheduler(self):
         more = priority("middle", 5), node("n1"), foreign("next", "n1", 8, rank="middle")
         for run in self.runs(nodes(1), foreign("web"), foreign("again", at=61), *more):
