@@ -405,7 +405,6 @@ static void test_campaign_failures(struct mst_test *t)
     };
     static const uint64_t with_queues[] = {
         6336, /* The model overlooked a binding in flight of a pod without an owner. */
-        6416, /* The model checked a condition that the same step superseded. */
         7559, /* An explanation saw a passing order of users, which caused a round of plans. */
         8151, /* The holders of two teams overlooked each other in a cycle. */
         8609, /* The model saw no drain while the pods were still terminating. */
@@ -427,6 +426,7 @@ static void test_campaign_failures(struct mst_test *t)
     t_ok(t, take_option("--with", "queues"));
     for (size_t i = 0; i < MST_COUNT(with_queues); i++)
         run_seed(with_queues[i], MUSTER, &tally);
+    run_seed(6416, RETURNS, &tally); /* The model checked a condition that its step superseded. */
     t_ok(t, take_option("--with", "pools") && take_option("--with", "moves"));
     t_ok(t, take_option("--without", "no_holds") && take_option("--without", "racks"));
     for (size_t i = 0; i < MST_COUNT(with_holds); i++)

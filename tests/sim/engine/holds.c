@@ -121,11 +121,15 @@ static struct sim_amounts largest_model(const struct sim *s, const struct sim_ho
     return most;
 }
 
+static uint32_t first_nominee(const struct mst_cluster *c, struct mst_str node)
+{
+    return mst_cluster_nominated_first(c, mst_nodes_row(&c->nodes, mst_sym_find(c->syms, node)));
+}
+
 static bool is_early(const struct mst_cluster *c, const struct mst_holding *of, struct mst_str node)
 {
-    uint32_t row =
-        mst_cluster_nominated_first(c, mst_nodes_row(&c->nodes, mst_sym_find(c->syms, node)));
-    for (; row != MST_ROW_NONE; row = c->pods.v[row].nominated_next)
+    for (uint32_t row = first_nominee(c, node); row != MST_ROW_NONE;
+         row = c->pods.v[row].nominated_next)
         if (c->pods.v[row].early && of->kind == MST_HOLDING_RESTART &&
             mst_str_eq(mst_stand_in_holder(&c->pods.v[row]),
                        mst_stand_in_holder(&c->pods.v[of->nominee])))
@@ -137,8 +141,7 @@ static bool is_early(const struct mst_cluster *c, const struct mst_holding *of, 
 static bool is_for_namesake(const struct mst_cluster *c, const struct mst_holding *from,
                             struct mst_str node)
 {
-    const uint32_t at = mst_nodes_row(&c->nodes, mst_sym_find(c->syms, node));
-    for (uint32_t row = mst_cluster_nominated_first(c, at); row != MST_ROW_NONE;
+    for (uint32_t row = first_nominee(c, node); row != MST_ROW_NONE;
          row = c->pods.v[row].nominated_next) {
         const struct mst_pod_row *p = &c->pods.v[row];
         if (p->nominee == MST_NOMINEE_MOVE && p->stands_for == MST_ROW_NONE &&
@@ -158,10 +161,8 @@ static void add_holding(const struct sim *s, const struct mst_holding *from, sim
         h.taken = c->pods.v[from->nominee].stands_for != MST_ROW_NONE &&
                   !(h.move && h.pod != SIM_NONE && is_for_namesake(c, from, node->name));
         h.node = sim_index(node->name);
-        for (uint32_t row =
-                 mst_cluster_nominated_first(c, mst_nodes_row(&c->nodes,
-                                                              mst_sym_find(c->syms, node->name)));
-             row != MST_ROW_NONE; row = c->pods.v[row].nominated_next)
+        for (uint32_t row = first_nominee(c, node->name); row != MST_ROW_NONE;
+             row = c->pods.v[row].nominated_next)
             h.apart |= c->pods.v[row].nominee == MST_NOMINEE_RESTART &&
                        mst_str_eq(mst_stand_in_holder(&c->pods.v[row]),
                                   mst_stand_in_holder(&c->pods.v[from->nominee])) &&
