@@ -1,0 +1,175 @@
+"""A seeded month at five kinds of site, as a timeline for `muster simulate`. bench/sites compares builds on them."""
+
+import random
+from typing import Any, Literal, NamedTuple
+
+from builders import GPU
+from timeline import CLASSES, HOUR, job, node, pod, service, team, times
+
+DAY = 24 * HOUR
+MONTH, END = 30 * DAY, 37 * DAY  # Jobs arrive for a month, and get another week to start.
+PATIENCE = 300
+NODE_SIZE = {GPU: 8, "cpu": 64}
+Manifest = dict[str, Any]
+
+
+class Kind(NamedTuple):
+    name: str
+    form: Literal["job", "gang", "array", "shell", "service", "impatient"]
+    count: int  # in a month
+    sizes: tuple[int, ...]  # of a pod, in the site's resource
+    hours: float = 0  # the median run time; with 0, the pods never end
+    pods: tuple[int, ...] = (1,)  # that run at once
+    users: tuple[str, ...] = ("ana", "bo", "cy", "di")
+    models: str = ""  # Each job needs one of these GPU models.
+    rank: str | None = None
+    rounds: int = 1  # An array has so many tasks for each of `pods`.
+
+
+class Site(NamedTuple):
+    title: str
+    nodes: str  # a letter for the model of each
+    kinds: tuple[Kind, ...]
+    guarantees: tuple[int, ...] = ()  # by team; without any there are no queues
+    resource: str = GPU
+    failures: int = 0
+    upgrade: bool = False
+
+
+IMPATIENT = Kind("gives up in 5 min", "impatient", 60, (1,))
+SITES = {
+    "lab": Site("four nodes without queues", "aaaa", (
+        Kind("endless shell", "shell", 3, (2,)),
+        Kind("shell for days", "job", 6, (1,), 96),
+        IMPATIENT,
+        Kind("small job", "job", 200, (1, 1, 2, 4), 2),
+        Kind("sweep", "array", 8, (1,), 2, (16, 24), rounds=14),
+        Kind("whole node", "job", 40, (8,), 3),
+        Kind("gang", "gang", 6, (8,), 4, (2, 3)),
+    )),
+    "department": Site("three teams with users, guarantees and sweeps", "a" * 9, (
+        Kind("endless notebook", "service", 6, (1,), users=("eve",)),
+        Kind("notebook owner's job", "job", 30, (4, 8), 2, users=("eve",)),
+        IMPATIENT,
+        Kind("small job", "job", 200, (1, 1, 2, 4), 2),
+        Kind("sweep", "array", 12, (1, 2), 2, (12, 24), rounds=4),
+        Kind("sweep of nodes", "array", 24, (8,), 3, (6,), rounds=3),
+        Kind("whole node", "job", 100, (8,), 4),
+        Kind("gang", "gang", 20, (8,), 8, (2, 3)),
+        Kind("week-long run", "gang", 3, (8,), 168, (2,)),
+    ), guarantees=(24, 24, 24)),
+    "training": Site("week-long gangs, failing nodes and a node upgrade", "a" * 16, (
+        Kind("endless shell", "shell", 3, (1,)),
+        Kind("endless workspace", "service", 4, (1,)),
+        IMPATIENT,
+        Kind("small job", "job", 150, (1, 2, 4), 2),
+        Kind("whole node", "job", 80, (8,), 6),
+        Kind("day-long gang", "gang", 24, (8,), 20, (2, 2, 4)),
+        Kind("week-long gang", "gang", 6, (8,), 168, (2, 4, 6)),
+    ), guarantees=(64, 64), failures=4, upgrade=True),
+    "mixed": Site("services, three GPU models and gangs of small pods", "aaaabbbbcc", (
+        Kind("endless service", "service", 5, (1, 2), pods=(2, 3), models="bc", rank="high"),
+        Kind("endless shell", "shell", 2, (1,)),
+        IMPATIENT,
+        Kind("job for any model", "job", 250, (1, 1, 2, 4), 5),
+        Kind("job for one model", "job", 120, (1, 2, 4), 5, models="abc"),
+        Kind("gang of small pods", "gang", 90, (1, 1, 2), 10, (2, 4, 8)),
+        Kind("whole node", "job", 70, (8,), 10),
+    )),
+    "batch": Site("a cluster without GPUs", "a" * 8, (
+        Kind("endless service", "service", 3, (2, 4), pods=(2,)),
+        Kind("endless shell", "shell", 2, (2,)),
+        IMPATIENT._replace(sizes=(2,)),
+        Kind("small job", "job", 300, (2, 4, 8, 16), 5),
+        Kind("sweep", "array", 14, (8, 16), 4, (12, 24), rounds=4),
+        Kind("large pod", "job", 80, (48,), 10),
+        Kind("gang", "gang", 24, (32,), 12, (4, 8)),
+    ), resource="cpu"),
+}
+
+
+class Job(NamedTuple):
+    kind: Kind
+    size: int
+    pods: int
+
+
+class Month:
+    """`jobs` is by name, with which the names of a job's pods begin. `uptimes` has when each node comes and goes."""
+
+    def __init__(self, name: str, seed: int) -> None:
+        self.site, self.rng = SITES[name], random.Random(f"{name}/{seed}")
+        self.teams = [team(f"team{i}", amount) for i, amount in enumerate(self.site.guarantees)]
+        self.objects: list[Manifest] = list(CLASSES)
+        self.jobs: dict[str, Job] = {}
+        self.uptimes: list[tuple[int, int]] = []
+        self.add_nodes()
+        for kind in self.site.kinds:
+            for _ in range(kind.count):
+                self.add_job(kind)
+
+    def add_node(self, name: str, begin: int, end: int, upgraded: bool) -> None:
+        o = node(name, begin, end if end < END else 0)
+        o["status"]["nodeInfo"] = {"kubeletVersion": "v1.37.2" if upgraded else "v1.36.3"}
+        if self.site.resource != GPU:
+            del o["status"]["allocatable"][GPU]
+        self.objects.append(o)
+        self.uptimes.append((begin, end))
+
+    def add_nodes(self) -> None:
+        """A failed node is replaced within hours. The upgrade adds each new node before the old one goes."""
+        site, rng = self.site, self.rng
+        upgrade_day = rng.randrange(10, 25)
+        other_days = [day for day in range(1, 30) if abs(day - upgrade_day) > 1]
+        failing = rng.sample(range(len(site.nodes)), site.failures)
+        for i, model in enumerate(site.nodes):
+            swaps = []  # when the old node goes, and when the new one comes
+            if site.upgrade:
+                at = upgrade_day * DAY + 480 * i
+                swaps.append((at + 180, at))
+            if i in failing:
+                at = rng.choice(other_days) * DAY + rng.randrange(DAY)
+                swaps.append((at, at + rng.randint(600, 12 * HOUR)))
+            begin = 0
+            for life, (end, following) in enumerate([*sorted(swaps), (END, END)]):
+                self.add_node(f"{model}{i}-{life}", begin, end, site.upgrade and begin >= upgrade_day * DAY)
+                begin = following
+
+    def arrival(self, kind: Kind) -> int:
+        """What never ends comes in the first days. Most other jobs come in working hours."""
+        if kind.form in ("shell", "service"):
+            return self.rng.randrange(1, 3 * DAY)
+        hours = (9, 18) if self.rng.random() < 0.8 else (0, 24)
+        return self.rng.randrange(MONTH // DAY) * DAY + int(self.rng.uniform(*hours) * HOUR)
+
+    def workload(self, name: str, drawn: Job, how: Manifest) -> Manifest:
+        kind, o = drawn.kind, Manifest()
+        if kind.form == "shell":
+            o = pod(name, **how)
+        elif kind.form == "impatient":
+            o = pod(name, delete=how["at"] + PATIENCE, **how)
+        elif kind.form == "service":
+            o = service("StatefulSet", name, drawn.pods, **how)
+            o["spec"]["podManagementPolicy"] = "Parallel"
+        else:
+            spread = 0.8 if kind.hours < 24 and kind.form != "array" else 0.3
+            seconds = int(kind.hours * HOUR * self.rng.lognormvariate(0, spread))
+            o = job(name, run=seconds, deadline=2 * seconds if self.rng.random() < 0.3 else None, **how)
+            o["spec"] |= {"parallelism": drawn.pods, "completions": drawn.pods * kind.rounds}
+        if kind.form == "gang":
+            o["spec"]["scheduling"] = {"schedulingPolicy": {"gang": {}}, "disruptionMode": {"all": {}}}
+            o["metadata"]["annotations"] = times(how["at"]) | {"simulate.muster/follow-peers-after": "5s"}
+        return o
+
+    def add_job(self, kind: Kind) -> None:
+        rng, name = self.rng, f"j{len(self.jobs)}"
+        drawn = self.jobs[name] = Job(kind, rng.choice(kind.sizes), rng.choice(kind.pods))
+        how: Manifest = {"at": self.arrival(kind), "rank": kind.rank, "gpus": 0, "cpu": drawn.size}
+        if self.site.resource == GPU:
+            how |= {"gpus": drawn.size, "cpu": 6 * drawn.size}
+        if kind.models:
+            how["nodeSelector"] = {"model": rng.choice(kind.models).upper()}
+        o = self.workload(f"team{len(self.jobs) % max(len(self.teams), 1)}/{name}", drawn, how)
+        meta = o["spec"].get("template", o)["metadata"]
+        meta["labels"] = meta.get("labels", {}) | {"scheduling.muster/user": rng.choice(kind.users)}
+        self.objects.append(o)
