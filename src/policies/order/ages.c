@@ -1,10 +1,10 @@
 /*
  * ages.c - gives each pod the age of its workload, so that an interrupted job keeps its turn.
  *
- * A job that is released or keeps crashing begins anew. No object would show that, so one of its
- * pods stores the time as the transition of MST_COND_AGE.
+ * A job that is released, is scaled up or keeps crashing begins anew. No object would show when, so
+ * one of its pods stores the time as the transition of MST_COND_AGE.
  *
- * Owns:       mst_runtime.submitted_s.
+ * Owns:       mst_runtime.submitted_s and workload_s.
  * Invariants: a job is never younger than its pod.
  * Source:     spec/reservations.md 3.
  */
@@ -24,7 +24,8 @@ enum { CRASH_MEMORY_S = 24 * 3600 };
 /* Exists while its object or one of its pods does. Absent times are 0. */
 struct workload {
     uint64_t key, uid; /* The latter is 0 without an object. */
-    int64_t submitted_s, renewed_s;
+    struct mst_submission submission;
+    int64_t renewed_s;
     int64_t lost_s;    /* A pod was lost then, and the pods of that time may follow it. */
     int64_t crashed_s; /* the last such loss that the job itself has caused */
     uint32_t carrier;  /* The pod in this row stores `renewed_s`; may be MST_ROW_NONE. */
@@ -104,11 +105,18 @@ static void other_object(struct mst_engine *engine, const struct mst_object *obj
         return;
     struct workload *w =
         workload_of(engine->ages, key_of(object->kind, meta->namespace_, meta->name));
-    const int64_t submitted_s = exists ? mst_workload_submitted_s(object) : 0;
-    const uint64_t uid = submitted_s ? hash_of(meta->uid) : 0;
-    if (submitted_s != w->submitted_s || uid != w->uid)
+    const int64_t now_s = engine->now_ns / MST_NS_PER_S;
+    const uint64_t uid = exists ? hash_of(meta->uid) : 0;
+    const struct mst_submission old = w->submission;
+    struct mst_submission next = exists ? mst_submission_of(object) : (struct mst_submission){ 0 };
+    /* The condition that dates a resumption follows the first new pods. */
+    if (uid == w->uid && next.at_s && old.size)
+        next.at_s = MST_MAX(next.at_s, old.at_s ? old.at_s : now_s);
+    if (uid == w->uid && next.size > old.size)
+        renew(engine->ages, w, now_s, MST_ROW_NONE);
+    if (next.at_s != old.at_s || next.array != old.array || uid != w->uid)
         note_pods(engine->ages, w);
-    w->submitted_s = submitted_s;
+    w->submission = next;
     w->uid = uid;
     drop_if_unused(engine->ages, w);
 }
@@ -123,7 +131,7 @@ static void note_loss(struct mst_engine *engine, struct workload *w, int64_t sta
     w->lost_s = now_s;
     if (!own)
         return;
-    if (w->crashed_s >= MST_MAX(w->submitted_s, now_s - CRASH_MEMORY_S))
+    if (w->crashed_s >= MST_MAX(w->submission.at_s, now_s - CRASH_MEMORY_S))
         renew(engine->ages, w, now_s, MST_ROW_NONE);
     w->crashed_s = now_s;
 }
@@ -239,6 +247,16 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
 
 /* ---- steps ---- */
 
+/* Returns 0 if the pod's workload has no age. */
+static int64_t workload_s_of(const struct mst_engine *engine, uint32_t row)
+{
+    const struct workload *w = engine->ages->pods.v[row].workload;
+    const struct mst_str uid = engine->cluster.pods.v[row].workload_uid;
+    if (!w || !w->submission.at_s || (uid.n && w->uid != hash_of(uid)))
+        return 0;
+    return w->submission.array ? w->submission.at_s : MST_MAX(w->submission.at_s, w->renewed_s);
+}
+
 static int64_t submitted_s_of(struct mst_engine *engine, uint32_t row)
 {
     const struct pod *known = &engine->ages->pods.v[row];
@@ -247,8 +265,8 @@ static int64_t submitted_s_of(struct mst_engine *engine, uint32_t row)
     if (!known->dated)
         return 0;
     int64_t at_s = w ? 0 : known->stored_s;
-    if (w && w->uid && (!p->workload_uid.n || w->uid == hash_of(p->workload_uid)))
-        at_s = MST_MAX(w->submitted_s, w->renewed_s);
+    if (w && !w->submission.array)
+        at_s = workload_s_of(engine, row);
     if (at_s <= 0 || at_s >= p->created.unix_s)
         return p->created.unix_s;
     /* A job that is older than its time limit may have had its turn. */
@@ -260,14 +278,16 @@ static void store(struct mst_engine *engine, uint32_t row)
 {
     struct workload *w = engine->ages->pods.v[row].workload;
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
-    if (!w || !w->uid || w->renewed_s <= w->submitted_s || w->carrier != MST_ROW_NONE ||
-        p->deleting || p->evictions)
+    if (!w || !w->submission.at_s || w->submission.array)
+        return;
+    if (w->renewed_s <= w->submission.at_s || w->carrier != MST_ROW_NONE || p->deleting ||
+        p->evictions)
         return;
     const struct mst_cond cond = {
         .status = MST_STR("True"),
         .reason = MST_STR("Restarted"),
-        .message =
-            MST_STR("the job was released or kept failing, so its age counts from this time"),
+        .message = MST_STR("the job was released, was scaled up or kept failing, so its age counts "
+                           "from this time"),
         .last_transition = { .set = true, .unix_s = w->renewed_s },
     };
     const struct mst_condition condition = mst_effect_condition(engine, MST_COND_AGE, &cond);
@@ -286,9 +306,12 @@ static void date_pods(struct mst_engine *engine)
         if (!c->pods.v[*row].live || c->pods.v[*row].placeholder)
             continue;
         const int64_t at_s = submitted_s_of(engine, *row);
-        if (at_s != c->pods.v[*row].runtime.submitted_s)
+        const int64_t workload_s = workload_s_of(engine, *row);
+        struct mst_runtime *runtime = &c->pods.v[*row].runtime;
+        if (at_s != runtime->submitted_s || workload_s != runtime->workload_s)
             mst_vec_push(&changed, *row);
-        c->pods.v[*row].runtime.submitted_s = at_s;
+        runtime->submitted_s = at_s;
+        runtime->workload_s = workload_s;
         if (engine->begun)
             store(engine, *row);
     }

@@ -10,7 +10,12 @@
 void mst_ages_load(struct mst_engine *engine);
 void mst_small_jobs_load(struct mst_engine *engine);
 
-/* Returns the second from which the workload's pods count, or 0 if each counts by itself. */
-int64_t mst_workload_submitted_s(const struct mst_object *workload);
+/* What a workload's object says about the age of its pods. */
+struct mst_submission {
+    int64_t at_s; /* The job began then; 0: each pod counts by itself. */
+    int64_t size; /* the pods that a batch job runs at once; 0 for other kinds */
+    bool array;   /* Each pod has its own age all the same. */
+};
+struct mst_submission mst_submission_of(const struct mst_object *workload);
 
 #endif

@@ -1,7 +1,8 @@
 /*
  * submission.c - tells from a workload whether its new pods continue the job, and since when.
  *
- * A workload that can grow must not lend its age to more and more pods.
+ * A workload that can grow must not lend its age to more and more pods. ages.c follows the size of a
+ * batch job, so other edits cost that nothing. Any edit of another kind may have scaled it.
  */
 #include "adapters/inference.h"
 #include "api/api.h"
@@ -17,7 +18,29 @@ static int64_t count_at(const struct mst_value *spec, const char *path)
     int64_t count = 1;
     if (value)
         (void)mst_value_int(value, &count);
-    return count;
+    return count < 0 ? 0 : MST_MIN(count, (int64_t)INT32_MAX);
+}
+
+/* Returns 0 unless the workload is a Job, a JobSet or one of Kubeflow's jobs. */
+static int64_t size_of(const struct mst_object *workload)
+{
+    const struct mst_value *spec = mst_value_get(workload->source, "spec");
+    if (workload->kind == MST_KIND_JOB)
+        return count_at(spec, "parallelism");
+    if (!spec || spec->type != MST_OBJECT)
+        return 0;
+    __int128 size = 0;
+    MST_EACH_MEMBER (key, spec) {
+        const struct mst_value *roles = key + 1;
+        if (roles->type == MST_ARRAY && mst_str_is(mst_value_str(key), "replicatedJobs"))
+            MST_EACH_ELEMENT (job, roles)
+                size += (__int128)count_at(job, "replicas") *
+                        count_at(job, "template.spec.parallelism");
+        if (roles->type == MST_OBJECT && mst_str_contains(mst_value_str(key), "ReplicaSpecs"))
+            MST_EACH_MEMBER (role, roles)
+                size += count_at(role + 1, "replicas");
+    }
+    return (int64_t)MST_MIN(size, (__int128)INT64_MAX);
 }
 
 static bool is_array(const struct mst_value *job)
@@ -52,16 +75,17 @@ static int64_t resumed_s(const struct mst_value *manifest)
     return 0;
 }
 
-int64_t mst_workload_submitted_s(const struct mst_object *workload)
+struct mst_submission mst_submission_of(const struct mst_object *workload)
 {
     const struct mst_meta *meta = &workload->u.meta;
-    const bool owner = mst_kind_is_owner(workload->kind);
-    if (owner && (has_array(workload->source) || !mst_workload_replicas(workload)))
-        return 0;
-    if (meta->generation <= 1)
-        return MST_MAX(meta->created.unix_s, (int64_t)0);
-    if (!owner || meta->generation > RESUMED_GENERATION_MAX)
-        return 0;
-    const int64_t at_s = resumed_s(workload->source);
-    return at_s > 0 ? MST_MAX(at_s, meta->created.unix_s) : 0;
+    const int64_t created_s = MST_MAX(meta->created.unix_s, (int64_t)0);
+    const bool edited = meta->generation > 1;
+    if (!mst_kind_is_owner(workload->kind))
+        return (struct mst_submission){ .at_s = edited ? 0 : created_s };
+    struct mst_submission out = { .size = size_of(workload), .array = has_array(workload->source) };
+    const int64_t resumption_s = edited ? resumed_s(workload->source) : 0;
+    const bool only_resumed = resumption_s > 0 && meta->generation <= RESUMED_GENERATION_MAX;
+    if (mst_workload_replicas(workload) && (!edited || only_resumed || out.size))
+        out.at_s = MST_MAX(resumption_s, created_s);
+    return out;
 }

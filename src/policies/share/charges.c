@@ -253,8 +253,10 @@ void mst_pod_review(struct mst_share *s, uint32_t pod)
         mst_ledger_charge(&s->ledger, pod).leaf != MST_TEAM_NONE)
         mst_units_touch(s, s->ledger.charges.v[pod].leaf);
     known->bound = c->pods.v[pod].assigned;
-    if (key == known->key && (!key || has_amounts(s, pod)))
+    if (key == known->key && (!key || has_amounts(s, pod))) {
+        mst_users_update_pod(s, pod, mst_ledger_charge(&s->ledger, pod)); /* for its times */
         return;
+    }
     if (known->key)
         mst_group_log_add(&s->changed_jobs, known->slot);
     known->key = key;

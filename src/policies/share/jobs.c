@@ -395,6 +395,7 @@ void mst_job_update(struct mst_share *s, uint32_t slot)
                                    .waits = waits(s, slot),
                                    .terms = old.terms,
                                    .user = old.user,
+                                   .user_at = old.user_at,
                                    .entry = old.entry,
                                    .roster_team = old.roster_team,
                                    .roster = old.roster };

@@ -200,4 +200,5 @@ void mst_share_check(struct mst_engine *engine)
         sums.listed -= l->accounts[team].pods.n;
     }
     mst_assert(!rostered && !sums.listed);
+    mst_users_check(s);
 }

@@ -1,5 +1,8 @@
 /*
- * users.h - the users of a team take turns: the one who runs the fewest accelerators goes next.
+ * users.h - the users of a team take turns: the one with the lowest load goes next.
+ *
+ * A user's load is the accelerators that have started since their oldest waiting job was submitted.
+ * If older pods counted, a notebook would put its owner behind all colleagues for ever.
  *
  * Users who run little could pass a colleague's reservation for ever. So the team's first job that
  * has reserved keeps its turn until it starts. All candidates plan before the next job is chosen
@@ -14,6 +17,7 @@
 #include "cluster/members.h"
 #include "queue/turn.h"
 #include "share/ledger.h"
+#include "share/time_sums.h"
 
 struct mst_share;
 struct mst_group_try;
@@ -22,8 +26,19 @@ struct mst_share_user {
     struct mst_user shown;
     struct mst_user polled; /* `shown` at the last poll */
     uint32_t leaf;
-    uint32_t pods, jobs; /* that run; that wait */
-    int64_t cards;
+    uint32_t pods;          /* that run or wait */
+    MST_VEC(uint32_t) jobs; /* the slots of those that wait */
+    mst_time_sums running;  /* accelerators, by their start */
+    mst_time_sums waiting;  /* pods, by the submission of their workload */
+    int64_t load;           /* from those two; -1: out of date */
+};
+
+/* What one pod adds to its user's sums. */
+struct mst_user_pod {
+    struct mst_share_user *user; /* NULL: nothing */
+    int64_t at_s;
+    int64_t cards; /* 0 while the pod waits */
+    bool waits;
 };
 
 /* Zero-initialised is empty. */
@@ -32,6 +47,8 @@ struct mst_team_users {
     uint32_t front;                       /* slot + 1 of the job that keeps its turn, or 0 */
     const struct mst_share_user *vacated; /* The team's last free room was this user's, or NULL. */
     bool contested;                       /* Jobs of several users wait. */
+    bool passed;       /* A younger job of the front's own user is ahead of the front. */
+    bool knows_passed; /* `passed` is up to date. */
 };
 
 struct mst_users {
@@ -54,6 +71,8 @@ static inline mst_sym mst_user_of(mst_sym key, const struct mst_meta *pod)
 void mst_users_clear(struct mst_share *s);
 void mst_users_update_pod(struct mst_share *s, uint32_t pod, struct mst_pod_charge charge);
 void mst_users_update_job(struct mst_share *s, uint32_t slot);
+/* The job in the slot is about to get another key. */
+void mst_users_note_move(struct mst_share *s, uint32_t slot, const struct mst_turn *next);
 /* Gives the order the leaf's new loads, after its jobs have their places on the rosters. */
 void mst_users_settle(struct mst_share *s, uint32_t leaf);
 /* Ends the turn of jobs that no longer reserve, and tells the backlog of new orders. */
@@ -63,6 +82,9 @@ void mst_users_poll(struct mst_share *s);
 void mst_users_offer_turn(struct mst_share *s, uint32_t slot);
 /* Returns whether the job does so while another user waits. */
 bool mst_job_keeps_turn(const struct mst_share *s, uint32_t slot);
+
+/* Asserts that the loads and `passed` are those that a scan finds. O(users * pods). */
+void mst_users_check(struct mst_share *s);
 
 /* The hooks of the same names. */
 void mst_users_round_ended(struct mst_engine *engine);

@@ -27,7 +27,7 @@ struct mst_user {
     mst_sym name;
     bool has_rival; /* Jobs of several users wait in the team. */
     bool keeps;     /* The user's jobs up to `kept` come before those of all others. */
-    int64_t load;   /* the accelerators that the user runs, or 0 without a rival */
+    int64_t load;   /* see share/users.h; 0 without a rival */
     struct mst_turn kept;
 };
 

@@ -28,6 +28,7 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
         .deleted_s = pod->meta.deleted.unix_s,
         .seen_ns = runtime->seen_ns,
         .submitted_s = runtime->submitted_s,
+        .workload_s = runtime->workload_s,
         .first_start_ns = runtime->first_start_ns,
         .deadline_s = deadline_s > 0 && deadline_s <= INT32_MAX ? (int32_t)deadline_s : 0,
         .long_grace_s = grace_s > MST_USUAL_GRACE_S ? (int32_t)(grace_s - MST_USUAL_GRACE_S) : 0,

@@ -24,6 +24,7 @@ struct mst_runtime {
     int64_t evicted_ns;     /* Pods of its own team queue were evicted for it then; 0: none were. */
     int64_t first_start_ns; /* The member that it has replaced started then; 0: there is none. */
     int64_t submitted_s;    /* The job's age counts from then (order/ages.c); 0: unknown. */
+    int64_t workload_s;     /* The same, but also for an array; 0: there is no such workload. */
     int32_t deadline_s;     /* activeDeadlineSeconds; 0: absent */
     int32_t long_grace_s;   /* terminationGracePeriodSeconds beyond MST_USUAL_GRACE_S */
     bool overran;           /* an Event has reported it */
