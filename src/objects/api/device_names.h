@@ -17,6 +17,8 @@ static inline bool mst_is_other_device(struct mst_str name)
         "networking", "dra.net", "dra.cpu",          "compute-domain", "devices.kubevirt.io/",
         "/fuse",      "/tun",    "smarter-devices/", "sgx.intel.com/",
     };
+    if (mst_str_eq(name, MST_STR("nvidia.com/gpu"))) /* the commonest name */
+        return false;
     for (size_t i = 0; i < MST_COUNT(words); i++)
         if (memmem(name.p, name.n, words[i], strlen(words[i])))
             return true;
