@@ -615,6 +615,9 @@ mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_o
 {
     struct playback p = { .options = options, .trace = options->maker->trace, .out = out };
     struct mst_run_options run_options = options->run;
+    struct mst_config config = *options->run.config;
+    config.behaviour.audit_waiting_jobs = config.behaviour.report_waits = false;
+    run_options.config = &config;
     run_options.on_progress = on_progress;
     run_options.ctx = &p;
     run_options.skips_repeats =

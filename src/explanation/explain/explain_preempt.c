@@ -13,7 +13,6 @@
 #include "explain/explain.h"
 
 #include "base/sort.h"
-#include "cycle/partial_success.h"
 
 struct look {
     struct mst_engine *engine;
@@ -155,57 +154,30 @@ static void ask_what_if(struct look *l, uint32_t pod, const struct mst_pick *pic
         l->out->allowed = plan_of(l, &other.victims);
 }
 
-static void look_for_pod(struct look *l, uint32_t pod)
+static void fill_pod(struct look *l, uint32_t pod, const struct mst_rehearsal *r)
 {
-    struct mst_engine *engine = l->engine;
     struct mst_preempt_answer *out = l->out;
-    mst_preempt_trials trials = { 0 };
-    struct mst_pick pick;
-    struct mst_pod_no no;
     out->nominated = new_seats(l, 1);
     out->binds = new_seats(l, 1);
-    mst_placer_pick(l->placer, pod, (struct mst_scope){ 0 }, &pick);
-    if (pick.code == MST_WAIT)
-        return;
-    if (pick.code == MST_SUCCESS) {
-        out->result = MST_PREEMPT_SCHEDULED;
-        add_seat(l, &out->binds, pod, node_name(l, pick.node));
+    if (r->binds) {
+        add_seat(l, &out->binds, pod, node_name(l, r->pick.node));
         return;
     }
-    mst_pod_no_of(engine, pod, l->placer->fw, &pick, &trials, &no);
-    if (no.preemption.code == MST_WAIT) {
-        mst_vec_done(&trials);
+    out->message = keep(l, r->no.failure.message);
+    add_nomination(l, pod, &r->no.failure);
+    fill_trials(l, r->no.trials);
+    if (!r->no.asked)
         return;
-    }
-    out->message = keep(l, no.failure.message);
-    add_nomination(l, pod, &no.failure);
-    fill_trials(l, &trials);
-    mst_vec_done(&trials);
-    if (!no.asked)
-        return;
-    fill_hopeless(l, pod, &pick);
-    struct mst_preempt x = mst_engine_preempt(engine, l->placer->fw);
+    fill_hopeless(l, pod, &r->pick);
+    struct mst_preempt x = mst_engine_preempt(l->engine, l->placer->fw);
     struct mst_str why;
-    if (!mst_preempt_eligible(&x, pod, &pick, &why))
+    if (!mst_preempt_eligible(&x, pod, &r->pick, &why))
         refuse_everywhere(l, why);
     if (l->placer->cluster->pods.v[pod].never_preempts)
-        ask_what_if(l, pod, &pick);
-    if (no.preemption.code != MST_SUCCESS)
-        return;
-    out->result = MST_PREEMPT_PREEMPTING;
-    out->chosen = plan_of(l, &no.preemption.victims);
+        ask_what_if(l, pod, &r->pick);
 }
 
 /* ---- a group ---- */
-
-static void try_group(struct look *l, struct mst_group_try *t)
-{
-    const struct mst_scope everywhere = { 0 };
-    const uint32_t savepoint = mst_txn_begin(l->placer->cluster);
-    mst_place(l->placer, t, everywhere);
-    mst_placer_rollback(l->placer, everywhere, savepoint);
-    mst_group_nominations(l->engine, t);
-}
 
 /* The members' words, each once, one a line: the group's condition keeps what it says. */
 static struct mst_str joined_texts(const struct look *l, struct mst_str *texts, uint32_t n)
@@ -263,40 +235,35 @@ static void ask_what_if_group(struct look *l, const struct mst_group_try *t)
         l->out->allowed = plan_of(l, &p.victims);
 }
 
-static void look_for_group(struct look *l, const struct mst_popped *popped)
+static void fill_group(struct look *l, const struct mst_rehearsal *r)
 {
-    struct mst_engine *engine = l->engine;
-    struct mst_group_try t = mst_group_try_of(engine, popped);
-    bool error;
-    struct mst_str refusal = mst_group_refusal(engine, &t, &error);
-    if (refusal.p) {
-        l->out->message = keep(l, refusal);
-        return;
-    }
-    mst_group_leave_out_deleting(engine, &t);
-    if (!t.member_count)
-        return;
-    struct mst_preemption p = { .code = MST_UNSCHEDULABLE };
-    if (!mst_group_preempts_first(engine, &t, &p)) {
-        try_group(l, &t);
-        if (t.code == MST_UNSCHEDULABLE && !t.waits)
-            mst_group_look_for_victims(engine, &t, &p);
-    }
-    if (t.waits)
-        return;
-    fill_members(l, &t);
-    if (l->out->binds.n)
-        l->out->result = MST_PREEMPT_SCHEDULED;
-    if (p.code == MST_SUCCESS && !p.ongoing) {
-        l->out->result = MST_PREEMPT_PREEMPTING;
-        l->out->chosen = plan_of(l, &p.victims);
-    }
-    if (t.code == MST_UNSCHEDULABLE && p.code != MST_SUCCESS &&
-        mst_group_never_preempts(engine, &t))
-        ask_what_if_group(l, &t);
+    fill_members(l, &r->group);
+    if (r->group.code == MST_UNSCHEDULABLE && r->no.preemption.code != MST_SUCCESS &&
+        mst_group_never_preempts(l->engine, &r->group))
+        ask_what_if_group(l, &r->group);
 }
 
 /* ---- the record ---- */
+
+static void rehearse(struct look *l, struct mst_preview *preview)
+{
+    mst_preempt_trials trials = { 0 };
+    struct mst_rehearsal r;
+    mst_preview_rehearse(preview, &trials, &r);
+    if (!r.complete)
+        l->out->message = keep(l, r.refusal);
+    else if (mst_ref_is_group(preview->entity))
+        fill_group(l, &r);
+    else
+        fill_pod(l, preview->entity.row, &r);
+    mst_vec_done(&trials);
+    if (r.binds)
+        l->out->result = MST_PREEMPT_SCHEDULED;
+    if (r.evicts) {
+        l->out->result = MST_PREEMPT_PREEMPTING;
+        l->out->chosen = plan_of(l, &r.no.preemption.victims);
+    }
+}
 
 static void begin(const struct look *l, struct mst_ref entity)
 {
@@ -326,10 +293,8 @@ static bool preempt_in_pool(struct mst_engine *engine, struct mst_ref entity,
                 keep(&l, mst_queue_gate_text(mst_engine_queue(engine), entity.row, arena));
     } else if (team.stop && !team.may_evict) {
         out->message = team.message;
-    } else if (mst_ref_is_group(entity)) {
-        look_for_group(&l, &preview.popped);
-    } else if (!l.placer->cluster->pods.v[entity.row].deleting) {
-        look_for_pod(&l, entity.row);
+    } else {
+        rehearse(&l, &preview);
     }
     if (preview.ready && mst_devices_exhausted(l.placer->cluster->devices)) {
         begin(&l, entity);

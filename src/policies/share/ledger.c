@@ -75,6 +75,25 @@ const struct mst_ledger *mst_ledger_of(struct mst_engine *engine)
     return &s->ledger;
 }
 
+void mst_ledger_start_over(struct mst_engine *engine)
+{
+    struct mst_share *s = engine->share;
+    if (!s)
+        return;
+    struct mst_group_log *logs[] = { &s->journal.pods, &s->journal.groups, &s->changed_jobs,
+                                     &s->moved_jobs,   &s->requeues,       &s->stopped_jobs,
+                                     &s->held,         &s->room_jobs };
+    for (size_t i = 0; i < MST_COUNT(logs); i++)
+        mst_group_log_clear(logs[i]);
+    for (uint32_t group = 0; group < engine->cluster.groups.n; group++)
+        if (engine->cluster.groups.v[group].live)
+            mst_group_log_add(&s->journal.groups, group);
+    s->stale = true;
+    s->tree_generation = UINT64_MAX;
+    s->namespace_labels = namespace_labels(s);
+    (void)mst_ledger_of(engine);
+}
+
 struct mst_ledger_job mst_ledger_job(const struct mst_engine *engine, struct mst_ref entity)
 {
     const struct mst_share_job *job = mst_pending_job(engine->share, mst_entity_slot(entity));

@@ -94,6 +94,11 @@ struct mst_ledger {
 
 /* NULL if queues are off. Outside of trials and transactions it catches up first; O(1) if idle. */
 const struct mst_ledger *mst_ledger_of(struct mst_engine *engine);
+/*
+ * Derives the ledger anew from the objects. Ties depend on when it has caught up, and in a standby
+ * that depends on who has read it.
+ */
+void mst_ledger_start_over(struct mst_engine *engine);
 
 static inline struct mst_pod_charge mst_ledger_charge(const struct mst_ledger *l, uint32_t pod)
 {

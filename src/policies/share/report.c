@@ -202,6 +202,11 @@ bool mst_share_stops(struct mst_engine *engine, struct mst_ref entity)
            mst_job_stop(engine->share, slot).kind != MST_STOP_NONE;
 }
 
+bool mst_share_admits(struct mst_engine *engine, struct mst_ref entity)
+{
+    return !mst_ledger_of(engine) || mst_order_admits(engine, entity);
+}
+
 struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst_ref entity,
                                            struct mst_arena *arena)
 {

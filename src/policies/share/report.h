@@ -134,6 +134,8 @@ struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst
 bool mst_share_is_guaranteed(struct mst_engine *engine, struct mst_ref entity);
 /* Returns whether that verdict has a stop, without the pass over all borrowers. */
 bool mst_share_stops(struct mst_engine *engine, struct mst_ref entity);
+/* Returns whether the queues allow an attempt of the job, if only with evictions. */
+bool mst_share_admits(struct mst_engine *engine, struct mst_ref entity);
 
 /*
  * A preview (cycle/preview.h) places without the limits of queues. This applies them to the rest of

@@ -4,6 +4,7 @@
 #include "cycle/preview.h"
 
 #include "cluster/tree.h"
+#include "cycle/partial_success.h"
 #include "effects/extender_calls.h"
 
 /* For pods that the queue would not pop, such as those whose PodGroup does not exist. */
@@ -74,6 +75,62 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
     preview->trial = mst_trial_begin(engine, MST_WORK_PREVIEW, popped);
     if (engine->evals.asks)
         mst_engine_begin_asks(engine, entity, popped->pod_count, true);
+}
+
+static void rehearse_pod(struct mst_preview *preview, mst_preempt_trials *trials,
+                         struct mst_rehearsal *out)
+{
+    const uint32_t pod = preview->entity.row;
+    if (preview->engine->cluster.pods.v[pod].deleting)
+        return;
+    mst_placer_pick(&preview->placer, pod, (struct mst_scope){ 0 }, &out->pick);
+    out->complete = out->binds = out->pick.code == MST_SUCCESS;
+    if (out->binds || out->pick.code == MST_WAIT)
+        return;
+    mst_pod_no_of(preview->engine, pod, preview->placer.fw, &out->pick, trials, &out->no);
+    out->complete = out->no.preemption.code != MST_WAIT;
+    out->evicts = out->no.asked && out->no.preemption.code == MST_SUCCESS;
+}
+
+static void rehearse_group(struct mst_preview *preview, struct mst_rehearsal *out)
+{
+    struct mst_engine *engine = preview->engine;
+    struct mst_group_try *t = &out->group;
+    struct mst_preemption *found = &out->no.preemption;
+    bool error;
+    *t = mst_group_try_of(engine, &preview->popped);
+    out->refusal = mst_group_refusal(engine, t, &error);
+    if (out->refusal.p)
+        return;
+    mst_group_leave_out_deleting(engine, t);
+    if (!t->member_count)
+        return;
+    if (!mst_group_preempts_first(engine, t, found)) {
+        const struct mst_scope everywhere = { 0 };
+        const uint32_t savepoint = mst_txn_begin(&engine->cluster);
+        mst_place(&preview->placer, t, everywhere);
+        mst_placer_rollback(&preview->placer, everywhere, savepoint);
+        mst_group_nominations(engine, t);
+        if (t->code == MST_UNSCHEDULABLE && !t->waits)
+            mst_group_look_for_victims(engine, t, found);
+    }
+    if (t->waits)
+        return;
+    out->complete = true;
+    for (uint32_t i = 0; i < t->member_count; i++)
+        out->binds |= t->code == MST_SUCCESS && t->members[i].state == MST_MEMBER_PLACED;
+    out->evicts = found->code == MST_SUCCESS && !found->ongoing;
+}
+
+void mst_preview_rehearse(struct mst_preview *preview, mst_preempt_trials *trials,
+                          struct mst_rehearsal *out)
+{
+    mst_assert(preview->ready);
+    *out = (struct mst_rehearsal){ .no.preemption.code = MST_UNSCHEDULABLE };
+    if (mst_ref_is_group(preview->entity))
+        rehearse_group(preview, out);
+    else
+        rehearse_pod(preview, trials, out);
 }
 
 void mst_preview_rewind(struct mst_preview *preview)

@@ -30,6 +30,20 @@ struct mst_preview {
 
 void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
                        struct mst_ref entity);
+
+/* What an attempt would do. The details are in the engine's arena. */
+struct mst_rehearsal {
+    bool binds, evicts;
+    bool complete;          /* Some pod was tried, and no extender has yet to answer. */
+    struct mst_str refusal; /* see mst_group_refusal */
+    struct mst_group_try group;
+    struct mst_pick pick; /* of a standalone pod */
+    struct mst_pod_no no; /* A group has only `preemption`. */
+};
+/* Runs the whole attempt of a ready entity. `trials` is for mst_pod_no_of, and may be NULL. */
+void mst_preview_rehearse(struct mst_preview *preview, mst_preempt_trials *trials,
+                          struct mst_rehearsal *out);
+
 /* Returns to the starting state, for another run. */
 void mst_preview_rewind(struct mst_preview *preview);
 /*

@@ -58,6 +58,7 @@ typedef enum {
  * muster off, and gangs still start whole. AllAlpha and AllBeta do not set them.
  */
 #define MST_POLICY_GATES(X)                                                                        \
+    X(AuditWaitingJobs, audit_waiting_jobs)                                                        \
     X(AvoidRefusingNodes, avoid_refusing_nodes)                                                    \
     X(FairTurns, fair_turns)                                                                       \
     X(GangHealth, gang_health)                                                                     \

@@ -18,6 +18,7 @@
 #include "daemon/objects.h"
 #include "effects/setbacks.h"
 #include "engine/adapt.h"
+#include "engine/audit.h"
 #include "engine/engine.h"
 #include "teams/store.h"
 #include "warnings/rivals.h"
@@ -53,6 +54,7 @@ struct mst_scheduler {
     struct event *collect;
     bool synced, leads, draining, drained_told, relisting, successes_stale;
     bool catching_up; /* with the previous leader: not even timers and repairs may run */
+    bool told;        /* An event has come since the last step. */
     const char *versions[MST_KIND_COUNT]; /* as last served; borrowed by the writer */
     struct mst_buf instance;              /* reportingInstance; borrowed by the writer */
 };
@@ -129,6 +131,9 @@ static void take_effect(struct mst_scheduler *s, struct mst_effect *e)
         mst_log(s->options.log, 0, "Another scheduler binds pods with our schedulerName",
                 MST_KSTR("schedulerName", scheduler_name_of(s, e)), MST_KSTR("namespace", e->ns),
                 MST_KSTR("pod", e->name));
+    if (mst_str_is(e->reason, MST_REASON_MISSED_RETRY))
+        mst_log(s->options.log, 0, "A waiting job fitted but was not retried",
+                MST_KSTR("namespace", e->ns), MST_KSTR("name", e->name));
     if (mst_str_is(e->reason, MST_REASON_PREEMPTION_SUSPENDED))
         warn_of_suspension(s, e);
     if (s->shadow && e->kind != MST_EFFECT_EXTENDER)
@@ -153,6 +158,7 @@ static bool step(struct mst_scheduler *s)
     const int64_t now_ns = mst_scheduler_now(s), began_ns = mst_mono_now();
     struct mst_recorder *recorder = s->options.recorder;
     bool any;
+    s->told = false;
     if (may_attempt(s)) {
         any = mst_engine_step(s->engine, now_ns, &s->effects);
         if (recorder)
@@ -213,8 +219,10 @@ static void on_turn(evutil_socket_t fd, short what, void *ctx)
     s->relisting = s->relisting && mst_feeds_relisting(s->feeds);
     s->catching_up = s->catching_up && s->relisting;
     bool any = s->synced && s->leads && !s->catching_up;
-    if (any)
+    if (any) {
         watch_successes(s);
+        any = step(s);
+    }
     while (any && mst_mono_now() - began_ns < TURN_NS)
         any = step(s);
     serve_adapters(s);
@@ -254,6 +262,7 @@ static void tell_engine(struct mst_scheduler *s, const struct mst_event *event)
     if (s->options.recorder)
         mst_recorder_event(s->options.recorder, event, now_ns);
     mst_engine_event(s->engine, event, now_ns);
+    s->told = true;
     if (mst_collector_due(&s->collector))
         event_active(s->collect, EV_TIMEOUT, 0);
     wake(s);
@@ -569,6 +578,13 @@ bool mst_scheduler_synced(const struct mst_scheduler *s)
 
 struct mst_engine *mst_scheduler_engine(struct mst_scheduler *s)
 {
+    return s->engine;
+}
+
+struct mst_engine *mst_scheduler_settled_engine(struct mst_scheduler *s)
+{
+    if (s->told)
+        on_turn(-1, EV_TIMEOUT, s);
     return s->engine;
 }
 

@@ -69,6 +69,11 @@ void mst_scheduler_drain(struct mst_scheduler *scheduler);
 bool mst_scheduler_synced(const struct mst_scheduler *scheduler);
 /* What it is made of; borrowed, for looking. */
 struct mst_engine *mst_scheduler_engine(struct mst_scheduler *scheduler);
+/*
+ * For a reader of derived state. A leader first takes the turn that is due, so that only recorded
+ * steps bring that state up to date. Not within a callback of the scheduler.
+ */
+struct mst_engine *mst_scheduler_settled_engine(struct mst_scheduler *scheduler);
 /* Never NULL. */
 const struct mst_feeds *mst_scheduler_feeds(const struct mst_scheduler *scheduler);
 /* NULL in a dry run. */

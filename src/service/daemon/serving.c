@@ -120,8 +120,8 @@ static void print_metrics(void *ctx, struct mst_buf *out)
     pthread_mutex_unlock(&s->lock);
     if (!s->scheduler)
         return;
-    mst_sched_metrics_print(s->metrics, mst_scheduler_engine(s->scheduler),
-                            mst_scheduler_now(s->scheduler), out);
+    struct mst_engine *engine = mst_scheduler_settled_engine(s->scheduler);
+    mst_sched_metrics_print(s->metrics, engine, mst_scheduler_now(s->scheduler), out);
     if (mst_scheduler_shadow(s->scheduler))
         print_shadow(mst_scheduler_shadow(s->scheduler), out);
 }
@@ -229,9 +229,9 @@ static void answer_explain(struct mst_serving *s, struct mst_https_request *requ
         mst_buf_text(&out, "the scheduler is not connected yet\n");
         status = 503;
     } else {
-        status = s->options.explain(s->options.ctx, mst_scheduler_engine(s->scheduler),
-                                    mst_scheduler_now(s->scheduler), part[0], part[1], part[2],
-                                    json, &out);
+        struct mst_engine *engine = mst_scheduler_settled_engine(s->scheduler);
+        status = s->options.explain(s->options.ctx, engine, mst_scheduler_now(s->scheduler),
+                                    part[0], part[1], part[2], json, &out);
     }
     mst_https_answer(request, status,
                      json && status == 200 ? "application/json" : "text/plain; charset=utf-8",

@@ -194,6 +194,9 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
     [MST_FAM_DEVICE_BUDGETS_SPENT] =
         { .name = "muster_device_budget_exhausted_total", .stability = "ALPHA",
           .type = MST_COUNTER, .help = "Attempts that used up their budget for devices." },
+    [MST_FAM_MISSED_RETRIES] =
+        { .name = "muster_missed_retries_total", .stability = "ALPHA", .type = MST_COUNTER,
+          .help = "Waiting jobs that fitted, but were retried only by the audit." },
     [MST_FAM_PLACEMENTS] =
         COUNTER("generated_placements_total", ALPHA,
                 "Topology domains proposed for pod groups.", "profile"),
