@@ -23,6 +23,7 @@ class Kind(NamedTuple):
     users: tuple[str, ...] = ("ana", "bo", "cy", "di")
     models: str = ""  # Each job needs one of these GPU models.
     rank: str | None = None
+    rushed: bool = False  # These jobs all come on the days before two deadlines.
     rounds: int = 1  # An array has so many tasks for each of `pods`.
 
 
@@ -47,17 +48,17 @@ SITES = {
         Kind("whole node", "job", 40, (8,), 3),
         Kind("gang", "gang", 6, (8,), 4, (2, 3)),
     )),
-    "department": Site("three teams with users, guarantees and sweeps", "a" * 9, (
-        Kind("endless notebook", "service", 6, (1,), users=("eve",)),
-        Kind("notebook owner's job", "job", 30, (4, 8), 2, users=("eve",)),
+    "department": Site("two teams with users, guarantees and sweeps", "a" * 7, (
+        Kind("endless notebook", "service", 2, (1,), users=("eve",)),
+        Kind("notebook owner's job", "job", 50, (8,), 1, users=("eve",)),
         IMPATIENT,
-        Kind("small job", "job", 200, (1, 1, 2, 4), 2),
-        Kind("sweep", "array", 12, (1, 2), 2, (12, 24), rounds=4),
-        Kind("sweep of nodes", "array", 24, (8,), 3, (6,), rounds=3),
-        Kind("whole node", "job", 100, (8,), 4),
-        Kind("gang", "gang", 20, (8,), 8, (2, 3)),
-        Kind("week-long run", "gang", 3, (8,), 168, (2,)),
-    ), guarantees=(24, 24, 24)),
+        Kind("small job", "job", 150, (1, 1, 2, 4), 2),
+        Kind("sweep", "array", 8, (1, 2), 2, (12, 24), rounds=3),
+        Kind("sweep of nodes", "array", 16, (8,), 3, (2,), rounds=10, rushed=True),
+        Kind("whole node", "job", 50, (8,), 4),
+        Kind("gang", "gang", 12, (8,), 8, (2,)),
+        Kind("week-long run", "job", 4, (8,), 168),
+    ), guarantees=(24, 32)),
     "training": Site("week-long gangs, failing nodes and a node upgrade", "a" * 16, (
         Kind("endless shell", "shell", 3, (1,)),
         Kind("endless workspace", "service", 4, (1,)),
@@ -140,7 +141,8 @@ class Month:
         if kind.form in ("shell", "service"):
             return self.rng.randrange(1, 3 * DAY)
         hours = (9, 18) if self.rng.random() < 0.8 else (0, 24)
-        return self.rng.randrange(MONTH // DAY) * DAY + int(self.rng.uniform(*hours) * HOUR)
+        day = self.rng.choice((8, 22) if kind.rushed else range(MONTH // DAY))
+        return day * DAY + int(self.rng.uniform(*hours) * HOUR)
 
     def workload(self, name: str, drawn: Job, how: Manifest) -> Manifest:
         kind, o = drawn.kind, Manifest()

@@ -244,8 +244,8 @@ static void keep_nodes(struct mst_engine *engine, struct mst_waiter *w, int64_t 
         return;
     /* The kept nodes were all that it had, so no pause is due, and none is cut short. */
     if (mst_waiter_holds(w))
-        mst_reservation_withdraw(engine, w, MST_RESERVING_LAPSED);
-    w->round.plan_ns = MST_MAX(w->round.plan_ns, mst_reservation_ordinary_from(engine, w));
+        mst_reservation_withdraw(engine, w, MST_RESERVING_WANTED);
+    mst_plan_set_due(engine, w, MST_MAX(engine->now_ns, mst_reservation_ordinary_from(engine, w)));
 }
 
 /* Health gives a gang the place of its creation only if it needs no more than it has lost. */

@@ -21,7 +21,7 @@ static void restore_nodes(struct mst_engine *engine, struct mst_waiter *w, int64
     const struct mst_reserved_message m = mst_reserved_message_of(&engine->cluster, w->entity);
     const int64_t start_ns = mst_message_time(m.prose, MST_SAYS_ESTIMATE, max_ns);
     const bool stale = !start_ns || w->reservation.limit_ns <= engine->now_ns ||
-                       w->reservation.state != MST_RESERVING_WANTED || w->kept.awaits_nodes;
+                       w->reservation.state != MST_RESERVING_RESTORED || w->kept.awaits_nodes;
     struct mst_popped popped;
     if (stale || !engine->cluster.victim_rule || b->holders.n == MST_RESERVATIONS_MAX ||
         !mst_queue_look(engine->queue, &w->entity, &popped))
@@ -46,9 +46,9 @@ static void restore_reservation(struct mst_engine *engine, const struct mst_popp
     struct mst_waiter *w = mst_waiter_of(engine, popped->entity,
                                          &engine->frameworks[c->pods.v[popped->pods[0]].profile]);
     const int64_t max_ns = now_ns + 2 * mst_patience_max(w->args);
-    w->round.plan_ns = mst_message_time(cond->message, MST_SAYS_NOT_BEFORE, max_ns);
-    w->reservation.paused_ns = w->round.plan_ns;
-    w->reservation.lapsed = w->round.plan_ns != 0;
+    w->reservation.paused_ns = mst_message_time(cond->message, MST_SAYS_NOT_BEFORE, max_ns);
+    w->reservation.lapsed = w->reservation.paused_ns != 0;
+    mst_plan_set_due(engine, w, w->reservation.paused_ns);
     const struct mst_reserved_message m = mst_reserved_message_read(cond->message);
     if (c->victim_rule)
         w->reservation.passable_ns = mst_message_time(m.facts[MST_FACT_PASSABLE], "", max_ns);
@@ -56,9 +56,11 @@ static void restore_reservation(struct mst_engine *engine, const struct mst_popp
         return;
     const int64_t kept_ns = mst_message_time(cond->message, MST_SAYS_KEPT, max_ns);
     const int64_t held_ns = mst_message_time(cond->message, MST_SAYS_HELD_UNTIL, max_ns);
-    w->reservation.limit_ns = held_ns ? held_ns : kept_ns;
-    if (!w->reservation.limit_ns)
+    if (!held_ns && !kept_ns)
         return;
+    w->reservation.limit_ns = held_ns ? held_ns : kept_ns;
+    if (!mst_waiter_holds(w))
+        mst_reservation_set_state(engine, w, MST_RESERVING_RESTORED);
     w->reservation.began_ns =
         cond->last_transition.set ? mst_clamped_ns(cond->last_transition.unix_s, now_ns) : now_ns;
     w->reservation.expedited = w->reservation.drains = true;

@@ -6,6 +6,7 @@
  * Source:     spec/reservations.md 4.1.
  */
 #include "backlog/backlog_internal.h"
+#include "cluster/victims.h"
 
 /* NULL if no policy has an answer. */
 static struct mst_waiter *chosen_loser(struct mst_engine *engine, struct mst_waiter *w)
@@ -65,9 +66,12 @@ static struct mst_waiter *twin_for(const struct mst_engine *engine, struct mst_w
 {
     if (mst_reservation_has_twin(engine, w))
         return w;
+    const uint32_t team = mst_job_team(&engine->cluster, loser->entity);
     struct mst_waiter *last = NULL;
     MST_EACH_ITEM (holder, engine->backlog->holders)
-        if ((*holder)->ns == loser->ns && mst_reservation_has_twin(engine, *holder) &&
+        if ((*holder)->ns == loser->ns &&
+            mst_job_team(&engine->cluster, (*holder)->entity) == team &&
+            mst_reservation_has_twin(engine, *holder) &&
             (!last || mst_backlog_before(engine, last->entity, (*holder)->entity)))
             last = *holder;
     return last ? last : loser;
