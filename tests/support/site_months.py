@@ -37,6 +37,7 @@ class Site(NamedTuple):
     upgrade: bool = False
 
 
+STUDENTS = tuple(f"student{i}" for i in range(12))
 IMPATIENT = Kind("gives up in 5 min", "impatient", 60, (1,))
 SITES = {
     "lab": Site("four nodes without queues", "aaaa", (
@@ -54,7 +55,7 @@ SITES = {
         IMPATIENT,
         Kind("small job", "job", 150, (1, 1, 2, 4), 2),
         Kind("sweep", "array", 8, (1, 2), 2, (12, 24), rounds=3),
-        Kind("sweep of nodes", "array", 16, (8,), 3, (2,), rounds=10, rushed=True),
+        Kind("sweep of nodes", "array", 16, (8,), 3, (1, 2), STUDENTS, rushed=True, rounds=14),
         Kind("whole node", "job", 50, (8,), 4),
         Kind("gang", "gang", 12, (8,), 8, (2,)),
         Kind("week-long run", "job", 4, (8,), 168),
