@@ -4,9 +4,12 @@
  * These checks look into the engine. They add to the others and excuse nothing.
  */
 #include "cluster/tree.h"
+#include "context/context.h"
+#include "engine/audit.h"
 #include "explain/explain.h"
 #include "health/health.h"
 #include "members.h"
+#include "metrics/metrics_scheduler.h"
 #include "queue/queue_backlog.h"
 
 static uint32_t row_of(struct sim *s, int pod)
@@ -25,11 +28,30 @@ static void restamp_some(struct sim *s)
             mst_nodes_touch(nodes, row);
 }
 
+static void scrape(struct sim *s)
+{
+    struct mst_sched_metrics *metrics = mst_sched_metrics_new(&s->config);
+    MST_AUTO(mst_buf) page = { 0 };
+    mst_sched_metrics_print(metrics, s->engine, s->now, &page);
+    mst_sched_metrics_free(metrics);
+}
+
+void sim_pry_standby(struct sim *s)
+{
+    if (s->engine->begun || mst_rng_below(&s->pry, 3))
+        return;
+    s->counts[SIM_COUNT_STANDBY_READ]++;
+    scrape(s);
+    sim_pry(s);
+}
+
 /* Remedies cost as much as a whole run, so few explanations include them. */
 void sim_pry(struct sim *s)
 {
     struct mst_cluster *c = mst_engine_cluster(s->engine);
     restamp_some(s);
+    if (!mst_rng_below(&s->pry, 16))
+        scrape(s);
     const bool group = mst_rng_below(&s->pry, 2);
     const uint32_t n = group ? c->groups.n : c->pods.n;
     if (!n || mst_rng_below(&s->pry, 4))
@@ -169,4 +191,10 @@ static void answered(struct sim *s, mst_effect_kind kind, const struct sim_reque
         sim_fail(s, "p%d lost n%d with its failed binding", r->pod, r->node);
 }
 
-const struct sim_check sim_check_cache = { .answered = answered, .rest = rest };
+static void effect(struct sim *s, const struct mst_effect *e)
+{
+    if (e->kind == MST_EFFECT_EVENT && mst_str_is(e->reason, MST_REASON_MISSED_RETRY))
+        sim_fail(s, "the audit has had to rescue %.*s", MST_ARG(e->name));
+}
+
+const struct sim_check sim_check_cache = { .effect = effect, .answered = answered, .rest = rest };

@@ -15,7 +15,7 @@ struct rank {
     bool minimum;    /* the pod is part of its job's minimum, and the scheduler knows that start */
     int64_t first_s; /* After a restart or a move, the job may rank by this earlier start. */
     bool reclaimed, expired, stalled;
-    int64_t submitted_s; /* A running job ranks by a time between this one and start_s. */
+    int64_t earliest_s, latest_s; /* A running job ranks by a time in this range. */
 };
 
 static bool is_flat_gang(const struct sim *s, int group)
@@ -34,6 +34,18 @@ int sim_spare_members(const struct sim *s, int group)
     return g->whole ? 0 : sim_total(sim_plus(sim_plus(m.live, m.preparing), m.succeeded)) - g->min;
 }
 
+/* The range is one second wide unless the pod was gated or has an owner. */
+static void add_age(struct rank *rank, const struct sim_pod *p)
+{
+    enum { SENIORITY_MAX_S = 24 * 3600 };
+    const int64_t submitted_s = p->created_s - p->extras.age_s;
+    int64_t latest_s = p->owned ? p->created_s : submitted_s;
+    if (p->was_gated || p->other_scheduler)
+        latest_s = p->started_s;
+    rank->earliest_s = MST_MIN(rank->earliest_s, submitted_s);
+    rank->latest_s = MST_MIN(rank->latest_s, MST_MAX(latest_s, p->started_s - SENIORITY_MAX_S));
+}
+
 static struct rank rank_of(const struct sim *s, int pod)
 {
     const struct sim_world *w = &s->world;
@@ -46,6 +58,7 @@ static struct rank rank_of(const struct sim *s, int pod)
                          false,
                          sim_has_expired(s, pod),
                          false,
+                         INT64_MAX,
                          INT64_MAX };
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
@@ -55,7 +68,7 @@ static struct rank rank_of(const struct sim *s, int pod)
         rank.start_s = o->node == SIM_NONE ? rank.start_s : MST_MIN(rank.start_s, o->started_s);
         rank.first_s = o->first_start_s ? MST_MIN(rank.first_s, o->first_start_s) : rank.first_s;
         if (o->node != SIM_NONE)
-            rank.submitted_s = MST_MIN(rank.submitted_s, o->created_s - o->extras.age_s);
+            add_age(&rank, o);
         rank.stalled |= o->stalled;
         rank.reclaimed |= o->evicted_others;
         rank.minimum &= o->charge.pinned && !o->deleting && !s->attempts[i].victim &&
@@ -64,7 +77,7 @@ static struct rank rank_of(const struct sim *s, int pod)
     if (sim_is_marked(w, p) || (p->group != SIM_NONE && w->groups[p->group].led))
         rank.priority_high = INT32_MAX; /* the start of a placeholder is not known */
     rank.first_s = MST_MIN(rank.first_s, rank.start_s);
-    rank.submitted_s = MST_MIN(rank.submitted_s, rank.first_s);
+    rank.earliest_s = MST_MIN(rank.earliest_s, rank.first_s);
     return rank;
 }
 
@@ -72,7 +85,7 @@ static bool precedes(struct rank a, struct rank b)
 {
     return a.priority_low > b.priority_high ||
            (a.priority_low == b.priority_high && a.minimum && !a.expired && !a.stalled &&
-            a.start_s < b.submitted_s);
+            a.latest_s < b.earliest_s);
 }
 
 /* At most: the usage of the pod's leaf down to its unit. */

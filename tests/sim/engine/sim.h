@@ -499,6 +499,8 @@ void sim_note_withdrawal(struct sim *s, int node);
 void sim_note_termination(struct sim *s, const struct sim_pod *p);
 /* check_cache.c: explains something at random; checks that no parked group could start. */
 void sim_pry(struct sim *s);
+/* A standby is also read between any two events. */
+void sim_pry_standby(struct sim *s);
 void sim_check_parked(struct sim *s);
 /* check_progress.c: a waiting pod whose job fits the empty cluster, or SIM_NONE. */
 int sim_overdue_pod(struct sim *s);

@@ -11,6 +11,8 @@ void sim_send(struct sim *s, mst_event_kind kind, const struct mst_object *objec
         s->last_supply_ns = s->now;
     s->unchanged_ns = 0;
     mst_engine_event(s->engine, &event, s->now);
+    if (s->o.prying)
+        sim_pry_standby(s);
     mst_arena_reset(&s->world.event);
 }
 
@@ -48,6 +50,8 @@ static struct mst_object *pod_object(struct sim *s, int i)
 {
     struct mst_object *o = sim_plain_pod_object(&s->world, i);
     SIM_FEATURES(s, decorate, &s->world.pods[i], &o->u.pod);
+    s->world.pods[i].was_gated |= s->world.pods[i].gated;
+    s->world.pods[i].owned = o->u.meta.owners.n > 0;
     if (s->world.pods[i].leads)
         o->source = sim_leader_source(&s->world, &s->world.pods[i]);
     return o;

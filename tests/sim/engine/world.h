@@ -102,6 +102,8 @@ struct sim_pod {
     int app, from; /* label; SIM_APART: of the pods to stay away from */
     int skew;      /* SIM_SPREAD, over zones, of pods with its own label */
     bool live, gated, other_scheduler, deleting, dirty, tolerates, never;
+    bool was_gated; /* Such a pod has an age only for a leader that has not seen the gate. */
+    bool owned;     /* The workload gives the age, and not `extras.age_s`. */
     bool meek;      /* With `never`, its profile forbids preemption, and not its policy. */
     int64_t due_s;  /* Its grace period ends then, unless this is 0. */
     bool succeeded; /* not live, but its object exists */
