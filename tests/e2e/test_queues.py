@@ -99,6 +99,36 @@ def queues_reclaim(env: Env) -> None:
         env.check_permissions()
 
 
+@test("reading every page of both instances changes no decision: their recordings replay without the reads")
+def queues_read_on_both_instances(env: Env) -> None:
+    pages = ("/metrics", "/metrics/slis", "/metrics/resources", "/configz", "/healthz", "/livez", "/readyz")
+
+    def read_all(instances: list[Any]) -> None:
+        for one in instances:
+            for page in (*pages, f"/debug/explain/{env.ns}/next-ana", f"/debug/explain/{env.ns}/next-bo"):
+                procs.until(page, 15, lambda one=one, page=page: one.get(page, token=env.plane.token)[0] == 200)
+
+    with team_queues(env):
+        set_queues(env, a={})
+        first = env.add_scheduler(flags=LONG_LEASE, supervised=False)
+        procs.until("the first instance leads", 30, lambda: holder(env))
+        second = env.add_scheduler(flags=LONG_LEASE, supervised=False)
+        add_gang(env, "running", 10, "a")
+        env.wait_bound(10, "running")
+        for user in "ana", "bo":
+            env.pod(f"next-{user}", str(CPU), labels={LABEL: "a", "scheduling.muster/user": user})
+        for i in range(4):
+            add_gang(env, f"waiting{i}", 2, "a")
+            read_all([first, second])
+            set_queues(env, a={"limit": nodes(20 + i)})
+        first.kill()
+        env.api.delete(f"{PODS.format(env.ns)}/running-0?gracePeriodSeconds=0")
+        read_all([second])
+        env.api.delete(LEASE)
+        env.wait_bound(1, "next")
+        read_all([second])
+
+
 @test("SIGKILL of the leader in the middle of a reclaim: the second instance finishes it, and takes no more")
 def queues_leader_killed(env: Env) -> None:
     with team_queues(env):

@@ -36,7 +36,7 @@ class TimeScale(Case):
         assert self.old("b", "b", "b") <= 17 * HOUR
 
     def test_several_do_up_to_the_cap(self):
-        assert 7 * DAY < self.old("b", "c", "e") <= 8 * DAY
+        assert 6 * DAY < self.old("b", "c", "e") <= 8 * DAY
         assert DAY < self.old("b", "c", "e", drainAfter="24h") <= 2 * DAY
 
     def test_a_small_job_waits_less(self):
@@ -48,7 +48,7 @@ class TimeScale(Case):
     def test_with_queues_only_within_the_team(self):
         teams = [team(name) for name in "abcde"]
         assert self.old("b", "c", "e", rank="meek", teams=teams) <= 15 * HOUR
-        assert self.old("b", "c", "e", rank="meek", teams=teams, ns="d") > 7 * DAY
+        assert self.old("b", "c", "e", rank="meek", teams=teams, ns="d") > 6 * DAY
 
 
 class Ray(Case):

@@ -1,7 +1,7 @@
 """A timeline that is written in another way gives the same starts and evictions, with about as many attempts.
 
 Each seed runs a random timeline as it is, with GPUs from a device plugin, and again after a variation has rewritten it.
-One seed in a hundred may differ, but none may crash or loop. To repeat seed 17 and keep its files:
+Only the seeds in EXCUSED may differ, and none may crash or loop. To repeat seed 17 and keep its files:
 
     make equivalence ARGS='--seed 17 --keep build/seed-17'
 
@@ -26,6 +26,8 @@ ALWAYS = ("queues", "moves", "time limits", "faults", "workloads", "services", "
 UNTIL_S, HANG_S, SAMPLE, LOOP = 6 * SPAN_S, 300, 12, 2000
 STEP = re.compile('"op":"(bind|delete|evict)","kind":"Pod"')
 PAST_FAILURES = (34,)  # A reservation that yields only within its department gave way to the plans of others.
+# Claims cause other attempts that fail, and those can change the order of events within one instant.
+EXCUSED = {"claims": ()}
 ATTEMPTS_RATIO_MAX, ATTEMPTS_SLACK = 1.5, 20
 
 
@@ -70,6 +72,8 @@ class Outcome:
         self.error = None if done.returncode in (0, 3) else failure
         if f'"attempt":{LOOP}' in done.stdout:
             self.error = f"attempts one job {LOOP} times"
+        if "MissedRetry" in done.stdout:
+            self.error = "misses a wake-up"
         self.attempts = done.stdout.count('"op":"attempt"')
         effects = [json.loads(line) for line in done.stdout.splitlines() if not self.error and STEP.search(line)]
         self.steps = Counter((float(e["at"][:-1]), e["op"], e["object"].partition("-")[0]) for e in effects)
@@ -122,17 +126,18 @@ def main():
             attempts["plain"] += plain.attempts
             operations.update(op for _, op, _ in plain.steps.elements())
             for name, varied in others.items():
+                excused = seed in EXCUSED.get(name, ())
                 if why := difference(plain, varied):
-                    print(f"seed {seed}, {name}: {why}", flush=True)
+                    print(f"seed {seed}, {name}{' (excused)' * excused}: {why}", flush=True)
                 agreed[name] += not why
-                failed |= bool(plain.error or varied.error)
+                failed |= bool(plain.error or varied.error or (why and not excused))
                 attempts[name] += varied.attempts
     print(f"plain: {attempts['plain']} attempts" + "".join(f", {n} times {op}" for op, n in operations.items()))
     for name, count in agreed.items():
         print(f"{name}: {count} of {len(seeds)} timelines agree, with {attempts[name]} attempts")
     if len(seeds) >= SAMPLE and min(operations["bind"], operations["delete"]) < len(seeds):
         sys.exit("the timelines must have bindings and evictions")
-    if failed or min(agreed.values()) < len(seeds) - len(seeds) // 100:
+    if failed:
         sys.exit("to repeat one: make equivalence ARGS='--seed N --keep FOLDER'")
 
 

@@ -66,6 +66,23 @@ class Age(Case):
         old = service("StatefulSet", "a/old", 0)
         assert not self.interrupted(old, edited(old, 5, replicas=1))
 
+    def test_more_retries_cost_no_age(self):
+        for old in job("a/old"), job("a/old", 2, gpus=4):
+            assert self.interrupted(old, edited(old, 900, backoffLimit=2000), edited(old, 950, backoffLimit=3000))
+
+    def test_a_job_that_is_scaled_up_begins_anew_also_for_a_new_leader(self):
+        old = tasks("old", 1, gpus=4, **exact(2 * HOUR))
+        grown = edited(old, 900, parallelism=2, completions=2)
+        others = job("later", at=600, **exact(HOUR)), pod("urgent", at=HOUR, rank="high", **exact(600))
+        run = Run(nodes(1), old, grown, *others)
+        assert run.starts["later"] == [HOUR + 600], run.starts
+        assert forecast(dump(run, HOUR + 100))["later"] == HOUR + 600
+
+    def test_an_eviction_is_no_crash(self):
+        urgent = [pod(f"u{i}", at=i * HOUR, run=600, rank="high") for i in (1, 2)]
+        run = Run(nodes(1), job("old"), job("later", at=600, run=30 * HOUR), urgent)
+        assert run.starts["old"] == [0, HOUR + 630, 2 * HOUR + 630], run.starts
+
     def test_a_job_that_is_older_than_its_time_limit_begins_anew(self):
         assert self.interrupted(job("a/old"), teams=[team("a", maxRuntime="2h")])
         assert not self.interrupted(job("a/old"), teams=[team("a", maxRuntime="3610s")])
@@ -94,7 +111,7 @@ class Age(Case):
         jobs = job("old", **exact(2 * HOUR)), job("later", at=600, **exact(HOUR))
         stored = json.loads(dump(Run(nodes(1), *jobs, pod("urgent", at=HOUR, rank="high", **exact(600))), HOUR + 100))
         old = next(o for o in stored["items"] if o["kind"] == "Job" and o["metadata"]["name"] == "old")
-        for generation, minute, first in (2, "05", "old"), (2, "15", "later"), (4, "05", "later"):
+        for generation, minute, first in (2, "05", "old"), (2, "15", "later"), (4, "05", "old"):
             old["metadata"]["generation"] = generation
             resumed = {"type": "Suspended", "status": "False", "lastTransitionTime": f"2026-06-01T00:{minute}:00Z"}
             old["status"] = {"conditions": [resumed]}
@@ -133,6 +150,41 @@ class Guarantee(Case):
             others = job("a/long", at=60), pod("b/claim", at=2 * HOUR)
             run = Run(nodes(2), old, edited(old, HOUR, **change), *others, teams=[team("a", 8), team("b", 8)])
             self.expect(run, {"old": [2 * HOUR]}, old=[HOUR], long=[60])
+
+    def test_a_job_that_has_just_started_does_not_take_it_from_a_long_run(self):
+        gang, workspace = job("a/old", 2, nodeSelector={"model": "X"}), service("StatefulSet", "a/old", 1, on="x0")
+        for size, old in (1, gang), (2, workspace):
+            late = [node(f"x{i}", at=2 * DAY) for i in range(3 - size)]
+            run = Run(nodes(size), late, old, job("a/long", size, at=60), pod("b/claim", at=2 * DAY + HOUR),
+                      teams=[team("a", 16), team("b", 8)], until=2 * DAY + 2 * HOUR)
+            self.expect(run, {"old": [2 * DAY + HOUR]}, long=[60])
+
+    def test_a_teammate_that_borrowed_later_goes_first_if_that_is_enough(self):
+        jobs = job("a/old", on="x0"), job("a/long", 4, at=60)
+        for size, victim in (1, "old"), (2, "long"):
+            run = Run(nodes(4), node("x0", at=HOUR), *jobs, job("b/claim", size, at=5 * HOUR),
+                      teams=[team("a", 32), team("b", 16)])
+            self.expect(run, {victim: [5 * HOUR]}, claim=[5 * HOUR + 30])
+
+
+class Shells(Case):
+    def test_a_few_do_not_make_short_tasks_look_long(self):
+        shells = [pod(f"shell{i}", gpus=2) for i in range(3)]
+        sweeps = [tasks(f"s{i}", 8, 800, gpus=1, at=2 * DAY, run=2 * HOUR + 540 * i) for i in range(4)]
+        run = Run(nodes(4), shells, sweeps, job("mine", at=50 * HOUR, run=HOUR), until=50 * HOUR + DAY)
+        assert run.starts["mine"], run.starts
+
+    def test_nodes_idle_behind_one_for_a_day_however_long_a_gang_has_waited(self):
+        shells = pod("a/first", gpus=1, delete=6 * DAY + HOUR), pod("a/second", gpus=1, at=6 * DAY)
+        jobs = job("a/whole", 4, at=2 * HOUR), job("a/next", gpus=1, at=6 * DAY + 2 * HOUR)
+        for count, teams in (4, ()), (6, [team("a", limit=32)]):
+            run = Run(nodes(count), *shells, *jobs, teams=teams, until=8 * DAY)
+            assert [at // HOUR for at in run.starts["next"]] == [7 * 24], (teams, run.starts)
+
+    def test_a_large_job_under_a_limit_still_starts_among_long_jobs(self):
+        stream = [pod(f"a/s{i}", at=i * DAY // 2, run=2 * DAY - HOUR) for i in range(30)]
+        run = Run(nodes(6), stream, job("a/whole", 4, at=3 * DAY + 60), teams=[team("a", limit=32)], until=12 * DAY)
+        assert run.starts["whole"], run.starts
 
 
 class HeadStart(Case):
@@ -183,6 +235,39 @@ class Users(Case):
         started = binds(Run(nodes(1), pod("a/old", run=HOUR), *sweeps, teams=self.TEAM))
         assert started.count((HOUR, "a/x")) == started.count((HOUR, "b/y")) == 4, started
 
+    def test_two_large_sweeps_start_in_few_attempts(self):
+        sweeps = tasks("a/x", 200, gpus=1, at=1), tasks("b/y", 200, gpus=1, at=2)
+        run = Run(nodes(40), job("a/old", 40, run=600), *sweeps, teams=self.TEAM, until=700)
+        assert run.text.count('"op":"attempt"') < 100
+        assert abs(len(run.nodes["x"]) - 160) <= 160 / 16 and len(run.nodes["x"]) + len(run.nodes["y"]) == 320
+
+    def test_an_array_counts_with_all_its_running_tasks(self):
+        cluster = [node(f"n{i}", at=300 * i, gpus=1) for i in range(8)]
+        sweeps = tasks("a/x", 8, 200, gpus=1, run=HOUR), tasks("b/y", 20, gpus=1, at=2 * HOUR - 60)
+        run = Run(cluster, *sweeps, teams=self.TEAM)
+        for started in binds(run), binds(run, *NO_GROUPS):
+            assert [at for at, name in started if name == "b/y"][:4] == [2 * HOUR + 300 * i for i in range(4)], started
+
+    def test_what_a_user_already_runs_does_not_cost_every_turn(self):
+        notebook = service("StatefulSet", "b/notebook", 1, gpus=1)
+        for old, size, users, width, gpus, hours in (notebook, 1, 3, 2, 8, 4), (job("b/long"), 2, 4, 8, 1, 8):
+            starts = []
+            for rounds in 10, 20:
+                sweeps = [of(f"u{i}", tasks(f"a/s{i}", width, width * rounds, gpus=gpus, at=360, run=7200 + 360 * i))
+                          for i in range(users)]
+                mine = job("b/mine", size, at=HOUR, run=900)
+                starts += Run(nodes(3), old, sweeps, mine, teams=self.TEAM).starts["mine"]
+            assert len(starts) == 2 and starts[0] == starts[1] <= (1 + hours) * HOUR, starts
+
+    def test_a_gang_lends_its_turn_to_no_later_sweep(self):
+        running = [of("cy", pod(f"a/long-{i}", **exact(30 * HOUR))) for i in range(3)]
+        running += [pod(f"a/old-{i}", gpus=1, at=1, **exact(9 * HOUR + 600 * i)) for i in range(8)]
+        gang, quick = job("a/gang", 2, at=8 * HOUR, run=HOUR), job("b/quick", gpus=1, at=30600, run=600, deadline=900)
+        for width in 60, 8:
+            sweep = tasks("a/sweep", width, 60, gpus=1, at=8 * HOUR + 900, run=3 * HOUR)
+            run = Run(nodes(4), running, gang, sweep, quick, teams=self.TEAM, until=31 * HOUR)
+            self.expect(run, quick=[9 * HOUR + 1], gang=[30 * HOUR])
+
     def test_a_gang_that_has_reserved_keeps_its_turn(self):
         running = [pod(f"a/r{i}", **exact(hours * HOUR)) for i, hours in enumerate((1, 2, 9))]
         jobs = job("a/big", 2, at=1, **exact(HOUR)), job("b/small", at=900, **exact(5 * HOUR))
@@ -211,7 +296,7 @@ class Users(Case):
     def test_events_and_commands_give_the_places_in_which_jobs_start(self):
         cluster = [node(f"n{i}", at=i * HOUR) for i in range(5)]
         waiting = [job(name, at=1 + i) for i, name in enumerate(["a/a1", "a/a2", "b/b1", "b/b2"])]
-        run, order = Run(cluster, pod("a/runs"), waiting, teams=self.TEAM), ["b1", "a1", "b2", "a2"]
+        run, order = Run(cluster, pod("a/runs"), waiting, teams=self.TEAM), ["a1", "b1", "a2", "b2"]
         assert sorted(order, key=run.starts.get) == order, run.starts
         places = {name: str(i + 1) for i, name in enumerate(order)}
         assert dict(re.findall(r'"[ab]/(\w+)".*place (\d) of 4', run.at(60, "-o", "effects"))) == places

@@ -128,6 +128,27 @@ class Waiting(Case):
         plugin, mixed = (run.text.count('"op":"attempt"') for run in runs)
         assert mixed <= plugin + 1, (plugin, mixed)
 
+    def paired(self, *capacities):
+        """Each member has one request for each capacity. Only the last two GPUs of a node have 80Gi."""
+        objects = claimed([node("n0", gpus=4), node("n1", gpus=4), job("g", 2, gpus=1, at=1),
+                           pod("old", gpus=4, run=1200), pod("brief", gpus=4, run=600)])
+        for o in objects:
+            for i, device in enumerate(o["spec"]["devices"] if o["kind"] == "ResourceSlice" else ()):
+                device["capacity"] = {"memory": {"value": "80Gi" if i >= 2 else "40Gi"}}
+            wanted = o["spec"]["spec"]["devices"] if o["kind"] == "ResourceClaimTemplate" else None
+            if wanted and (one := wanted["requests"][0]["exactly"])["count"] == 1:
+                wanted["requests"] = [{"name": f"r{i}", "exactly": one | {"capacity": {"requests": {"memory": size}}}}
+                                      for i, size in enumerate(capacities)]
+        return Run(objects)
+
+    def test_a_gang_with_several_equal_requests_is_parked(self):
+        run = self.paired(*["40Gi"] * 4)
+        self.expect(run, g=[1200])
+        assert run.text.count('"op":"attempt"') == 4
+
+    def test_requests_of_unequal_capacity_do_not_count_together(self):
+        self.expect(self.paired("80Gi", "40Gi"), g=[600])
+
     def test_pods_of_two_teams_take_turns(self):
         objects = [node("n0"), pod("a/first", run=100), pod("b/older", at=10, run=HOUR), pod("a/newer", at=20)]
         for form in FORMS.values():

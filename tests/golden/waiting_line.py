@@ -4,7 +4,7 @@ import json
 import random
 
 from builders import document
-from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
+from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, team
 
 
 def effects(run, op):
@@ -26,6 +26,15 @@ class Lines(Case):
                 busy = pod("long", nodeName="n0"), pod("short", nodeName="small", at=joins, delete=200)
                 waiting = make("greedy", cpu=32, at=10), make("modest", cpu=4, at=20)
                 self.expect(Run(nodes(1), small, *busy, *waiting, until=HOUR), greedy=[], modest=[200])
+
+    def test_a_job_that_may_not_evict_hides_no_preemptor(self):
+        running = pod("low", gpus=4), pod("peer", gpus=4, rank="high", run=7300)
+        waiting = pod("polite", rank="meek", at=HOUR + 10), pod("urgent", rank="high", at=HOUR + 20)
+        self.expect(Run(nodes(1), *running, *waiting), {"low": [7300]}, urgent=[7300])
+
+    def test_a_withdrawn_reservation_wakes_the_job_that_it_kept_out(self):
+        jobs = pod("old", deadline=10 * HOUR), members("g", 2, at=10, delete=1000), pod("w", at=500)
+        self.expect(Run(nodes(2), *jobs), w=[1000])
 
     def test_a_gang_behind_another_says_so(self):
         run = Run(nodes(2), [job(f"j{i}", 2, at=i, run=HOUR) for i in range(4)], until=600)

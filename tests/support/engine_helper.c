@@ -18,6 +18,7 @@ void host_start(struct host *h)
     h->engine = mst_engine_new(&(struct mst_engine_options){ .config = &h->config,
                                                              .registry = &h->registry,
                                                              .syms = h->syms,
+                                                             .live = h->live,
                                                              .stats = h->stats,
                                                              .marks = h->marks },
                                &err);

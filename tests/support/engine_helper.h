@@ -59,6 +59,7 @@ struct host {
     uint64_t last_eviction;                                    /* id */
     uint64_t uids;
     bool unchecked;                /* no mst_engine_check after each event: for large clusters */
+    bool live;                     /* for host_start */
     struct mst_stats *stats;       /* for host_start; NULL: the engine counts nothing */
     const struct mst_marks *marks; /* likewise; NULL: it marks nothing */
 };

@@ -144,6 +144,7 @@ class Run:
 class Case(unittest.TestCase):
     def expect(self, run, evicted=None, **starts):
         """The named jobs start exactly at these times, and there are exactly these evictions."""
+        assert "MissedRetry" not in run.text, "the audit has hidden a missed wake-up"
         got = {name: run.starts[name] for name in starts}, run.evictions
         assert got == (starts, evicted or {}), got
 

@@ -93,6 +93,7 @@ class Scheduler:
         with open(self.program.log, errors="replace") as f:
             bad = [line for line in f if "Ignoring invalid" in line]
         assert not bad, f"{self.name}: objects that it could not read:\n{''.join(bad)}"
+        assert not self.logged("fitted but was not retried"), f"{self.name}: the audit has had to rescue a job"
         assert self.memory_mb <= MEMORY_MB, f"{self.name}: {self.memory_mb} MB of memory"
 
     def gauges(self, name):

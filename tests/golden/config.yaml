@@ -1,0 +1,1 @@
+{"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration", "profiles": [{"plugins": {}, "pluginConfig": [{"name": "GangScheduling", "args": {}}]}]}
