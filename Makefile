@@ -3,6 +3,7 @@
 BUILD  ?= build
 PREFIX ?= /usr/local
 JOBS   ?= $(shell nproc 2>/dev/null || echo 2)
+SEED   ?= 1
 SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
@@ -52,7 +53,7 @@ help: ## list the targets
 ### Campaigns
 
 conformance: release deps-e2e ## compare with the real kube-scheduler, and run its own tests (SEED=1; tools/conformance, tools/upstream-suite)
-	@tools/conformance --seed $(or $(SEED),1)
+	@tools/conformance --seed $(SEED)
 	@tools/upstream-suite
 
 cel-conformance: deps-build deps-tests ## compare 5,000 CEL selectors with Kubernetes' compiler
@@ -60,27 +61,27 @@ cel-conformance: deps-build deps-tests ## compare 5,000 CEL selectors with Kuber
 	@go run -C tools/oracle ./celvectors >$(BUILD)/cel-vectors.tsv
 	@CEL_VECTORS=$(BUILD)/cel-vectors.tsv $(BUILD)/debug/test_cel_vectors
 
-seeds: deps-build deps-tests ## run the engine's seeded simulation on SEEDS random worlds, in JOBS processes
+seeds: deps-build deps-tests ## run the engine's seeded simulation on SEEDS random worlds from SEED on, in JOBS processes
 	@tools/build checked $(BUILD)/checked test_engine_sim
-	@$(BUILD)/checked/test_engine_sim --seeds $(SEEDS) --jobs $(JOBS)
+	@$(BUILD)/checked/test_engine_sim --from $(SEED) --seeds $(SEEDS) --jobs $(JOBS)
 
 queue-seeds: deps-build deps-tests ## the same with team queues in every world (QUEUE_SEEDS=10000)
 	@tools/build checked $(BUILD)/checked test_engine_sim
-	@$(BUILD)/checked/test_engine_sim --with queues --seeds $(or $(QUEUE_SEEDS),10000) --jobs $(JOBS)
+	@$(BUILD)/checked/test_engine_sim --with queues --from $(SEED) --seeds $(or $(QUEUE_SEEDS),10000) --jobs $(JOBS)
 
 hold-seeds: deps-build deps-tests ## the same with queues, pools, restart holds and moves together (HOLD_SEEDS=5000)
 	@tools/build checked $(BUILD)/checked test_engine_sim
 	@$(BUILD)/checked/test_engine_sim --with queues --with pools --with moves --without no_holds --without racks \
-		--seeds $(or $(HOLD_SEEDS),5000) --jobs $(JOBS)
+		--from $(SEED) --seeds $(or $(HOLD_SEEDS),5000) --jobs $(JOBS)
 
 .PHONY: asan-seeds
 asan-seeds: deps-build deps-tests ## the engine's seeded simulation under AddressSanitizer and UBSan (ASAN_SEEDS=2000)
 	@tools/build asan $(BUILD)/asan test_engine_sim
-	@$(BUILD)/asan/test_engine_sim --seeds $(or $(ASAN_SEEDS),2000) --jobs $(JOBS)
+	@$(BUILD)/asan/test_engine_sim --from $(SEED) --seeds $(or $(ASAN_SEEDS),2000) --jobs $(JOBS)
 
 daemon-seeds: deps-build ## simulate two schedulers and a faulty API server (DAEMON_SEEDS=5000; five CPU minutes)
 	@tools/build release $(BUILD)/release test_daemon_sim
-	@$(BUILD)/release/test_daemon_sim --seeds $(or $(DAEMON_SEEDS),5000) --jobs $(JOBS)
+	@$(BUILD)/release/test_daemon_sim --from $(SEED) --seeds $(or $(DAEMON_SEEDS),5000) --jobs $(JOBS)
 
 brute-force: deps-build deps-tests ## compare group placement with brute force (CLUSTERS=2000)
 	@tools/build debug $(BUILD)/debug test_search_random
@@ -155,7 +156,7 @@ volcano: release deps-e2e ## test muster behind Volcano's real controllers (VOLC
 	@MUSTER=$(abspath $(BUILD))/release/muster VOLCANO='$(VOLCANO)' tests/e2e/volcano
 
 failover: release deps-e2e ## kill or pause the leader in mid-gang (ROUNDS=100, SEED=1; about 2 s a round)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/run --rounds $(or $(ROUNDS),100) --seed $(or $(SEED),1) failover_campaign
+	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/run --rounds $(or $(ROUNDS),100) --seed $(SEED) failover_campaign
 
 ui-test: release deps-e2e deps-ui ## check the web view with tsc, ESLint and headless Chromium
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/ui/run

@@ -40,7 +40,7 @@ jobs:
         fetch-depth: 0 # upgrade-test builds an earlier release
         persist-credentials: false
     - uses: ./.github/actions/tools
-    - run: make --keep-going ${{ matrix.targets }} FUZZ_SECONDS=300 SEED=${{ github.run_number }}
+    - run: make --keep-going ${{ matrix.targets }} FUZZ_SECONDS=300 SEED=${{ github.run_number }}00000
     - if: failure() && matrix.targets == 'fuzz'
       uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
       with:
