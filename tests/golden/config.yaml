@@ -1,1 +1,0 @@
-{"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration", "profiles": [{"plugins": {}, "pluginConfig": [{"name": "GangScheduling", "args": {}}]}]}
