@@ -39,3 +39,10 @@ int64_t mst_time_sums_since(const mst_time_sums *sums, int64_t from_s)
         total += sums->v[i].amount;
     return total;
 }
+
+int64_t mst_time_sums_shortfall(const mst_time_sums *sums, int64_t from_s, int64_t amount)
+{
+    for (uint32_t i = sums->n; amount > 0 && i > 0 && sums->v[i - 1].at_s >= from_s; i--)
+        amount -= sums->v[i - 1].amount;
+    return MST_MAX(amount, (int64_t)0);
+}

@@ -17,5 +17,7 @@ typedef MST_VEC(struct mst_time_sum) mst_time_sums;
 void mst_time_sums_add(mst_time_sums *sums, int64_t at_s, int64_t amount);
 /* Returns the total from that second on. O(the entries that count). */
 int64_t mst_time_sums_since(const mst_time_sums *sums, int64_t from_s);
+/* Returns how much that total falls short of `amount`, or 0. O(the entries that are needed). */
+int64_t mst_time_sums_shortfall(const mst_time_sums *sums, int64_t from_s, int64_t amount);
 
 #endif

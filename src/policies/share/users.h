@@ -2,7 +2,9 @@
  * users.h - the users of a team take turns: the one with the lowest load goes next.
  *
  * A user's load is the accelerators that have started since their oldest waiting job was submitted.
- * If older pods counted, a notebook would put its owner behind all colleagues for ever.
+ * If older pods always counted, a notebook would put its owner behind all colleagues for ever. If
+ * they never did, a user who submits pod by pod would have no load. So they count until colleagues
+ * have started as much since that submission, and the user's oldest start does not count at all.
  *
  * Users who run little could pass a colleague's reservation for ever. So the team's first job that
  * has reserved keeps its turn until it starts. All candidates plan before the next job is chosen
@@ -30,7 +32,8 @@ struct mst_share_user {
     MST_VEC(uint32_t) jobs; /* the slots of those that wait */
     mst_time_sums running;  /* accelerators, by their start */
     mst_time_sums waiting;  /* pods, by the submission of their workload */
-    int64_t load;           /* from those two; -1: out of date */
+    int64_t cards;          /* the total of `running` */
+    int64_t recent;         /* its part since the first of `waiting`; -1: out of date */
 };
 
 /* What one pod adds to its user's sums. */
@@ -44,6 +47,7 @@ struct mst_user_pod {
 /* Zero-initialised is empty. */
 struct mst_team_users {
     MST_VEC(struct mst_share_user *) all;
+    mst_time_sums running;                /* of all users together */
     uint32_t front;                       /* slot + 1 of the job that keeps its turn, or 0 */
     const struct mst_share_user *vacated; /* The team's last free room was this user's, or NULL. */
     bool contested;                       /* Jobs of several users wait. */

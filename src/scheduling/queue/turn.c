@@ -27,7 +27,7 @@ static bool add_loads(const struct mst_queue *queue, struct mst_placing *jobs, u
         (void)mst_map_get(&started, MST_KEY(key), &cards);
         job->load = mst_turn_load(&job->turn);
         if (job->load >= 0)
-            job->load += (int64_t)cards;
+            job->load += MST_MAX((int64_t)cards - job->turn.user->older, (int64_t)0);
         mst_map_set(&started, MST_KEY(key), cards + (uint64_t)mst_queue_cards(queue, job->entity));
     }
     return mst_map_count(&started) > 0;

@@ -28,6 +28,7 @@ struct mst_user {
     bool has_rival; /* Jobs of several users wait in the team. */
     bool keeps;     /* The user's jobs up to `kept` come before those of all others. */
     int64_t load;   /* see share/users.h; 0 without a rival */
+    int64_t older;  /* the part of `load` that shrinks as colleagues start */
     struct mst_turn kept;
 };
 
