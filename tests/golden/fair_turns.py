@@ -181,10 +181,12 @@ class Shells(Case):
             run = Run(nodes(count), *shells, *jobs, teams=teams, until=8 * DAY)
             assert [at // HOUR for at in run.starts["next"]] == [7 * 24], (teams, run.starts)
 
-    def test_a_large_job_under_a_limit_still_starts_among_long_jobs(self):
-        stream = [pod(f"a/s{i}", at=i * DAY // 2, run=2 * DAY - HOUR) for i in range(30)]
-        run = Run(nodes(6), stream, job("a/whole", 4, at=3 * DAY + 60), teams=[team("a", limit=32)], until=12 * DAY)
-        assert run.starts["whole"], run.starts
+    def test_a_large_job_still_starts_among_a_few_long_jobs(self):
+        for gap, hours, gpus, days in (20, 30, 8, 4), (36, 72, 8, 13), (60, 72, 4, 13), (20, 30, 1, 14):
+            stream = [pod(f"a/s{i}", at=i * gap * HOUR, run=hours * HOUR, gpus=gpus) for i in range(30)]
+            for count, teams in (4, ()), (6, [team("a", limit=32)]):
+                run = Run(nodes(count), stream, job("a/whole", 4, at=4 * DAY), teams=teams, until=(4 + days) * DAY)
+                assert run.starts["whole"], (gap, hours, gpus, teams)
 
 
 class HeadStart(Case):
@@ -247,6 +249,13 @@ class Users(Case):
         run = Run(cluster, *sweeps, teams=self.TEAM)
         for started in binds(run), binds(run, *NO_GROUPS):
             assert [at for at, name in started if name == "b/y"][:4] == [2 * HOUR + 300 * i for i in range(4)], started
+
+    def test_users_who_submit_pod_by_pod_get_no_more_than_an_array(self):
+        for drivers in 1, 2:
+            pods = [of(f"u{i % drivers}", pod(f"a/x-{i}", gpus=1, at=240 * i, run=HOUR)) for i in range(180)]
+            run = Run(nodes(2), pods, tasks("b/y", 16, 400, gpus=1, at=2 * HOUR, run=HOUR), teams=self.TEAM)
+            started = [name for at, name in binds(run) if at > 3 * HOUR]
+            assert started.count("b/y") >= 0.8 * len(started) / (drivers + 1), (drivers, started.count("b/y"))
 
     def test_what_a_user_already_runs_does_not_cost_every_turn(self):
         notebook = service("StatefulSet", "b/notebook", 1, gpus=1)
