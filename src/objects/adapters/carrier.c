@@ -130,6 +130,21 @@ static bool end_reservation(struct mst_foreign_gang *gang, int64_t now_ns)
     return true;
 }
 
+/* A gang that is dissolved lacks nothing, and must not be found Broken if it forms again. */
+static bool end_breakage(struct mst_foreign_gang *gang, int64_t now_ns)
+{
+    struct mst_condition **health = &gang->carried[MST_CARRIED_HEALTHY].condition;
+    if (gang->state != MST_GANG_IDLE || !mst_str_is((*health)->reason, "Broken"))
+        return false;
+    assign(health, &(struct mst_condition){
+                       .type = MST_STR(MST_COND_HEALTHY),
+                       .status = MST_STR("True"),
+                       .reason = MST_STR("Running"),
+                       .message = MST_STR(""),
+                       .last_transition = { .unix_s = now_ns / MST_NS_PER_S, .set = true } });
+    return true;
+}
+
 void mst_carrier_sync(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l)
 {
     for (int type = 0; type < MST_CARRIED_COUNT; type++) {
@@ -148,6 +163,8 @@ void mst_carrier_sync(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         carried->move_due = carried->orphaned && !mst_layout_before(l, carried->move_ns);
         if (type == MST_CARRIED_RESERVED && a->leading && (!of_pods || needed || was_due))
             carried->move_due |= end_reservation(gang, l->now_ns);
+        if (type == MST_CARRIED_HEALTHY && a->leading && needed)
+            carried->move_due |= end_breakage(gang, l->now_ns);
         if (carried->move_due)
             mst_map_set(&a->unreported, gang->key, (uintptr_t)gang);
         l->uses_bindings |= needed;
