@@ -417,7 +417,7 @@ static void finish(struct mst_engine *engine, struct mst_eviction *e)
         e->silent_end = !expects_deletion(engine, e);
     if (e->sync && e->failed && mst_eviction_preemptor_lives(engine, e))
         mst_eviction_sync_failed(engine, e);
-    else if (e->failed || e->silent_end)
+    else if (e->failed || e->silent_end || e->may_fit)
         activate_preemptor(engine, e);
     if (e->failed && engine->config->behaviour.finish_partial_evictions &&
         mst_eviction_keep_rest(engine, e))
@@ -541,6 +541,10 @@ void mst_engine_evict(struct mst_engine *engine, const struct mst_preemptor *p,
     }
     if (!live_count(engine, &preemption->victims))
         return;
+    const uint32_t nominees = engine->cluster.nominated_pod_count;
     mst_eviction_clear_lower(engine, p, preemption);
-    advance(engine, mst_eviction_new(engine, p, preemption));
+    struct mst_eviction *e = mst_eviction_new(engine, p, preemption);
+    /* Those nominations have left room under the limit, so the job may fit elsewhere at once. */
+    e->may_fit = e->limited && engine->cluster.nominated_pod_count < nominees;
+    advance(engine, e);
 }

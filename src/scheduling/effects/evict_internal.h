@@ -46,6 +46,7 @@ struct mst_eviction {
     uint32_t promise_count;
     bool failed, silent_end;  /* silent: no event tells that the last victim is gone */
     bool for_team;            /* the preemptor belongs to a team queue */
+    bool may_fit;             /* The preemptor is tried again before its victims are gone. */
     bool limited;             /* as in struct mst_preemption */
     bool in_attempt;          /* It is synchronous, and mst_eviction_sync_rest is still to come. */
     bool sync;                /* it is a part of the attempt (evict_sync.c), and */
