@@ -404,10 +404,13 @@ static void test_campaign_failures(struct mst_test *t)
         16896, /* A plan rested past the drain wait, which revived an overdue pod's end. */
     };
     static const uint64_t with_queues[] = {
-        6336, /* The model overlooked a binding in flight of a pod without an owner. */
-        7559, /* An explanation saw a passing order of users, which caused a round of plans. */
-        8151, /* The holders of two teams overlooked each other in a cycle. */
-        8609, /* The model saw no drain while the pods were still terminating. */
+        6336,   /* The model overlooked a binding in flight of a pod without an owner. */
+        7559,   /* An explanation saw a passing order of users, which caused a round of plans. */
+        8151,   /* The holders of two teams overlooked each other in a cycle. */
+        8609,   /* The model saw no drain while the pods were still terminating. */
+        700676, /* A gang stayed Broken while its minimum was one, and was then released. */
+        701746, /* A gang that a new leader tried first planned over a higher priority. */
+        702157, /* The model overlooked an eviction while the last member awaited its volume. */
     };
     static const uint64_t with_holds[] = {
         857,  /* The model expected a basic group not to await terminating pods. */
@@ -426,6 +429,8 @@ static void test_campaign_failures(struct mst_test *t)
     t_ok(t, take_option("--with", "queues"));
     for (size_t i = 0; i < MST_COUNT(with_queues); i++)
         run_seed(with_queues[i], MUSTER, &tally);
+    for (int round = 0; round < CONTESTS; round++) /* A preemptor missed room under its limit. */
+        run_seed(700454, CONTEST + round, &tally);
     run_seed(6416, RETURNS, &tally); /* The model checked a condition that its step superseded. */
     t_ok(t, take_option("--with", "pools") && take_option("--with", "moves"));
     t_ok(t, take_option("--without", "no_holds") && take_option("--without", "racks"));

@@ -26,7 +26,7 @@ static bool is_overtaken(const struct sim *s, int group, uint64_t decided)
         changed |= s->group_changed[i] >= decided;
         for (int k = 0; k < SIM_PODS && decided < s->steps; k++) /* lost from the decision on */
             changed |= w->pods[k].group == i && w->pods[k].live && s->attempts[k].victim &&
-                       s->attempts[k].step >= decided;
+                       MST_MAX(s->attempts[k].step, s->attempts[k].evicted_step) >= decided;
     }
     return volumes && changed;
 }

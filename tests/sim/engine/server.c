@@ -254,6 +254,7 @@ static void take(struct sim *s, const struct mst_effect *e)
     case MST_EFFECT_EVICT:
         sim_trace(s, "  -> evict %.*s\n", MST_ARG(e->name));
         s->attempts[sim_index(e->name)].victim |= pod_of(s, e) != NULL;
+        s->attempts[sim_index(e->name)].evicted_step = s->steps;
         mst_vec_push(&s->evictions, request_of(s, e));
         break;
     case MST_EFFECT_EXTENDER: sim_fail(s, "an extender is called where there are none"); break;

@@ -53,6 +53,7 @@ struct sim_attempt {
     bool bound_now; /* by the current step */
     bool preempted; /* at any time */
     bool evicts_now;
+    uint64_t evicted_step;   /* of the last request to evict the pod */
     bool victim;             /* of an eviction, which may be retried */
     bool released;           /* with its gang; its eviction may not have been sent */
     bool unsettled;          /* it may have a nomination that the API does not show */
