@@ -84,7 +84,8 @@ class DevicePlugin(Case):
         assert (run.nodes["g"], run.nodes["later"]) == (["n2"], ["n1"]), run.nodes
 
     def test_loop_of_refusals_ends(self):
-        run = self.run_of(node("n0"), faults(node("n1"), refuse_pods=999), job("j", 2), pod("later", 1, at=1))
+        run = self.run_of(node("n0"), faults(node("n1"), refuse_pods=999), job("j", 2), pod("later", 1, at=1),
+                          maintenance=False)  # The node would be closed otherwise.
         assert run.starts["later"] == [900], run.starts
 
     def test_crash_right_after_the_start_earns_nothing(self):

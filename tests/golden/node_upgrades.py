@@ -43,9 +43,9 @@ class Replacing(Case):
 
     def test_a_node_that_never_returns_ends_the_hold(self):
         run = Run(replaced(missing=1), train(), pod("later", at=600, deadline=HOUR), until=2 * DAY)
-        assert "were held" in run.at(DAY + 420 + 890, "--explain")
-        assert "held for" not in run.at(DAY + 420 + 910, "--explain")
-        assert run.starts["later"][0] <= DAY + 3 * 420 + 360 + 600
+        assert "were held" in run.at(DAY + 3 * 420 + 360 + 890, "--explain")
+        assert "held for" not in run.at(DAY + 3 * 420 + 360 + 910, "--explain")
+        assert run.starts["later"][0] == DAY + 3 * 420 + 360 + 900
 
 
 class Surge(Case):

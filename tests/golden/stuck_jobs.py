@@ -1,8 +1,8 @@
 """A job that cannot run is the first victim, can be released, and stops evicting others."""
 
 from builders import make
-from stored_jobs import Cluster
-from timeline import GANG, HOUR, Case, Run, job, main, members, node, nodes, pod, team
+from resume import dump, forecast
+from timeline import GANG, HOUR, Case, Run, job, main, members, node, nodes, pod, service, team
 
 RELEASE = "scheduling.muster/release-broken-after"
 PULL, LOOP, SLOW = "ImagePullBackOff", "CrashLoopBackOff", "ContainerCreating"
@@ -95,7 +95,10 @@ class Release(Case):
             assert released(*steps) == {"bad": [at]}
 
     def test_ranks_may_crash_while_a_peer_pulls(self):
-        assert released(gang("bad", LOOP, SLOW), gang("bad", LOOP, None, at=HOUR)) == {"bad": [HOUR + 600]}
+        assert released(gang("bad", LOOP, SLOW), gang("bad", LOOP, None, at=1800)) == {"bad": [2400]}
+
+    def test_a_peer_that_never_starts_excuses_crashes_for_an_hour(self):
+        assert released(gang("bad", LOOP, "PodInitializing")) == {"bad": [HOUR + 600]}
 
     def test_a_spare_member_or_a_sidecar_does_not_count(self):
         assert not released(gang("bad", None, None, PULL, minimum=2), count=3)
@@ -135,7 +138,7 @@ class FalseStarts(Case):
         for at, p in zip(starts, pods, strict=True):
             p["metadata"]["annotations"]["simulate.muster/fail-at"] = f"{at + lasts}s"
             p["metadata"]["ownerReferences"] = [{"apiVersion": "x/v1", "kind": "X", "name": "loop", "uid": f"u{at}"}]
-        return Run(node("n0"), [pod(f"b/low-{i}") for i in range(12)], pods, **args)
+        return Run(node("n0"), [pod(f"b/low-{i}", deadline=20 * HOUR) for i in range(12)], pods, **args)
 
     def test_each_suspension_is_twice_as_long(self):
         for teams in ((), [team("a", 8), team("b")]):
@@ -145,8 +148,31 @@ class FalseStarts(Case):
             assert "keeps failing right after its start" in run.at(305, "--explain")
 
     def test_the_forecast_promises_no_eviction_during_a_suspension(self):
-        text = Cluster(self.attempts([100, 200, 300], 20).snapshot(305)).run("forecast", "-n", "a")
-        assert "pod/b/low-2 ends" in text and "evicted" not in text, text
+        assert forecast(dump(self.attempts([100, 200, 300], 20), 305))["loop"] == 820
+
+    def test_a_pod_that_gives_up_and_returns_stops_evicting(self):
+        launches = [pod("a/try", at=at, delete=at + 10, rank="high") for at in range(100, 450, 45)]
+        self.expect(Run(node("n0"), service("Deployment", "b/low", 1), launches), {"low": [100, 145]})
+
+    def test_the_replicas_of_a_service_all_evict(self):
+        low = [pod(f"low-{i}", grace=30) for i in range(6)]
+        run = Run(nodes(6), low, service("Deployment", "s", 6, 60, rank="high"))
+        self.expect(run, {"low": [60]}, s=[90])
+
+    def test_a_stuck_job_that_was_evicted_is_suspended_unless_a_part_of_it_works(self):
+        old, new = bound(pod("a/bad-0", rank="high"), 0, PULL), pod("a/bad-1", rank="high", at=70)
+        sibling = bound(pod("a/bad-2", rank="high"), 2, None)
+        for p in old, new, sibling:
+            p["metadata"]["ownerReferences"] = [{"apiVersion": "x/v1", "kind": "X", "name": "bad", "uid": "u"}]
+        top = [make("PriorityClass", "top", "scheduling.k8s.io/v1", value=99), pod("top", at=60, rank="top", on="n0")]
+        self.expect(Run(nodes(2), old, new, top, pod("good")), {"bad": [60], "good": [660]})
+        self.expect(Run(nodes(3), old, new, sibling, top, pod("good")), {"bad": [60], "good": [70]})
+
+    def test_no_job_evicts_for_room_that_another_eviction_frees(self):
+        running = job("c/wide", 2), job("a/filler", at=1), job("a/base", 2, at=1, rank="high")
+        run = Run(nodes(5), *running, job("b/owner", at=HOUR), job("a/next", at=HOUR + 10, rank="high"),
+                  teams=[team("a", 24), team("b", 8), team("c")])
+        self.expect(run, {"wide": [HOUR]}, next=[HOUR + 30])
 
     def test_late_failures_do_not_count(self):
         self.expect(self.attempts([100, 600, 1100, 1600], 400), {"low": [100, 600, 1100, 1600]})

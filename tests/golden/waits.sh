@@ -235,7 +235,7 @@ says 'waiting will not help, since job/old cannot start' "s/$RUNS/$FAILS/"
 { half big "''" | sed "s/$RUNS/$REFUSED/"; sed '/queues/s/gpu: 4/gpu: 8/' base.yaml; } >in.yaml
 echo '{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,
   profiles: [{schedulerName: default-scheduler, pluginConfig: [{name: GangScheduling, args: {reserveAfter: 0s}}]}]}' >config.yaml
-expect 3 'starts first and may keep that room' explain -f in.yaml --config config.yaml --queues ConfigMap job/new
+expect 3 'wait about 1h, or have the limit raised' explain -f in.yaml --config config.yaml --queues ConfigMap job/new
 
 # ---- ResourceQuotas ----
 

@@ -81,6 +81,7 @@ enum world {
     LINE,
     UPGRADE,
     COLLEAGUES,
+    NUISANCE,
     CONTEST /* Further rounds follow. */
 };
 
@@ -93,7 +94,7 @@ static const struct sim_script *const scripts[] = {
     [DEPARTMENT] = &sim_department, [SLOTS] = &sim_slots,
     [TRICKLE] = &sim_trickle,       [LINE] = &sim_line,
     [UPGRADE] = &sim_upgrade,       [COLLEAGUES] = &sim_colleagues,
-    [CONTEST] = &sim_contest,
+    [NUISANCE] = &sim_nuisance,     [CONTEST] = &sim_contest,
 };
 
 /* Turning off either kind of report, or both, must change no decision. */
@@ -213,6 +214,8 @@ static void run_share(uint64_t job, struct tally *tally)
             run_seed(seed, DEPARTMENT, tally);
         if (one_in(seed, 45, 4))
             run_seed(seed, COLLEAGUES, tally);
+        if (one_in(seed, 46, 3))
+            run_seed(seed, NUISANCE, tally);
         if (one_in(seed, 34, 8))
             run_seed(seed, SLOTS, tally);
         if (one_in(seed, 35, 8))
@@ -431,6 +434,8 @@ static void test_campaign_failures(struct mst_test *t)
         run_seed(with_queues[i], MUSTER, &tally);
     for (int round = 0; round < CONTESTS; round++) /* A preemptor missed room under its limit. */
         run_seed(700454, CONTEST + round, &tally);
+    for (int round = 0; round < CONTESTS; round++) /* A move kept a preemptor off its node. */
+        run_seed(702268, CONTEST + round, &tally);
     run_seed(6416, RETURNS, &tally); /* The model checked a condition that its step superseded. */
     t_ok(t, take_option("--with", "pools") && take_option("--with", "moves"));
     t_ok(t, take_option("--without", "no_holds") && take_option("--without", "racks"));

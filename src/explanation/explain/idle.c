@@ -64,6 +64,8 @@ static void read_nodes(struct survey *s, int64_t now_ns)
         const struct mst_taint_set taints = nodes->taint_sets.v[nodes->taint_set[row]];
         node->lost = nodes->lost_devices[row];
         node->fault = nodes->unready[row] ? MST_STR("not ready") : MST_STR_NONE;
+        if (!node->fault.n && nodes->maintenance[row] & MST_NODE_REFUSING)
+            node->fault = MST_STR("refuses pods");
         for (uint32_t i = taints.n; i-- > 0;)
             if (mst_taint_is_fault(mst_sym_str(nodes->syms, taints.v[i].key)))
                 node->fault = mst_sym_str(nodes->syms, taints.v[i].key);

@@ -31,6 +31,8 @@ const char *mst_node_objection(struct mst_advisor *a, const struct mst_shortfall
     for (uint32_t i = 0; i < s->usage.amounts.n; i++)
         if (a->nodes->allocatable[wants[i].resource][row] <= 0)
             return MST_PHRASE(a, "has no %s", mst_advisor_text(a, wants[i].name));
+    if (a->nodes->maintenance[row] & MST_NODE_REFUSING)
+        return "is closed for refusing pods";
     if (mst_closing_refuses(a->cluster, row))
         return "closes for maintenance";
     for (size_t i = 0; i < MST_COUNT(states); i++)

@@ -93,17 +93,23 @@ static bool leaving_cause(struct mst_advisor *a, const struct mst_shortfall *s)
 {
     mst_row_list rows = mst_advisor_rows(a, a->node_count);
     mst_row_list closing = mst_advisor_rows(a, a->node_count);
+    mst_row_list refusing = mst_advisor_rows(a, a->node_count);
     for (uint32_t row = 0; row < a->node_count; row++) {
         mst_row_list *list = mst_closing_refuses(a->cluster, row) ? &closing : &rows;
+        if (a->nodes->maintenance[row] & MST_NODE_REFUSING)
+            list = &refusing;
         if ((s->blocks[row] & ~MST_BLOCKS_REPAIRABLE) == MST_BLOCK_LEAVING)
             list->v[list->n++] = row;
     }
+    if (refusing.n)
+        MST_CAUSE(a, "nodes unhealthy", "%s %s closed for refusing pods",
+                  mst_advisor_node_names(a, refusing), verb(refusing, "is", "are"));
     if (closing.n)
         closing_cause(a, closing);
     if (rows.n)
         MST_CAUSE(a, "nodes being removed", "an autoscaler is removing %s",
                   mst_advisor_node_names(a, rows));
-    return rows.n || closing.n;
+    return rows.n || closing.n || refusing.n;
 }
 
 /* No node is eligible: what blocks those that come closest. */

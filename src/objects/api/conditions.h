@@ -8,9 +8,11 @@
 
 #define MST_COND_AGE "scheduling.muster/Age"
 #define MST_COND_HEALTHY "scheduling.muster/Healthy"
+#define MST_COND_NODE_CLOSED "scheduling.muster/NodeClosed"
 #define MST_COND_PLACEHOLDERS "scheduling.muster/Placeholders"
 #define MST_COND_RESERVED "scheduling.muster/Reserved"
 #define MST_COND_RESTARTING "scheduling.muster/Restarting"
+#define MST_COND_SUSPENDED "scheduling.muster/PreemptionSuspended"
 
 /* NULL if there is none of this type. */
 static inline const struct mst_condition *mst_condition_find(const mst_conditions *list,

@@ -97,8 +97,8 @@ SELECT(mpi_spec,
          .sub = &mpi_role },
        INLINE(run_policy, "runPolicy"), KEEP("launcherCreationPolicy"));
 
-SELECT(job_spec, KEEP("suspend"), KEEP("parallelism"), KEEP("completions"),
-       INLINE(template, "template"));
+SELECT(job_spec, KEEP("podFailurePolicy"), KEEP("backoffLimit"), KEEP("backoffLimitPerIndex"),
+       KEEP("suspend"), KEEP("parallelism"), KEEP("completions"), INLINE(template, "template"));
 
 /*
  * A replicated job that waits gets placeholders, which need these fields (follower_model.c).
@@ -128,7 +128,8 @@ SELECT(replica, KEEP("size"), INLINE(mst_schema_pod, "leaderTemplate"),
 SELECT(leader_worker_spec, KEEP("replicas"), KEEP("startupPolicy"),
        INLINE(replica, "leaderWorkerTemplate"));
 
-SELECT(job_status, KEEP("succeeded"), KEEP("failedIndexes"), INLINE(job_condition, "conditions"));
+SELECT(job_status, KEEP("succeeded"), KEEP("failed"), KEEP("failedIndexes"),
+       INLINE(job_condition, "conditions"));
 
 SELECT(ray_group, KEEP("groupName"), KEEP("replicas"), KEEP("minReplicas"), KEEP("maxReplicas"),
        KEEP("numOfHosts"), KEEP("suspend"), INLINE(template, "template"));

@@ -19,6 +19,9 @@ struct mst_domains {
     uint32_t n;
 };
 
+/* How a stand-in has lost a node. The values are stored (restart/stored.h). */
+typedef enum { MST_LOSS_NONE, MST_LOSS_DRAINED, MST_LOSS_FAILED } mst_node_loss;
+
 struct mst_stand_in {
     uint32_t row;
     mst_sym node; /* It is MST_SYM_NONE while no node has room. */
@@ -40,8 +43,10 @@ struct mst_stand_in {
     bool contested; /* A pod that may take the room has come to its node. */
     bool displaced; /* Such a pod has taken the room, and the last check found no other. */
     bool drained;   /* The last check found its node deleted or withdrawn, and took it away. */
-    bool refused;   /* The kubelet of its node has refused such a pod. */
-    bool bare;      /* Restored without its constraints, the stand-in cannot move. */
+    bool sick;      /* Its node had a fault when the hold began. */
+    mst_node_loss loss; /* the last one */
+    bool refused;       /* The kubelet of its node has refused such a pod. */
+    bool bare;          /* Restored without its constraints, the stand-in cannot move. */
 };
 
 /*

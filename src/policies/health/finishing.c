@@ -34,7 +34,7 @@ struct waiter {
 
 struct mst_finishing {
     MST_VEC(struct ending) gangs;
-    MST_VEC(uint32_t) deleted; /* These pods terminate without an eviction. */
+    MST_VEC(uint32_t) deleted; /* These pods terminate. */
     MST_VEC(uint32_t) index;   /* It has the position + 1 in `deleted` for each pod, or 0. */
     MST_VEC(struct waiter) waiters;
 };
@@ -69,7 +69,7 @@ static void pod_changing(struct mst_engine *engine, uint32_t row, const struct m
     struct mst_finishing *s = engine->finishing;
     while (s->index.n <= row)
         mst_vec_push(&s->index, 0);
-    if (p->assigned && !p->evictions && !s->index.v[row]) {
+    if (p->assigned && !s->index.v[row]) {
         mst_vec_push(&s->deleted, row);
         s->index.v[row] = s->deleted.n;
     }

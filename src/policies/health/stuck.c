@@ -8,7 +8,7 @@
 #include "cluster/tree.h"
 #include "effects/effects.h"
 #include "effects/job_log.h"
-#include "health/false_starts.h"
+#include "effects/setbacks.h"
 #include "health/health.h"
 #include "health/release.h"
 
@@ -16,6 +16,8 @@
 #define RETRY_NS (30 * MST_NS_PER_S)
 /* The kubelet pauses up to half of this between crashes, and forgets them after a run this long. */
 #define LOOP_NS (600 * MST_NS_PER_S)
+/* A peer that has been starting for so long may itself wait for the crashing pod. */
+#define EXCUSE_NS (3600 * MST_NS_PER_S)
 #define RECHECK_NS (5 * MST_NS_PER_S)
 
 struct trouble {
@@ -24,6 +26,7 @@ struct trouble {
     int64_t seen_ns;     /* when this engine learnt of them */
     int64_t paused_ns;   /* The container last got going then. */
     int64_t delay_ns;    /* of its release, by its annotation; -1: it has none */
+    int64_t excused_ns;  /* Its crashes have had an excuse since then, or else 0. */
     bool looping;        /* Its last error was a crash. */
     bool excused;        /* It crashes, but may only miss a peer. */
     bool block_reported; /* of its release */
@@ -93,6 +96,7 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
         t->since_ns =
             added && !looping ? unready_since(&pod->u.pod, engine->now_ns) : engine->now_ns;
         t->seen_ns = engine->now_ns;
+        t->excused_ns = 0;
     }
     t->looping = looping;
     t->delay_ns = annotated_delay(&pod->u.pod);
@@ -182,7 +186,7 @@ static void release(struct mst_engine *engine, struct mst_ref job, uint32_t culp
     if (obstacle.p)
         return;
     s->may_release = true; /* The next step sends the evictions. */
-    mst_false_starts_released(engine, culprit);
+    mst_setbacks_cannot_run(engine, culprit);
     mst_release(engine, job, p->profile,
                 mst_arena_printf(&engine->arena, "a job that cannot run: pod %.*s is in %s",
                                  MST_ARG(p->name), t->progress.reason));
@@ -227,21 +231,38 @@ static uint32_t count_working(const struct mst_cluster *c, uint32_t leaf, const 
     return n;
 }
 
+static void set_excuse(struct mst_engine *engine, struct trouble *t, bool has_excuse)
+{
+    if (t->excused)
+        t->since_ns = engine->now_ns;
+    if (!has_excuse)
+        t->excused_ns = 0;
+    else if (!t->excused_ns)
+        t->excused_ns = engine->now_ns;
+    t->excused = has_excuse && engine->now_ns < t->excused_ns + EXCUSE_NS;
+    if (t->excused)
+        engine->stuck->due_ns = MST_MIN(engine->stuck->due_ns, t->excused_ns + EXCUSE_NS);
+}
+
 static void excuse_crashes(struct mst_engine *engine, uint32_t root)
 {
     const struct mst_cluster *c = &engine->cluster;
     struct trouble *all = engine->stuck->pods.v;
-    bool waits =
+    const bool lacks =
         !mst_health_is_whole(engine, root) && mst_health_of(engine, root) != MST_HEALTH_COMPLETING;
+    bool waits = lacks;
     for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, root, pod))
         waits |= all[pod].progress.state == MST_PROGRESS_STARTING && !all[pod].looping &&
                  mst_member_is_live(c, pod);
     for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, root, pod)) {
-        if (all[pod].excused)
-            all[pod].since_ns = engine->now_ns;
-        all[pod].excused = waits && all[pod].looping;
+        if (lacks) /* The hour begins once the gang has its members. */
+            all[pod].excused_ns = 0;
+        set_excuse(engine, &all[pod], waits && all[pod].looping);
+        engine->stuck->may_release |= all[pod].excused && !lacks &&
+                                      engine->config->behaviour.gang_health &&
+                                      mst_health_release_delay(engine, root) != INT64_MAX;
     }
 }
 

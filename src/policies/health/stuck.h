@@ -3,7 +3,7 @@
  *
  * A pod is stuck while its kubelet reports an error (api/progress.h), and a whole gang if it needs
  * such pods for its minimum. Ranks crash for want of a peer, so their crashes do not count while
- * their gang lacks a member or one is still starting.
+ * their gang lacks a member, and for an hour while one is still starting.
  *
  * Owns:       the pod row's `stuck`, which puts it first among the victims of its priority.
  * Invariants: a job is released only while it is stuck.

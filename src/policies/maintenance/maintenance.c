@@ -4,6 +4,8 @@
  * Owns:     the columns `closes_s` and `maintenance` of the nodes.
  * Not here: the rules (cluster/closing.h), which NodeUnschedulable and placement/avoid.h apply.
  */
+#include "maintenance/maintenance.h"
+
 #include "api/unmodelled.h"
 #include "cluster/closing.h"
 #include "cluster/movable.h"
@@ -99,12 +101,16 @@ static bool review(struct mst_engine *engine, uint32_t row, uint8_t announced)
 {
     struct mst_maintenance *m = engine->maintenance;
     struct mst_nodes *nodes = &engine->cluster.nodes;
-    const int64_t old_s = nodes->closes_s[row], at_s = closing_time(engine, row);
+    const int64_t old_s = nodes->closes_s[row];
+    const int64_t broken_s = mst_broken_node_since(engine, nodes->name[row]);
+    const int64_t at_s = broken_s ? broken_s : closing_time(engine, row);
     const bool closed = at_s && at_s <= now_of(engine);
     const bool flipped = closed != !!(nodes->maintenance[row] & MST_NODE_CLOSED);
     nodes->closes_s[row] = at_s;
     nodes->maintenance[row] = announced | (closed ? MST_NODE_CLOSED : 0);
-    if (at_s)
+    if (broken_s)
+        nodes->maintenance[row] |= MST_NODE_REFUSING;
+    else if (at_s)
         m->due_s = MST_MIN(m->due_s, closed ? at_s + m->expiry_s : at_s);
     m->opened |= old_s && (!at_s || at_s > old_s);
     if (flipped)
@@ -126,13 +132,14 @@ static void set_concerned(struct mst_engine *engine, bool any)
     c->has_maintenance = any;
 }
 
-static void review_all(struct mst_engine *engine)
+void mst_maintenance_review(struct mst_engine *engine)
 {
     const struct mst_nodes *nodes = &engine->cluster.nodes;
     bool any = false;
     engine->maintenance->due_s = INT64_MAX;
     for (uint32_t row = 0; row < nodes->count; row++)
-        any |= review(engine, row, nodes->maintenance[row] & ~MST_NODE_CLOSED);
+        any |=
+            review(engine, row, nodes->maintenance[row] & ~(MST_NODE_CLOSED | MST_NODE_REFUSING));
     set_concerned(engine, any);
 }
 
@@ -180,7 +187,7 @@ static void poll(struct mst_engine *engine)
 {
     struct mst_maintenance *m = engine->maintenance;
     if (m->due_s <= now_of(engine))
-        review_all(engine);
+        mst_maintenance_review(engine);
     if (!m->opened)
         return;
     const struct mst_cluster_event event =

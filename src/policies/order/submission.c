@@ -1,8 +1,8 @@
 /*
  * submission.c - tells from a workload whether its new pods continue the job, and since when.
  *
- * A workload that can grow must not lend its age to more and more pods. ages.c follows the size of a
- * batch job, so other edits cost that nothing. Any edit of another kind may have scaled it.
+ * A workload that can grow must not lend its age to more and more pods. ages.c follows the size of
+ * a batch job, so other edits cost that nothing. Any edit of another kind may have scaled it.
  */
 #include "adapters/inference.h"
 #include "api/api.h"

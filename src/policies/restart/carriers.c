@@ -198,18 +198,9 @@ static void patch(struct mst_engine *engine, struct carrier on, struct mst_str m
     const struct mst_cond cond = { mst_str_of(message.n ? "True" : "False"),
                                    mst_str_of(message.n ? "Holding" : "Ended"), message, 0,
                                    mst_effect_time(engine) };
-    const struct mst_effect effect = {
-        .id = ++engine->effect_count,
-        .cycle = engine->cycle,
-        .kind = MST_EFFECT_GROUP_STATUS,
-        .object_kind = on.kind == MST_KIND_FAILED_POD ? MST_KIND_POD : on.kind,
-        .ns = mst_sym_str(engine->syms, on.ns),
-        .name = mst_arena_str(&engine->out->arena, on.name),
-        .uid = mst_arena_str(&engine->out->arena, on.uid),
-        .condition_set = true,
-        .condition = mst_effect_condition(engine, MST_COND_RESTARTING, &cond),
-    };
-    mst_vec_push(&engine->out->list, effect);
+    mst_effect_named_condition(engine, on.kind == MST_KIND_FAILED_POD ? MST_KIND_POD : on.kind,
+                               on.ns, on.name, on.uid,
+                               mst_effect_condition(engine, MST_COND_RESTARTING, &cond));
 }
 
 static void publish(struct mst_engine *engine, struct mst_restart_gang *gang)

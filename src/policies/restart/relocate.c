@@ -198,6 +198,12 @@ static void check_nodes(struct mst_engine *engine, mst_stand_ins list)
         if (row != MST_ROW_NONE && may_stay(engine, s, row))
             continue;
         s->drained = row == MST_ROW_NONE || mst_node_is_withdrawn(&c->nodes, row);
+        const bool fails =
+            row != MST_ROW_NONE && c->nodes.unready[row] && !c->nodes.unschedulable[row];
+        if (s->sick || fails)
+            s->loss = MST_LOSS_FAILED;
+        else if (s->drained)
+            s->loss = MST_LOSS_DRAINED;
         mst_cluster_nominate(c, s->row, MST_SYM_NONE); /* The neighbours may fit now. */
         leaving.v[leaving.n++] = s;
     }

@@ -105,7 +105,8 @@ struct mst_restart_gang {
     int64_t credit_ns;                  /* how much longer the gang has run than held nodes */
     int64_t advanced_ns;                /* See mst_restart_advance. */
     int64_t first_left_ns, patience_ns; /* The latter is when the controller should have acted. */
-    int64_t overdue_ns;                 /* The next terminating member loses its stand-in then. */
+    int64_t progress_ns;                /* The gang last lost or regained a node then. */
+    int64_t overdue_ns;                 /* A stand-in ends, or the gang's rights change, then. */
     int64_t vanished_ns;                /* It has had no group or pod since then; 0: it has. */
 
     struct mst_logged_job *logged; /* heap; while it has holds and the log is on */
@@ -134,7 +135,8 @@ struct mst_restarts {
     struct mst_map gangs, services;
     /* These map ReplicaSets and StatefulSets to their service, plus 1 if they want pods. */
     struct mst_map sets[2];
-    struct mst_map workloads; /* It has mst_workload_replicas of each that still makes pods. */
+    struct mst_map workloads;     /* It has mst_workload_replicas of each that still makes pods. */
+    struct mst_map retrying_jobs; /* See struct mst_cluster. */
     MST_VEC(struct mst_restart_gang *) open;    /* These have changed, or have holds. */
     MST_VEC(struct mst_restart_member) members; /* The index is the pod's row. */
     MST_VEC(uint32_t) hold_at; /* The stand-in of each row is at this index of its gang's holds. */
@@ -246,6 +248,20 @@ bool mst_restart_unblock(struct mst_engine *engine, struct mst_restart_gang *gan
 void mst_restart_discard(struct mst_engine *engine, struct mst_restart_gang *gang);
 /* Ends, moves and matches the gang's holds. `root` may be MST_ROW_NONE. */
 void mst_restart_settle(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t root);
+
+/* ---- lost_nodes.c ---- */
+
+/* Returns how many stand-ins lack a node because theirs was drained or has failed. */
+uint32_t mst_restart_lost_nodes(const struct mst_restart_gang *gang);
+/* Prolongs holds after a relocation, before which that count was `lacked`. */
+void mst_restart_renew(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t lacked);
+/* Prolongs a hold that would end while victims leave the nodes of its replacements. */
+void mst_restart_await_victims(const struct mst_engine *engine, struct mst_restart_gang *gang);
+/* Gives the gang the right to evict younger jobs of its priority, or takes that away. */
+void mst_restart_review_rights(struct mst_engine *engine, struct mst_restart_gang *gang,
+                               uint32_t root);
+/* Notes whether the Job would replace pods that are evicted. */
+void mst_restart_note_job(struct mst_engine *engine, const struct mst_object *job, bool exists);
 
 /* ---- services.c ---- */
 

@@ -219,6 +219,7 @@ static bool init(struct mst_engine *engine)
          i++)
         on |= engine->gang_options[i].hold_for_restart_ns > 0;
     engine->restarts = on ? mst_calloc(1, sizeof(*engine->restarts)) : NULL;
+    engine->cluster.retrying_jobs = on ? &engine->restarts->retrying_jobs : NULL;
     engine->cluster.members_keep_class = on;
     return on;
 }
@@ -236,6 +237,7 @@ static void done(struct mst_engine *engine)
     mst_map_done(&s->sets[1]);
     mst_map_done(&s->gangs);
     mst_map_done(&s->workloads);
+    mst_map_done(&s->retrying_jobs);
     mst_vec_done(&s->open);
     mst_vec_done(&s->hold_at);
     mst_vec_done(&s->members);

@@ -109,6 +109,8 @@ bool mst_restart_describe(struct mst_engine *engine, const struct mst_restart_ga
             .completing = gang->completing,
             .advanced =
                 (gang->service ? gang->service->advanced_ns : gang->advanced_ns) / MST_NS_PER_S,
+            .progress = gang->progress_ns / MST_NS_PER_S,
+            .loss = h->stand_in.sick ? MST_LOSS_FAILED : h->stand_in.loss,
             .part = (int64_t)gang->parts.v[h->part].name,
             .minimum = gang->parts.v[h->part].minimum,
             .priority = p->priority,
@@ -273,6 +275,8 @@ static void restore_hold(const struct restoring *r)
     h->uid = (uint64_t)s->uid;
     h->index = (uint64_t)s->index;
     h->limit_ns = time_of(r, s->limit, MST_RESTART_HOLD_MAX_NS);
+    h->stand_in.loss = (mst_node_loss)MST_MIN(s->loss, (int64_t)MST_LOSS_FAILED);
+    h->stand_in.sick = h->stand_in.loss == MST_LOSS_FAILED;
     h->deleted = s->leaves != 0;
     p->priority = (int32_t)s->priority;
     p->non_preemptible = s->fixed;
@@ -319,6 +323,7 @@ void mst_restart_restore(struct mst_engine *engine, mst_sym ns, uint32_t profile
     gang->completing = s->completing;
     gang->first_left_ns = time_of(&r, s->since, 0);
     gang->patience_ns = time_of(&r, s->patience, MST_RESTART_HOLD_MAX_NS);
+    gang->progress_ns = time_of(&r, s->progress, 0);
     gang->vanished_ns = time_of(&r, s->vanished, 0);
     do
         restore_hold(&r);

@@ -28,7 +28,8 @@ static const struct field {
     FIELD(grace, SIGNED),     FIELD(like, TEXT),       FIELD(uid, HASH),
     FIELD(leaves, TIME),      FIELD(wait, COUNT),      FIELD(index, HASH),
     FIELD(limit, TIME),       FIELD(advanced, TIME),   FIELD(begun, TIME),
-    FIELD(devices, TEXT),     FIELD(node, TEXT),
+    FIELD(devices, TEXT),     FIELD(progress, TIME),   FIELD(loss, COUNT),
+    FIELD(node, TEXT),
 };
 #define NODE (&fields[MST_COUNT(fields) - 1])
 

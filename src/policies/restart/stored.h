@@ -16,10 +16,10 @@ struct mst_stored_hold {
     /* These describe the gang, as in struct mst_restart_gang. */
     struct mst_str scheduler, gang;
     int64_t until, created, since, credit, patience, vanished, workload, replica, wanted,
-        completing, advanced;
+        completing, advanced, progress;
     /* These describe the stand-in. */
     int64_t part, minimum, priority, fixed, reclaimed, started, first_start, runtime, deadline,
-        grace, index, limit;
+        grace, index, limit, loss;
     struct mst_str queue, pool, requests; /* The last reads "cpu:2,memory:1Gi". */
     struct mst_str devices;               /* See mst_devices_describe_claims. */
     struct mst_str like;                  /* This bound member has the same shape. */

@@ -11,7 +11,9 @@
 
 enum { MOVES_MAX = 10000 };
 
-static const char *const GROWS[] = { "Detect", "Always", "Never" };
+enum { CHOICES = 3 };
+static const char *const GROWS[CHOICES] = { "Detect", "Always", "Never" };
+static const char *const EVICTS[CHOICES] = { "AfterDrain", "Always", "Never" };
 
 bool mst_release_delay_parse(struct mst_str text, int64_t *ret_ns)
 {
@@ -54,17 +56,20 @@ static void read_consolidation(const struct mst_args_reader *r, const struct mst
                             "must be from 1 to 10000; consolidateAfter: Never turns moves off");
 }
 
-static mst_grows read_grows(const struct mst_args_reader *r, const struct mst_value *args)
+/* Returns the index of the value among `words`, whose first is the default. */
+static int read_choice(const struct mst_args_reader *r, const struct mst_value *args,
+                       const char *key, const char *const *words)
 {
     const struct mst_reading rd = mst_args_reading(r);
     struct mst_str word;
-    if (!mst_cfg_str(&rd, args, r->path, "clusterGrows", &word))
-        return MST_GROWS_DETECT;
-    for (size_t i = 0; i < MST_COUNT(GROWS); i++)
-        if (mst_str_is(word, GROWS[i]))
-            return (mst_grows)i;
-    invalid(r, args, "clusterGrows", "must be Detect, Always or Never");
-    return MST_GROWS_DETECT;
+    if (!mst_cfg_str(&rd, args, r->path, key, &word))
+        return 0;
+    for (int i = 0; i < CHOICES; i++)
+        if (mst_str_is(word, words[i]))
+            return i;
+    invalid(r, args, key,
+            mst_arena_printf(r->arena, "must be %s, %s or %s", words[0], words[1], words[2]).p);
+    return 0;
 }
 
 static bool parse_hold(struct mst_str text, int64_t *ret_ns)
@@ -119,7 +124,8 @@ struct mst_gang_options mst_gang_options_read(const struct mst_args_reader *r,
         invalid(r, args, "waitForOtherSchedulers",
                 "must be a duration up to 30s, such as 1s; 0s turns the wait off");
     read_consolidation(r, args, &out);
-    out.grows = read_grows(r, args);
+    out.grows = (mst_grows)read_choice(r, args, "clusterGrows", GROWS);
+    out.evicts_for_restart = (mst_evicts_for)read_choice(r, args, "evictForRestart", EVICTS);
     return out;
 }
 
@@ -147,6 +153,7 @@ void mst_gang_options_print(const struct mst_args_reader *r, const struct mst_va
     mst_jw_put_int(w, "maxMovesPerHour", given.moves_per_hour);
     mst_cfg_put_duration(w, "holdForRestart", given.hold_for_restart_ns);
     mst_cfg_put_duration(w, "holdForJobBackoff", given.hold_for_backoff_ns);
+    mst_jw_put_str(w, "evictForRestart", mst_str_of(EVICTS[given.evicts_for_restart]));
     mst_cfg_put_duration(w, "waitForOtherSchedulers", given.wait_for_others_ns);
 }
 

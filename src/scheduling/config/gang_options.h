@@ -12,7 +12,7 @@
     "provisioningClassName", "provisioningTimeout", "releaseBrokenAfter", "partialSuccess",        \
         "consolidateAfter", "moveMinRuntime", "maxMovesPerHour", "holdForRestart",                 \
         "holdForJobBackoff", "provisioningFallback", "protectFromScaleDown", "clusterGrows",       \
-        "waitForOtherSchedulers"
+        "waitForOtherSchedulers", "evictForRestart"
 
 #define MST_RESTART_HOLD_MAX_NS (900 * MST_NS_PER_S)
 #define MST_WAIT_FOR_OTHERS_MAX_NS (30 * MST_NS_PER_S)
@@ -20,9 +20,11 @@
 struct mst_args_reader;
 
 typedef enum { MST_GROWS_DETECT, MST_GROWS_ALWAYS, MST_GROWS_NEVER } mst_grows;
+typedef enum { MST_EVICTS_AFTER_DRAIN, MST_EVICTS_ALWAYS, MST_EVICTS_NEVER } mst_evicts_for;
 
 struct mst_gang_options {
     mst_grows grows;
+    mst_evicts_for evicts_for_restart;
     struct mst_str provisioning_class; /* borrowed from the configuration; empty: off */
     int64_t release_after_ns;          /* INT64_MAX: never */
     bool partial_success;

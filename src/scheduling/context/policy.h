@@ -16,6 +16,7 @@ struct mst_pod_no;
 struct mst_preemption;
 struct mst_pod_report;
 struct mst_pool_list;
+struct mst_setback_report;
 struct mst_trial_scope;
 struct mst_victims;
 

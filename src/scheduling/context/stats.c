@@ -8,7 +8,8 @@
 #include "dra/binding_waits.h"
 
 const char *const mst_eviction_reasons[MST_EVICTION_REASONS] = { "Priority", "Reclaim", "TimeLimit",
-                                                                 "Move",     "Release", "Rest" };
+                                                                 "Move",     "Release", "Restart",
+                                                                 "Rest" };
 
 void mst_stats_done(struct mst_stats *stats)
 {

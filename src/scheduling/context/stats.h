@@ -58,6 +58,7 @@ typedef enum {
     MST_EVICTED_TIME_LIMIT,
     MST_EVICTED_MOVE,
     MST_EVICTED_RELEASE,
+    MST_EVICTED_RESTART,
     MST_EVICTED_REST, /* of a gang whose eviction an earlier leader began */
 } mst_eviction_reason;
 enum { MST_EVICTION_REASONS = MST_EVICTED_REST + 1 };

@@ -243,6 +243,24 @@ void mst_effect_group_patch(struct mst_engine *engine, uint32_t group, const cha
     e->condition = mst_effect_condition(engine, type, &next);
 }
 
+void mst_effect_named_condition(struct mst_engine *engine, mst_kind kind, mst_sym ns,
+                                struct mst_str name, struct mst_str uid,
+                                struct mst_condition condition)
+{
+    const struct mst_effect effect = {
+        .id = ++engine->effect_count,
+        .cycle = engine->cycle,
+        .kind = MST_EFFECT_GROUP_STATUS,
+        .object_kind = kind,
+        .ns = mst_sym_str(engine->syms, ns),
+        .name = keep(engine, name),
+        .uid = keep(engine, uid),
+        .condition_set = true,
+        .condition = condition,
+    };
+    mst_vec_push(&engine->out->list, effect);
+}
+
 void mst_effect_group_condition(struct mst_engine *engine, uint32_t group, const char *type,
                                 struct mst_cond *kept, struct mst_cond next)
 {

@@ -40,6 +40,10 @@ void mst_effect_group_condition(struct mst_engine *engine, uint32_t group, const
 /* Emits a patch of one condition, with the transition time that `next` has. */
 void mst_effect_group_patch(struct mst_engine *engine, uint32_t group, const char *type,
                             const struct mst_cond *before, struct mst_cond next);
+/* Patches a result of mst_effect_condition into an object that need not have a row. */
+void mst_effect_named_condition(struct mst_engine *engine, mst_kind kind, mst_sym ns,
+                                struct mst_str name, struct mst_str uid,
+                                struct mst_condition condition);
 /* Patches PodGroupInitiallyScheduled; True is never overwritten. */
 void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool scheduled,
                              const char *reason, struct mst_str message);

@@ -151,6 +151,25 @@ static void set_team(const struct mst_engine *engine, struct mst_eviction *e)
     }
 }
 
+/* Users do not expect an eviction at equal priority, so such a victim is told the cause. */
+static void explain_restart(const struct mst_engine *engine, struct mst_eviction *e)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++) {
+        v->yields = !v->why.n && mst_yields_to_restart(c, e->entity, v->pod) &&
+                    !mst_outranks(c, e->entity, v->pod);
+        if (v->yields)
+            v->why = mst_arena_printf(
+                &e->arena,
+                "%.*s: making room for %s, an older gang that has lost a node (see "
+                "evictForRestart)%s",
+                MST_ARG(engine->frameworks[e->profile].scheduler_name), preemptor_text(engine, e),
+                e->for_team
+                    ? mst_arena_printf(&e->arena, ", of%s", strstr(e->why.p, MST_TEAM_TRACE)).p
+                    : "");
+    }
+}
+
 static struct mst_str why_of(const struct mst_eviction *e, const struct mst_eviction_victim *v)
 {
     return v->why.n ? v->why : v->reclaimed ? e->reclaim_why : e->why;
@@ -206,6 +225,7 @@ struct mst_eviction *mst_eviction_new(struct mst_engine *engine, const struct ms
     e->limited = preemption->limited;
     set_texts(engine, e);
     set_team(engine, e);
+    explain_restart(engine, e);
     mst_eviction_name_preemptor(engine, e);
     mst_eviction_promises(engine, e, preemption);
     mst_vec_push(&engine->evictions, e);

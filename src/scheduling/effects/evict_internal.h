@@ -18,6 +18,7 @@ struct mst_eviction_victim {
     bool gone;          /* evicted, or needs not be any more */
     bool in_memory;     /* its binding was cancelled, and the pod stays */
     bool foreign;       /* it was a member of a foreign gang when it was chosen */
+    bool yields;        /* to an older gang that has lost a node */
     bool reclaimed;     /* it belongs to another team than the preemptor */
 };
 

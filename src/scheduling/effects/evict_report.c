@@ -74,6 +74,8 @@ static mst_eviction_reason reason_of(const struct mst_eviction *e,
         return e->move ? MST_EVICTED_MOVE : MST_EVICTED_RELEASE;
     if (!e->name.n)
         return MST_EVICTED_REST;
+    if (v->yields)
+        return MST_EVICTED_RESTART;
     return v->job->expired && e->for_team ? MST_EVICTED_TIME_LIMIT
            : v->reclaimed                 ? MST_EVICTED_RECLAIM
                                           : MST_EVICTED_PRIORITY;

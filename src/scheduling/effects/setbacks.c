@@ -6,28 +6,21 @@
 #include "cluster/tree.h"
 #include "effects/effects.h"
 
-/* The cause may be repaired without an event, so a suspension ends; each lasts twice as long. */
-enum { FAILURES_MAX = 2, PREEMPTIONS_MAX = 3, SUSPENSION_MIN_S = 300, DOUBLINGS_MAX = 8 };
-
-static void suspend(struct mst_engine *engine, uint32_t pod, mst_setback setback,
-                    struct mst_str cause)
+static void report(struct mst_engine *engine, uint32_t pod, struct mst_setback_report what)
 {
-    struct mst_setbacks *s = &engine->cluster.pods.v[pod].setbacks;
-    const int64_t duration_s = (int64_t)SUSPENSION_MIN_S << s->suspensions;
-    s->suspensions += s->suspensions < DOUBLINGS_MAX;
-    s->preempted = false;
-    s->cause = setback;
-    s->resume_ns = engine->now_ns + duration_s * MST_NS_PER_S;
-    mst_effect_event(engine, pod, true, MST_REASON_PREEMPTION_SUSPENDED, "Preempting",
-                     mst_arena_printf(&engine->arena,
-                                      "nothing more is evicted for this pod for %lld minutes, "
-                                      "because %.*s",
-                                      (long long)(duration_s / 60), MST_ARG(cause)));
+    engine->cluster.pods.v[pod].setbacks.failed_ns = engine->now_ns;
+    MST_CALL_HOOKS(setback, engine, pod, &what);
 }
 
 void mst_setbacks_suspend(struct mst_engine *engine, uint32_t pod, struct mst_str cause)
 {
-    suspend(engine, pod, MST_SETBACK_EVICTIONS, cause);
+    report(engine, pod,
+           (struct mst_setback_report){ MST_SETBACK_EVICTIONS, .decisive = true, .why = cause });
+}
+
+void mst_setbacks_cannot_run(struct mst_engine *engine, uint32_t pod)
+{
+    report(engine, pod, (struct mst_setback_report){ MST_SETBACK_FALSE_STARTS, .decisive = true });
 }
 
 void mst_setbacks_preempts(struct mst_engine *engine, struct mst_ref entity)
@@ -37,42 +30,49 @@ void mst_setbacks_preempts(struct mst_engine *engine, struct mst_ref entity)
         c->pods.v[entity.row].setbacks.preempted = true;
         return;
     }
-    for (uint32_t pod = mst_tree_first_pod(c, entity.row); pod != MST_ROW_NONE;
-         pod = mst_tree_next_pod(c, entity.row, pod))
+    MST_EACH_TREE_POD (pod, c, entity.row)
         c->pods.v[pod].setbacks.preempted = true;
+}
+
+static void report_unused_room(struct mst_engine *engine, uint32_t pod, mst_setback cause)
+{
+    const int64_t cleared_ns = engine->cluster.pods.v[pod].setbacks.cleared_ns;
+    if (cleared_ns)
+        report(engine, pod, (struct mst_setback_report){ cause, .began_ns = cleared_ns });
 }
 
 void mst_setbacks_evicted(struct mst_engine *engine, const uint32_t *pods, uint32_t n)
 {
-    uint32_t first = MST_ROW_NONE; /* one member suspends its group */
-    if (!engine->config->behaviour.suspend_failing_preemptors)
-        return;
-    for (uint32_t i = 0; i < n; i++) {
+    bool reported = false; /* One member speaks for its group. */
+    for (uint32_t i = 0; i < n && engine->config->behaviour.suspend_failing_preemptors; i++) {
         struct mst_pod_row *p = &engine->cluster.pods.v[pods[i]];
-        struct mst_setbacks *s = &p->setbacks;
         if (p->assigned || p->assumed)
             continue;
-        s->preemptions += s->preemptions < PREEMPTIONS_MAX;
-        if (s->preemptions == PREEMPTIONS_MAX && first == MST_ROW_NONE)
-            first = pods[i];
+        if (!reported)
+            report_unused_room(engine, pods[i], MST_SETBACK_EVICTIONS);
+        reported |= p->setbacks.cleared_ns != 0;
+        p->setbacks.cleared_ns = engine->now_ns;
     }
-    if (first != MST_ROW_NONE)
-        suspend(engine, first, MST_SETBACK_EVICTIONS,
-                MST_STR("victims were evicted for it repeatedly and it has not started yet"));
+}
+
+void mst_setbacks_pod_removed(struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    if (!p->assigned && !p->assumed && !p->placeholder)
+        report_unused_room(engine, pod, MST_SETBACK_GAVE_UP);
 }
 
 void mst_setbacks_write_failed(struct mst_engine *engine, uint32_t pod, struct mst_str reason)
 {
     struct mst_pod_row *p = &engine->cluster.pods.v[pod];
-    struct mst_setbacks *s = &p->setbacks;
     /* A binding to a deleted node is withdrawn, and one of a bound pod is merely late. */
-    if (!engine->config->behaviour.suspend_failing_preemptors || p->node == MST_ROW_NONE ||
-        p->assigned)
+    if (p->node == MST_ROW_NONE || p->assigned || !p->setbacks.preempted)
         return;
-    s->preemptions = 0; /* it got its node; from here on the failures are counted */
-    s->write_failures += s->write_failures < FAILURES_MAX;
-    if (s->write_failures == FAILURES_MAX && s->preempted)
-        suspend(engine, pod, MST_SETBACK_WRITES,
-                mst_arena_printf(&engine->arena, "its binding keeps failing: %.*s",
-                                 MST_ARG(reason)));
+    const struct mst_str why =
+        mst_arena_printf(&engine->arena, "its binding keeps failing: %.*s", MST_ARG(reason));
+    report(engine, pod,
+           (struct mst_setback_report){
+               MST_SETBACK_WRITES, .why = why,
+               .began_ns = MST_MAX(p->setbacks.cleared_ns, p->setbacks.failed_ns) });
+    p->setbacks.cleared_ns = 0; /* The pod has had its room. */
 }

@@ -60,13 +60,14 @@ static void filter(const struct mst_view *view, const void *instance, void *stat
 static void explain(const struct mst_view *view, const void *instance, const void *state,
                     uint32_t row, mst_verdict verdict, struct mst_reasons *out)
 {
-    (void)view;
     (void)instance;
     (void)state;
-    (void)row;
-    mst_reason_add(out, (verdict & MST_VERDICT_DETAIL) == CLOSING
-                            ? MST_STR("node(s) close for maintenance before the job would end")
-                            : MST_STR("node(s) were unschedulable"));
+    if ((verdict & MST_VERDICT_DETAIL) != CLOSING)
+        mst_reason_add(out, MST_STR("node(s) were unschedulable"));
+    else if (view->nodes->maintenance[row] & MST_NODE_REFUSING)
+        mst_reason_add(out, MST_STR("node(s) were closed for refusing pods"));
+    else
+        mst_reason_add(out, MST_STR("node(s) close for maintenance before the job would end"));
 }
 
 /* Tolerations play no part here: a pod that has the right one was not rejected by this plugin. */

@@ -627,19 +627,21 @@ static bool search_permitted(const struct mst_preempt *x, const struct mst_preem
     return out->code != MST_UNSCHEDULABLE;
 }
 
-/* Under a rule, pods may be evicted for only some of the members. */
+/* A rule may allow evictions for only some members. A displaced gang evicts for its losses. */
 static const struct mst_preempting_group *narrowed(const struct mst_preempt *x,
                                                    const struct mst_preempting_group *g, bool least)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     const struct mst_ref preemptor = mst_group_ref(c, g->attempt->group);
     const struct mst_victim_rule *rule = mst_victim_rule_for(c, preemptor);
-    if (!rule)
+    const bool displaced = mst_is_displaced(c, preemptor);
+    if (!rule && !displaced)
         return g;
     struct mst_group_try *t = mst_group_try_clone(g->attempt, x->arena);
     t->member_count = 0;
     for (uint32_t i = 0; i < g->attempt->member_count; i++)
-        if (rule->evicts_for(rule->ctx, preemptor, t->members[i].pod, least))
+        if ((!displaced || c->pods.v[t->members[i].pod].inherits) &&
+            (!rule || rule->evicts_for(rule->ctx, preemptor, t->members[i].pod, least)))
             t->members[t->member_count++] = t->members[i];
     if (t->child_count)
         mst_group_try_expand(c, t, x->arena);

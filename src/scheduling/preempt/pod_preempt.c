@@ -32,21 +32,14 @@ static const char *const setback_words[][2] = {
     [MST_SETBACK_EVICTIONS] = { BECAUSE "earlier evictions for", "did not let it start" },
     [MST_SETBACK_WRITES] = { BECAUSE "binding", "keeps failing" },
     [MST_SETBACK_FALSE_STARTS] = { BECAUSE "the job of", "keeps failing right after its start" },
+    [MST_SETBACK_GAVE_UP] = { BECAUSE "the job of", "keeps giving up before its victims are gone" },
 };
-
-bool mst_preempt_says_suspended(struct mst_str message)
-{
-    for (size_t i = 0; i < MST_COUNT(setback_words); i++)
-        if (mst_str_contains(message, setback_words[i][0]))
-            return true;
-    return false;
-}
 
 struct mst_str mst_preempt_suspended(const struct mst_preempt *x, uint32_t pod)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
-    if (p->setbacks.suspensions && x->now_ns < p->setbacks.resume_ns && !p->assigned)
+    if (p->setbacks.resume_ns && x->now_ns < p->setbacks.resume_ns && !p->assigned)
         return mst_arena_printf(x->arena, "%s pod %.*s %s.", setback_words[p->setbacks.cause][0],
                                 MST_ARG(p->name), setback_words[p->setbacks.cause][1]);
     if (!mst_apis_unreadable(&c->apis, MST_KIND_PDB))

@@ -139,7 +139,4 @@ static inline bool mst_evicts_running_pod(const struct mst_cluster *cluster,
     return false;
 }
 
-/* Returns whether a pod's condition says that its preemption is suspended. */
-bool mst_preempt_says_suspended(struct mst_str message);
-
 #endif

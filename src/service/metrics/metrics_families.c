@@ -264,6 +264,10 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
     [MST_FAM_STUCK] =
         { .name = "muster_stuck_accelerators", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "Number of accelerators held by jobs whose containers cannot run." },
+    [MST_FAM_NODE_CLOSED] =
+        { .name = "muster_node_closed", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "1 while a node is closed because its kubelet keeps refusing pods.",
+          .labels = { "node" } },
     [MST_FAM_MOVED_PODS] =
         { .name = "muster_moved_pods_total", .stability = "ALPHA", .type = MST_COUNTER,
           .help = "Pods that consolidation has chosen to move." },

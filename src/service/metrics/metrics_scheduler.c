@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "backlog/reservation.h"
+#include "cluster/closing.h"
 #include "consolidate/consolidate.h"
 #include "dra/cards.h"
 #include "engine/census.h"
@@ -30,13 +31,13 @@ struct mst_sched_metrics {
     struct mst_mark_metrics *marks;
     struct mst_job_metrics *jobs; /* NULL with profile upstream */
     uint32_t profile_count;
-    struct mst_batch_counts *batches;            /* by profile: as last taken over */
-    uint64_t *rejected;                          /* [profile * MST_SLOTS_MAX + slot] */
-    bool *rejected_before;                       /* there is a series, also when it is 0 now */
-    struct mst_reservation_counts reservations;  /* as last taken over */
-    struct mst_move_counts moves;                /* likewise */
-    uint64_t foreign_bindings;                   /* likewise */
-    struct mst_map idle_resources, accelerators; /* those with a series */
+    struct mst_batch_counts *batches;           /* by profile: as last taken over */
+    uint64_t *rejected;                         /* [profile * MST_SLOTS_MAX + slot] */
+    bool *rejected_before;                      /* there is a series, also when it is 0 now */
+    struct mst_reservation_counts reservations; /* as last taken over */
+    struct mst_move_counts moves;               /* likewise */
+    uint64_t foreign_bindings;                  /* likewise */
+    struct mst_map idle_resources, accelerators, closed_nodes; /* those with a series */
 };
 
 /*
@@ -105,6 +106,7 @@ void mst_sched_metrics_free(struct mst_sched_metrics *m)
     mst_free(m->families);
     mst_free(m->batches);
     mst_map_done(&m->idle_resources);
+    mst_map_done(&m->closed_nodes);
     mst_map_done(&m->accelerators);
     mst_free(m->rejected);
     mst_free(m->rejected_before);
@@ -453,6 +455,18 @@ static void look_at_moves(struct mst_sched_metrics *m, const struct mst_engine *
     m->moves = now;
 }
 
+static void look_at_closed_nodes(struct mst_sched_metrics *m, const struct mst_nodes *nodes)
+{
+    set_to_zero(m, MST_FAM_NODE_CLOSED, &m->closed_nodes);
+    for (uint32_t row = 0; row < nodes->count; row++) {
+        if (!(nodes->maintenance[row] & MST_NODE_REFUSING))
+            continue;
+        const struct mst_str name = mst_sym_str(nodes->syms, nodes->name[row]);
+        mst_map_set(&m->closed_nodes, name, 0);
+        set(m, MST_FAM_NODE_CLOSED, MST_LABEL_VALUES(name), 1);
+    }
+}
+
 static void look_at_reservations(struct mst_sched_metrics *m, struct mst_engine *engine)
 {
     static const char *const ends[MST_RESERVATION_ENDS] = { "started", "withdrawn", "displaced",
@@ -464,6 +478,7 @@ static void look_at_reservations(struct mst_sched_metrics *m, struct mst_engine 
         return;
     set(m, MST_FAM_RESERVATIONS, none, now.active);
     set(m, MST_FAM_RESTART_HOLDS, none, mst_engine_cluster(engine)->restart_holds);
+    look_at_closed_nodes(m, nodes);
     set(m, MST_FAM_STUCK, none, (double)mst_stuck_cards(engine) / MST_CARD);
     add_more(m, MST_FAM_BACKFILLED, none, now.backfilled_pods, m->reservations.backfilled_pods);
     for (uint32_t i = 0; i < MST_RESERVATION_ENDS; i++)

@@ -18,6 +18,7 @@ enum {
     MST_NODE_ANNOUNCED = 1 << 0, /* A condition speaks of maintenance. */
     MST_NODE_CLOSED = 1 << 1,    /* Its time has come. */
     MST_NODE_IMMINENT = 1 << 2,  /* A condition says that it is at hand, whatever its label says. */
+    MST_NODE_REFUSING = 1 << 3,  /* The node is closed because its kubelet keeps refusing pods. */
 };
 
 static inline bool mst_closes_by(const struct mst_nodes *nodes, uint32_t row, int64_t time_s)

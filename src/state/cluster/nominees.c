@@ -16,3 +16,13 @@ const struct mst_nominee_texts mst_nominee_texts[MST_NOMINEE_KINDS] = {
     [MST_NOMINEE_RESTART] = { MST_REASON_HELD,
                               "the free capacity is held for a restarting gang or service" },
 };
+
+bool mst_job_is_nominated_to(const struct mst_cluster *c, struct mst_ref job, mst_sym node)
+{
+    const uint32_t row = mst_nodes_row(&c->nodes, node);
+    uint32_t pod = row == MST_ROW_NONE ? row : mst_cluster_nominated_first(c, row);
+    while (pod != MST_ROW_NONE &&
+           (c->pods.v[pod].nominee != MST_NOMINEE_POD || !mst_nominee_is_of(c, pod, job)))
+        pod = c->pods.v[pod].nominated_next;
+    return pod != MST_ROW_NONE;
+}

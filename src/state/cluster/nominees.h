@@ -43,6 +43,9 @@ static inline bool mst_nominee_blocks(const struct mst_cluster *cluster, uint32_
                 : n->priority >= mst_preemptor_priority(cluster, job);
 }
 
+/* Returns whether a pod of the job has a nomination of its own there. */
+bool mst_job_is_nominated_to(const struct mst_cluster *c, struct mst_ref job, mst_sym node);
+
 /* Returns the stand-in of a terminating pod or a replacement, or MST_ROW_NONE. */
 static inline uint32_t mst_pod_stand_in(const struct mst_cluster *c, uint32_t pod)
 {

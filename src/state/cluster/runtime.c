@@ -41,6 +41,10 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
         const struct mst_owner *owner = &pod->meta.owners.v[i];
         if (!owner->controller.value)
             continue;
+        if (mst_str_is(owner->kind, "Job"))
+            runtime->job = mst_hash(owner->name.p, owner->name.n);
+        if (mst_str_has_prefix(owner->api_version, "kubeflow.org/"))
+            runtime->kubeflow_restart = pod->spec.restart_policy;
         runtime->daemon = mst_str_is(owner->kind, "DaemonSet");
         for (size_t k = 0; k < MST_COUNT(services); k++)
             runtime->service |= mst_str_is(owner->kind, services[k]);

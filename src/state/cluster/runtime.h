@@ -25,12 +25,14 @@ struct mst_runtime {
     int64_t first_start_ns; /* The member that it has replaced started then; 0: there is none. */
     int64_t submitted_s;    /* The job's age counts from then (order/ages.c); 0: unknown. */
     int64_t workload_s;     /* The same, but also for an array; 0: there is no such workload. */
+    uint64_t job;           /* a hash of the name of the Job that controls the pod, or 0 */
     int32_t deadline_s;     /* activeDeadlineSeconds; 0: absent */
     int32_t long_grace_s;   /* terminationGracePeriodSeconds beyond MST_USUAL_GRACE_S */
-    bool overran;           /* an Event has reported it */
-    bool backfilled;        /* It passed a reservation because it was to end in time. */
-    bool reclaimed;         /* Pods of another team queue were evicted for it. */
-    bool service;           /* its controller keeps it running */
+    mst_sym kubeflow_restart; /* the restartPolicy, if a Kubeflow job controls the pod */
+    bool overran;             /* an Event has reported it */
+    bool backfilled;          /* It passed a reservation because it was to end in time. */
+    bool reclaimed;           /* Pods of another team queue were evicted for it. */
+    bool service;             /* its controller keeps it running */
     bool daemon;
 };
 

@@ -148,6 +148,7 @@ static void step(struct sim *s)
 {
     sim_holds holds = { 0 };
     sim_holds_read(s, &holds);
+    sim_prolong_holds(s, &holds);
     for (int group = 0; group < SIM_GROUPS; group++)
         note_domain(s, &holds, group);
     for (int i = 0; i < SIM_PODS && holds.n; i++)

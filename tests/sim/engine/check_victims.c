@@ -123,6 +123,17 @@ static void check_alternatives(struct sim *s, int victim)
     }
 }
 
+/* A gang that lacks a node may evict a job that a controller recreates. */
+static bool yields_to_restart(const struct sim *s, const struct sim_pod *victim)
+{
+    const int group = s->world.pods[s->attempted].group;
+    bool lacks = false;
+    MST_EACH_ITEM (h, s->holds)
+        lacks |= group != SIM_NONE && h->group == sim_job_of(&s->world, group) && !h->move &&
+                 h->node == SIM_NONE;
+    return lacks && victim->owned;
+}
+
 static void effect(struct sim *s, const struct mst_effect *e)
 {
     const struct sim_world *w = &s->world;
@@ -138,7 +149,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
     if (s->forbidden)
         sim_fail(s, "p%d is evicted although budgets cannot be listed", pod);
     s->counts[SIM_COUNT_EXPIRED] += sim_has_expired(s, pod);
-    if (victim_priority(w, p) - sim_has_expired(s, pod) >= preemptor_priority(s) &&
+    if (victim_priority(w, p) - (sim_has_expired(s, pod) || yields_to_restart(s, p)) >=
+            preemptor_priority(s) &&
         !is_of_rival(s, pod))
         sim_fail(s, "p%d is evicted for p%d, whose priority is no higher", pod, s->attempted);
     /* With the gate off, victims are evicted before the nomination. */

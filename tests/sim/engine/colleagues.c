@@ -5,7 +5,7 @@
  * time of the sweep, also while the user runs a job and the leader changes. The sweep's backlog is
  * older than both.
  *
- * In some seeds, a user's gang has reserved, and that user's later sweep passes it by the head start.
+ * In some seeds, a gang has reserved, and its user's later sweep passes it by the head start.
  * A colleague must still get the first room, and the gang must start once its delay is over.
  */
 #include "script.h"

@@ -7,7 +7,7 @@
 #include "cluster/movable.h"
 #include "cluster/nominees.h"
 
-enum { HOLD_MAX_S = 900, BACKOFF_S = 3, CAUSE_S = 2, SURGE_S = 600 };
+enum { HOLD_MAX_S = 900, BACKOFF_S = 3, CAUSE_S = 2, SURGE_S = 600, VICTIMS_S = 180 };
 
 /* Returns the clock of the pod's gang or service, or NULL. */
 static struct sim_hold_clock *clock_of(struct sim *s, int group, uint32_t controller)
@@ -44,6 +44,33 @@ void sim_note_termination(struct sim *s, const struct sim_pod *p)
         clock->termination_ns = s->now;
     if (p->node != SIM_NONE && s->world.nodes[p->node].unschedulable) /* a drain */
         sim_note_advance(s, p);
+}
+
+static bool awaits_victims(const struct sim_world *w, int job)
+{
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
+        if (sim_waits(p) && p->group != SIM_NONE && sim_job_of(w, p->group) == job &&
+            p->nominated != SIM_NONE)
+            return true;
+    return false;
+}
+
+void sim_prolong_holds(struct sim *s, const sim_holds *holds)
+{
+    int homeless = 0;
+    MST_EACH_ITEM (h, *holds)
+        homeless += !h->move && !h->dormant && h->node == SIM_NONE;
+    MST_EACH_ITEM (h, *holds) {
+        if (h->move || h->dormant || h->node != SIM_NONE || h->group == SIM_NONE)
+            continue;
+        struct sim_hold_clock *clock = clock_of(s, h->group, 0);
+        if (homeless < s->homeless_holds)
+            clock->until_ns = MST_MAX(clock->until_ns, end_after(s, clock->advanced));
+        if (awaits_victims(&s->world, h->group))
+            clock->until_ns = MST_MAX(clock->until_ns, s->now + VICTIMS_S * SIM_SECOND);
+        s->restart_holds_until_ns = MST_MAX(s->restart_holds_until_ns, clock->until_ns);
+    }
+    s->homeless_holds = homeless;
 }
 
 int64_t sim_hold_deadline(struct sim *s, const struct sim_hold *h)

@@ -40,4 +40,7 @@ bool sim_hold_may_be_for(const struct sim *s, const struct sim_hold *h, int pod)
 bool sim_hold_yields(const struct sim *s, const struct sim_hold *h, int pod);
 bool sim_hold_may_yield(const struct sim *s, const struct sim_hold *h, int pod);
 
+/* A gang that lacks a node waits on while others regain theirs, or while its victims leave. */
+void sim_prolong_holds(struct sim *s, const sim_holds *holds);
+
 #endif

@@ -25,7 +25,7 @@ extern const struct sim_script sim_scenarios[], sim_hold_scenarios[], sim_evicti
 extern const struct sim_script sim_claim_scenarios[];
 extern const struct sim_script sim_recovery;
 extern const struct sim_script sim_contest, sim_hoard, sim_survival, sim_evictions, sim_turns;
-extern const struct sim_script sim_returns, sim_trickle, sim_upgrade;
+extern const struct sim_script sim_returns, sim_trickle, sim_upgrade, sim_nuisance;
 extern const struct sim_script sim_mishap, sim_calm, sim_line, sim_colleagues;
 extern const struct sim_script sim_crash_loop, sim_relocation, sim_department, sim_slots;
 

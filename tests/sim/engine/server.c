@@ -101,6 +101,7 @@ static void patch_carrier(struct sim *s, const struct mst_effect *e)
         : mst_str_is(e->condition.type, "scheduling.muster/Runtime") ? SIM_RUNTIME
         : mst_str_is(e->condition.type, MST_COND_QUEUE)              ? SIM_STARTED_IN
         : mst_str_is(e->condition.type, MST_COND_RESTARTING)         ? SIM_RESTARTING
+        : mst_str_is(e->condition.type, MST_COND_SUSPENDED)          ? SIM_SUSPENDED
         : mst_str_is(e->condition.type, MST_COND_RESERVED)           ? SIM_RESERVED
                                                                      : SIM_PLACEHOLDERS;
     p->carried[slot] = sim_keep_cond(s, &e->condition);
@@ -114,10 +115,12 @@ static void patch_group(struct sim *s, const struct mst_effect *e)
     struct sim_group *g = sim_group_of(s, e);
     sim_trace(s, "  -> group %.*s %.*s=%.*s %.*s %.*s\n", MST_ARG(e->name), MST_ARG(c->type),
               MST_ARG(c->status), MST_ARG(c->reason), MST_ARG(c->message));
+    if (mst_str_is(c->type, MST_COND_NODE_CLOSED)) /* The pod has failed, and is not live. */
+        s->world.pods[sim_index(e->name)].carried[SIM_NODE_CLOSED] = sim_keep_cond(s, c);
     if (e->object_kind == MST_KIND_POD ? !pod_of(s, e)
                                        : !g->live || g->uid != (uint32_t)sim_index(e->uid))
         return;
-    if (mst_str_is(c->type, MST_COND_QUEUE)) {
+    if (mst_str_is(c->type, MST_COND_QUEUE) || mst_str_is(c->type, MST_COND_SUSPENDED)) {
         patch_carrier(s, e);
         return;
     }

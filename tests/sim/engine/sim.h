@@ -284,6 +284,7 @@ struct sim {
     struct sim_hold_clock hold_clocks[SIM_GROUPS + SIM_SERVICES];
     struct sim_hold_domain hold_domains[SIM_GROUPS];
     int64_t restart_holds_until_ns;    /* The run waits so long for all holds to end. */
+    int homeless_holds;                /* the stand-ins without a node after the last step */
     int64_t waits_since_s[SIM_GROUPS]; /* 0: the job has no pending pod (check_growth.c) */
     int64_t takeover_s;
     struct mst_rng pry;
@@ -384,6 +385,8 @@ void sim_send_refusal(struct sim *s, int i, int node);
 enum { SIM_REFUSING_NODES = 2 };
 /* The kubelet refuses the bound pod. */
 void sim_refuse_pod(struct sim *s, int i);
+/* Lists the refused pods that say that their node is closed. */
+void sim_send_closure(struct sim *s);
 void sim_set_forbidden(struct sim *s, bool forbidden);
 /* Removes a live pod, or the object of a succeeded one. */
 void sim_remove_pod(struct sim *s, int i);

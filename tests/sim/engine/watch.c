@@ -157,6 +157,13 @@ static void send_refused(struct sim *s, int i)
     sim_send(s, s->world.success_watch ? MST_EVENT_REFUSED : MST_EVENT_SET, o);
 }
 
+void sim_send_closure(struct sim *s)
+{
+    for (int i = 0; i < SIM_PODS; i++)
+        if (s->world.pods[i].carried[SIM_NODE_CLOSED].set)
+            send_refused(s, i);
+}
+
 /* The daemon's two watches report a refusal in any order, and perhaps with a step in between. */
 void sim_refuse_pod(struct sim *s, int i)
 {
@@ -269,6 +276,7 @@ void sim_list(struct sim *s)
     for (int i = 0; i < SIM_GROUPS; i++)
         if (w->groups[i].live && sim_has_object(&w->groups[i]))
             sim_send_group(s, i);
+    sim_send_closure(s);
     SIM_FEATURES(s, list);
     if (!pods_first)
         list_pods(s);

@@ -92,6 +92,8 @@ enum sim_carried {
     SIM_STARTED_IN,
     SIM_RESTARTING,
     SIM_RUNTIME,
+    SIM_SUSPENDED,
+    SIM_NODE_CLOSED,
     SIM_CARRIED
 };
 

@@ -1,0 +1,159 @@
+/*
+ * lost_nodes.c - how long a gang waits for the nodes that it has lost, and when it evicts for them.
+ *
+ * Owns:       the group row's `displaces_after_s`, which cluster/victims.h reads.
+ * Invariants: a hold outlasts the gang's last loss or gain of a node by at most PROGRESS_MAX_NS
+ *             and its credit.
+ */
+#include "adapters/inference.h"
+#include "codec/doc.h"
+#include "config/gang_options.h"
+#include "restart/restart.h"
+
+#define DISPLACE_AFTER_NS (720 * MST_NS_PER_S) /* A Job may back off for ten minutes. */
+#define YOUNG_NS (6 * 3600 * MST_NS_PER_S)
+#define PROGRESS_MAX_NS (2 * 3600 * MST_NS_PER_S)
+enum { DEFAULT_BACKOFF_LIMIT = 6 };
+
+static uint32_t lacking_for(const struct mst_restart_gang *gang, mst_node_loss loss)
+{
+    uint32_t count = 0;
+    MST_EACH_RESTART_HOLD (h, gang)
+        count += h->stand_in.node == MST_SYM_NONE && h->stand_in.loss == loss;
+    return count;
+}
+
+uint32_t mst_restart_lost_nodes(const struct mst_restart_gang *gang)
+{
+    return lacking_for(gang, MST_LOSS_DRAINED) + lacking_for(gang, MST_LOSS_FAILED);
+}
+
+/*
+ * Each loss of a node gets the longest hold anew, as an upgrade takes one node after another. While
+ * an earlier loss is not made up for, the time runs on, because that node may never return.
+ */
+static void renew_for_lost_nodes(const struct mst_engine *engine, struct mst_restart_gang *gang)
+{
+    uint32_t drained = 0, homeless = 0;
+    MST_EACH_RESTART_HOLD (h, gang) {
+        drained += h->stand_in.drained;
+        homeless += h->stand_in.node == MST_SYM_NONE;
+    }
+    if (!drained || homeless > drained)
+        return;
+    gang->credit_ns = MST_RESTART_HOLD_MAX_NS;
+    gang->progress_ns = engine->now_ns;
+    if (gang->first_left_ns)
+        gang->first_left_ns = engine->now_ns;
+}
+
+static bool may_wait_on(const struct mst_engine *engine, const struct mst_restart_gang *gang)
+{
+    return gang->first_left_ns && engine->now_ns < gang->progress_ns + PROGRESS_MAX_NS;
+}
+
+void mst_restart_renew(struct mst_engine *engine, struct mst_restart_gang *gang, uint32_t lacked)
+{
+    if (gang->service)
+        return;
+    renew_for_lost_nodes(engine, gang);
+    if (mst_restart_lost_nodes(gang) >= lacked || !engine->config->behaviour.follow_node_upgrades)
+        return;
+    /* Nodes are coming back one by one, so each gang that still lacks some gets its time anew. */
+    gang->progress_ns = engine->now_ns;
+    MST_EACH_OPEN_GANG (other, engine)
+        if (may_wait_on(engine, other) && mst_restart_lost_nodes(other)) {
+            other->first_left_ns = engine->now_ns;
+            other->overdue_ns = engine->now_ns + MST_NS_PER_S;
+        }
+}
+
+void mst_restart_await_victims(const struct mst_engine *engine, struct mst_restart_gang *gang)
+{
+    const struct mst_pod_row *pods = engine->cluster.pods.v;
+    if (engine->now_ns < mst_restart_end(gang) || !may_wait_on(engine, gang))
+        return;
+    MST_EACH_RESTART_HOLD (h, gang) {
+        const uint32_t pod = pods[h->stand_in.row].stands_for;
+        if (h->stand_in.node == MST_SYM_NONE && pod != MST_ROW_NONE &&
+            pods[pod].nominated != MST_SYM_NONE)
+            gang->first_left_ns = MST_MAX(gang->first_left_ns, engine->now_ns - DISPLACE_AFTER_NS);
+    }
+}
+
+static bool may_displace(const struct mst_engine *engine, const struct mst_restart_gang *gang)
+{
+    if (!gang->first_left_ns || !mst_restart_lost_nodes(gang))
+        return false;
+    const uint32_t profile = engine->cluster.pods.v[gang->holds.v->stand_in.row].profile;
+    const mst_evicts_for when = engine->gang_options[profile].evicts_for_restart;
+    return when == MST_EVICTS_ALWAYS ||
+           (when == MST_EVICTS_AFTER_DRAIN && !lacking_for(gang, MST_LOSS_FAILED));
+}
+
+void mst_restart_review_rights(struct mst_engine *engine, struct mst_restart_gang *gang,
+                               uint32_t root)
+{
+    struct mst_cluster *c = &engine->cluster;
+    const bool may = may_displace(engine, gang);
+    const int64_t due_ns = gang->first_left_ns + DISPLACE_AFTER_NS;
+    int64_t after_ns = 0;
+    if (may && engine->now_ns < due_ns) {
+        gang->overdue_ns = MST_MIN(gang->overdue_ns, due_ns);
+    } else if (may) {
+        after_ns = MST_MAX(gang->first_left_ns - YOUNG_NS, MST_NS_PER_S);
+        MST_EACH_RESTART_HOLD (h, gang)
+            after_ns = MST_MAX(after_ns, c->pods.v[h->stand_in.row].runtime.first_start_ns);
+    }
+    if (c->groups.v[root].displaces_after_s == after_ns / MST_NS_PER_S)
+        return;
+    c->groups.v[root].displaces_after_s = after_ns / MST_NS_PER_S;
+    mst_queue_activate(engine->queue, mst_group_ref(c, root), engine->now_ns);
+}
+
+static int64_t number_at(const struct mst_value *job, const char *path, int64_t fallback)
+{
+    const struct mst_value *value = mst_value_at(job, path);
+    if (value)
+        (void)mst_value_int(value, &fallback);
+    return fallback;
+}
+
+static bool ignores_disruption(const struct mst_value *rule)
+{
+    const struct mst_value *patterns = mst_value_at(rule, "onPodConditions");
+    if (!patterns || patterns->type != MST_ARRAY ||
+        !mst_str_is(mst_value_text(rule, "action"), "Ignore"))
+        return false;
+    MST_EACH_ELEMENT (pattern, patterns)
+        if (mst_str_is(mst_value_text(pattern, "type"), "DisruptionTarget"))
+            return true;
+    return false;
+}
+
+/* Each evicted pod may count as a failure, and may end with any exit code. */
+static bool outlives_eviction(const struct mst_value *job)
+{
+    const struct mst_value *rules = mst_value_at(job, "spec.podFailurePolicy.rules");
+    if (rules && rules->type == MST_ARRAY)
+        MST_EACH_ELEMENT (rule, rules) {
+            if (ignores_disruption(rule))
+                return true;
+            if (mst_str_has_prefix(mst_value_text(rule, "action"), "Fail"))
+                return false;
+        }
+    const int64_t per_index = number_at(job, "spec.backoffLimitPerIndex", -1);
+    const int64_t limit =
+        number_at(job, "spec.backoffLimit", per_index < 0 ? DEFAULT_BACKOFF_LIMIT : INT32_MAX);
+    const __int128 failed = number_at(job, "status.failed", 0);
+    return per_index != 0 && failed + number_at(job, "spec.parallelism", 1) <= limit;
+}
+
+void mst_restart_note_job(struct mst_engine *engine, const struct mst_object *job, bool exists)
+{
+    const uint64_t key[] = { job->u.meta.namespace_, mst_restart_hash(job->u.meta.name) };
+    if (exists && mst_workload_replicas(job) && outlives_eviction(job->source))
+        mst_map_set(&engine->restarts->retrying_jobs, MST_KEY(key), 0);
+    else
+        mst_map_delete(&engine->restarts->retrying_jobs, MST_KEY(key));
+}
