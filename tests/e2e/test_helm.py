@@ -1,9 +1,11 @@
 """The Helm chart, with the helm of $HELM, PATH or conda-forge."""
 import json
 import os
+import re
+from pathlib import Path
 
 from harness import procs
-from harness.charts import NAMESPACE, chart, helm
+from harness.charts import NAMESPACE, chart, helm, own_pod, release
 from harness.process_pods import PodProcess
 from harness.tap import Skip, test
 from test_deploy import add_crd
@@ -160,3 +162,24 @@ def helm_modes(env):
         status = env.api.raw("GET", role)[0]
         env.deploy("second-scheduler")
     assert status == 404
+
+
+@test("the Helm steps of the runbook for crashes turn a policy off, and then return to the previous release")
+def helm_runbook(env):
+    if env.stand_in:
+        raise Skip("the chart passes muster's own flags")
+    steps = re.findall(r"`helm ((?:upgrade|history|rollback) [^`]+)`", Path(env.root, "docs/operations.md").read_text())
+    switch, history, rollback = (step.replace("kube-system", NAMESPACE).replace("./deploy", chart(env)[0]).split()
+                                 for step in steps)
+    env.namespace()
+    with release(env, "image.tag=old"):
+        helm(env, "package", chart(env)[0], "--version=99.0.0", "--app-version=99.0.0", "-d", env.plane.path("charts"))
+        newer = env.plane.path("charts") + "/muster-99.0.0.tgz"
+        helm(env, "upgrade", "muster", newer, "--reuse-values", "--set=image.tag=new")
+        helm(env, *(newer if word == chart(env)[0] else word for word in switch))
+        assert "WaitingEvents=false" in str(own_pod(env))
+        revisions = json.loads(helm(env, *history, "-o", "json"))
+        last_old = max(one["revision"] for one in revisions if one["app_version"] != "99.0.0")
+        helm(env, *(word.replace("REVISION", str(last_old)) for word in rollback))
+        assert own_pod(env)["spec"]["containers"][0]["image"].endswith(":old")
+        assert "WaitingEvents" not in str(own_pod(env))

@@ -44,3 +44,34 @@ def kubelet_refusal(env: Env) -> None:
         env.check_permissions()
     finally:
         env.api.delete(f"{sets}/web")
+
+
+@test("a node that keeps refusing pods is closed, also for a new leader, until it is uncordoned")
+def refusing_node(env: Env) -> None:
+    if env.stand_in:
+        raise Skip("kube-scheduler ignores refusals")
+    env.namespace()
+    bad = env.hollow.nodes[0]
+    there = {"kubernetes.io/hostname": bad}
+
+    def has_phase(name: str, phase: str) -> bool:
+        return env.pods(name)[0]["status"]["phase"] == phase
+
+    with env.scheduler():
+        for name in "abc":
+            env.pod(name, nodeSelector=there)
+            procs.until(f"{name} runs", 30, lambda name=name: has_phase(name, "Running"))
+            env.api.patch(f"{PODS.format(env.ns)}/{name}/status",
+                          {"status": {"phase": "Failed", "reason": "UnexpectedAdmissionError"}})
+        procs.until("the closure is stored", 30, lambda: "NodeClosed" in str(env.pods("c")))
+    with env.scheduler() as scheduler:
+        env.pod("next", nodeSelector=there)
+        procs.until("the pod is kept off", 30, lambda: "closed for refusing pods" in str(env.pod_condition("next")))
+        assert f'muster_node_closed{{node="{bad}"}} 1' in scheduler.get("/metrics", token=env.plane.token)[1]
+        doctor = procs.run([env.command[0], "doctor", "-A", "--kubeconfig", env.plane.kubeconfig], check=False)
+        assert f"kubectl uncordon {bad}" in " ".join(doctor.split()), doctor
+        env.plane.kubectl("cordon", bad)
+        env.plane.kubectl("uncordon", bad)
+        env.wait_bound(1, "next")
+        procs.until("the opening is stored", 30, lambda: "Opened" in str(env.pods("c")))
+        env.check_permissions()

@@ -124,6 +124,10 @@ class Node:
         """The device plugin reports the GPU as unhealthy, which the Node shows up to 10 s later."""
         (self.root / f"run/failed-gpus/gpu-{number}").touch()
 
+    def fail_allocations(self) -> None:
+        """The device plugin still offers all GPUs, but gives none to a pod."""
+        (self.root / "run/failed-gpus/allocations").touch()
+
     def repair(self) -> None:
         for marker in self.root.glob("run/failed-gpus/*"):
             marker.unlink()

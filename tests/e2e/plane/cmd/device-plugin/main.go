@@ -1,11 +1,13 @@
 // Command device-plugin advertises eight nvidia.com/gpu that do not exist, for tests/e2e/containers.
 //
 // A device is unhealthy while a file of its name, such as /run/failed-gpus/gpu-3, exists on the node.
+// While /run/failed-gpus/allocations exists, every allocation fails.
 // The plugin registers again when a restarted kubelet has removed its socket.
 package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"net"
@@ -50,6 +52,9 @@ func (plugin) ListAndWatch(_ *api.Empty, stream api.DevicePlugin_ListAndWatchSer
 }
 
 func (plugin) Allocate(_ context.Context, request *api.AllocateRequest) (*api.AllocateResponse, error) {
+	if exists("/run/failed-gpus/allocations") {
+		return nil, errors.New("a GPU is lost")
+	}
 	answer := &api.AllocateResponse{}
 	for _, container := range request.ContainerRequests {
 		answer.ContainerResponses = append(answer.ContainerResponses, &api.ContainerAllocateResponse{

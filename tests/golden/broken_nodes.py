@@ -1,0 +1,94 @@
+"""A node that keeps refusing pods is closed, so the waiting jobs keep their retries."""
+
+import json
+
+from resume import ask, dump
+from timeline import HOUR, Case, Run, job, main, node, pod
+
+
+def broken(name, count=999, **how):
+    o = node(name, **how)
+    o["metadata"]["annotations"]["simulate.muster/refuse-pods"] = str(count)
+    return o
+
+
+def jobs(count, gap=0, **how):
+    made = [job(f"j{i}", at=60 + gap * i, run=HOUR, **how) for i in range(count)]
+    for o in made:
+        del o["spec"]["backoffLimit"]
+    return made
+
+
+def full(count=1):
+    return [o for i in range(count) for o in (node(f"n{i}"), pod(f"old{i}", on=f"n{i}"))]
+
+
+def closings(run):
+    events = (json.loads(line) for line in run.text.splitlines() if '"reason":"NodeClosed"' in line)
+    return [(e["object"], int(float(e["at"][:-1]))) for e in events]
+
+
+class Closing(Case):
+    def test_all_waiting_jobs_succeed(self):
+        for count, gap, gpus in (6, 300, 8), (6, 0, 8), (60, 0, 1):
+            run = Run(node("n0"), broken("x0"), jobs(count, gap, gpus=gpus))
+            assert run.at(12 * HOUR).count("Succeeded") == count, (count, gap)
+            assert run.at(12 * HOUR, "--feature-gates", "CloseRefusingNodes=false").count("Succeeded") < count
+
+    def test_one_job_tries_after_each_pause(self):
+        run = Run(full(), broken("x0"), jobs(4))
+        assert closings(run) == [("x0", 60 + minutes * 60) for minutes in (0, 30, 150, 630)]
+        assert run.text.count('"node":"x0"') == 6
+
+    def test_two_refusals_close_nothing(self):
+        assert not closings(Run(full(), broken("x0", 2), jobs(4)))
+
+    def test_a_pod_that_runs_ends_the_row(self):
+        assert not closings(Run(full(), broken("x0", 2), broken("x0", 2, at=600), jobs(4)))
+
+    def test_a_node_that_has_recovered_opens(self):
+        run = Run(full(), broken("x0", 3), jobs(3, gpus=2))
+        assert sorted(run.starts[f"j{i}"][-1] for i in range(3)) == [1860, 1920, 1920], run.starts
+
+    def test_uncordoning_opens_it_at_once(self):
+        cordoned = node("x0", at=600) | {"spec": {"unschedulable": True}}
+        run = Run(full(), broken("x0"), cordoned, node("x0", at=601), jobs(3, gpus=2))
+        assert {run.starts[f"j{i}"][-1] for i in range(3)} == {601}, run.starts
+        assert "node-closed" not in ask(dump(run, 700), "doctor", "-A")
+
+    def test_the_commands_name_it(self):
+        text = dump(Run(full(), broken("x0"), jobs(4)), 600)
+        assert "kubectl cordon x0 && kubectl uncordon x0" in ask(text, "doctor", "-A", "-o", "json")
+        assert "closed for refusing pods" in ask(text, "explain", "-A", "-o", "wide")
+
+
+class Bounds(Case):
+    def test_a_tenth_of_the_nodes_close(self):
+        for count, closed in (1, 0), (2, 1), (19, 1), (20, 2):
+            run = Run([broken(f"x{i}") for i in range(count)], jobs(30), until=1500)
+            assert len(closings(run)) == closed, (count, closings(run))
+
+    def test_the_only_node_with_gpus_stays_open(self):
+        assert not closings(Run(node("c0", gpus=0), broken("x0", 5), jobs(5)))
+
+    def test_pods_of_a_size_that_runs_nowhere_do_not_lengthen_the_pause(self):
+        assert [at for _, at in closings(Run(full(), broken("x0", 5), jobs(3, gpus=5)))] == [60, 1860, 3660]
+
+    def test_one_bad_job_closes_a_node_only_once(self):
+        assert len(closings(Run(full(), broken("x0"), job("bad", at=60)))) == 1
+
+    def test_pods_that_were_bound_together_count_once(self):
+        assert not closings(Run(full(), broken("x0", 8), job("bad", 8, gpus=1, at=60)))
+
+    def test_pods_that_name_their_node_do_not_count(self):
+        refused = {"status": {"phase": "Failed", "reason": "UnexpectedAdmissionError"}}
+        pods = [pod(f"p{i}", at=60 * i, nodeName="x0") | refused for i in range(1, 6)]
+        assert not closings(Run(full(), node("x0"), pods))
+
+    def test_a_race_with_another_scheduler_does_not_count(self):
+        rival = pod("rival", gpus=1, at=59, nodeName="x0", schedulerName="other")
+        assert not closings(Run(full(), broken("x0", 4), rival, jobs(4, gpus=1)))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,87 @@
+"""A gang waits while nodes come back, and evicts younger jobs for a drained node that does not."""
+
+from resume import dump, forecast
+from timeline import HOUR, Case, Run, job, main, members, node, pod, service, team
+
+LOSS = 10 * HOUR
+DUE = LOSS + 720
+
+
+def lose_node(young, *more, failed=False, **args):
+    """The young job has taken the new node, as in an upgrade on AKS."""
+    lost = node("n1", delete=LOSS)
+    if failed:
+        lost["metadata"]["annotations"]["simulate.muster/unreachable-at"] = f"{LOSS - 120}s"
+    return Run(node("n0"), lost, node("m0", at=HOUR), job("a/train", 2), young, *more, **args)
+
+
+def young(name="a/young", at=9 * HOUR, spec=None, **how):
+    o = job(name, at=at, **how)
+    o["spec"] |= spec or {}
+    return o
+
+
+class Evicting(Case):
+    def test_the_gang_takes_the_node_and_the_victim_is_told_why(self):
+        for name, teams in ("a/young", ()), ("a/young", [team("a")]), ("b/young", [team("a"), team("b")]):
+            run = lose_node(young(name), teams=teams)
+            self.expect(run, {"young": [DUE]}, train=[0, DUE + 30])
+            assert "making room for job a/train, an older gang that has lost a node" in run.text
+
+    def test_the_hold_outlasts_a_long_grace_period(self):
+        run = lose_node(young(grace=1200), job("a/next", at=LOSS - 60))
+        self.expect(run, {"young": [DUE]}, train=[0, DUE + 1200], next=[])
+
+    def test_a_node_that_returns_spares_the_victim(self):
+        self.expect(lose_node(young(), node("m1", at=LOSS + 600)), train=[0, LOSS + 600])
+
+    def test_the_argument_decides_for_which_losses(self):
+        for when, evicts in ("AfterDrain", [True, False]), ("Always", [True, True]), ("Never", [False, False]):
+            runs = (lose_node(young(), failed=failed, evictForRestart=when) for failed in (False, True))
+            assert [bool(run.evictions) for run in runs] == evicts, when
+
+    def test_other_jobs_stay(self):
+        at = 9 * HOUR
+        for other in (pod("a/young", at=at), young(spec={"backoffLimit": 0}), young(rank="high"), young(at=2 * HOUR),
+                      young(size=4, gpus=2), service("StatefulSet", "a/young", 1, at=at)):
+            self.expect(lose_node(other), train=[0])
+
+    def test_a_failure_policy_decides_whether_a_job_returns(self):
+        for action, retries in ("FailJob", 6), ("Ignore", 0):
+            rules = [{"action": action, "onPodConditions": [{"type": "DisruptionTarget", "status": "True"}]}]
+            run = lose_node(young(spec={"backoffLimit": retries, "podFailurePolicy": {"rules": rules}}))
+            assert bool(run.evictions) == (action == "Ignore")
+
+    def test_an_elastic_gang_evicts_only_for_what_it_has_lost(self):
+        others = [o for i in range(4) for o in (node(f"m{i}", at=HOUR), young(f"a/y{i}"))]
+        gang = members("a/train", 2), members("a/train", 2, range(2, 6), at=LOSS + 5)
+        assert len(Run(node("n0"), node("n1", delete=LOSS), others, *gang).evictions) == 1
+
+    def test_queues_protect_their_jobs(self):
+        for other in team("b", 8), team("b", reclaimable=False), team("b", minRuntime="5h"):
+            self.expect(lose_node(young("b/young"), teams=[team("a"), other]), train=[0])
+
+    def test_a_new_leader_knows_how_the_node_was_lost(self):
+        assert forecast(dump(lose_node(young()), LOSS + 300))["train"] == DUE + 30
+        assert forecast(dump(lose_node(young(), failed=True), LOSS + 300))["train"] > LOSS + 900
+
+
+class Waiting(Case):
+    def test_nodes_that_go_together_may_return_one_by_one(self):
+        old = [node(f"n{i}", delete=HOUR) for i in range(6)]
+        new = [node(f"m{i}", at=HOUR + 800 * (i + 1)) for i in range(6)]
+        run = Run(old, new, job("one", 3), job("two", 3), pod("later", at=600))
+        self.expect(run, one=[0, HOUR + 2400], two=[0, HOUR + 4800], later=[])
+
+    def test_the_nodes_of_others_prolong_a_hold_by_two_hours_at_most(self):
+        old = [node(f"n{i}", delete=HOUR) for i in range(20)]
+        new = [node(f"nn{i}", at=HOUR + 600 * (i + 1)) for i in range(20)]
+        gangs = job("wide", 20, nodeSelector={"model": "N"}), job("pair", 2, nodeSelector={"model": "X"})
+        run = Run(old, new, node("x0"), node("x1", delete=HOUR), *gangs)
+        assert "RestartHoldExpired" not in run.at(3 * HOUR, "-o", "effects")
+        assert "RestartHoldExpired" in run.at(3 * HOUR + 900, "-o", "effects")
+        self.expect(run, wide=[0, HOUR + 12000])
+
+
+if __name__ == "__main__":
+    main()
