@@ -1,5 +1,5 @@
 /*
- * bench_audit.c - the share of a core that a scheduler takes while 20,000 unequal jobs wait on 1,000
+ * bench_audit.c - the share of a core that muster takes while 20,000 unequal jobs wait on 1,000
  * full nodes and nothing changes, with and without the audit. Every fourth job is a gang of four.
  */
 #include <time.h>
