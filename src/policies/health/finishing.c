@@ -190,6 +190,15 @@ static bool may_be_outranked(const struct mst_engine *engine, struct mst_ref job
     return false;
 }
 
+/* Without team queues, a search for victims counts each terminating pod of lower priority. */
+static bool may_have_missed_some(const struct mst_engine *engine, struct mst_ref job)
+{
+    MST_EACH_ITEM (pod, engine->finishing->deleted)
+        if (engine->cluster.victim_rule || !mst_may_evict(&engine->cluster, job, *pod))
+            return true;
+    return false;
+}
+
 static void victims_found(struct mst_engine *engine, struct mst_ref job,
                           struct mst_preemption *found)
 {
@@ -202,7 +211,7 @@ static void victims_found(struct mst_engine *engine, struct mst_ref job,
     if (!old && may_be_outranked(engine, job))
         held_ns = since_ns + QUIET_NS;
     const int64_t limit_ns = since_ns + WAIT_MAX_NS;
-    if (s->gangs.n + s->deleted.n == 0 && !held_ns)
+    if (!s->gangs.n && !held_ns && !may_have_missed_some(engine, job))
         return;
     const int64_t hope_ns = hope_ends(engine, job, found, limit_ns, &held_ns);
     const int64_t until_ns = MST_MIN(MST_MAX(hope_ns, held_ns), limit_ns);
