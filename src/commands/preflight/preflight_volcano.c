@@ -18,10 +18,7 @@ static void report(struct mst_preflight *p, struct mst_str object, struct mst_st
 
 static int32_t priority_at(const struct mst_value *object, const char *path)
 {
-    const struct mst_value *value = mst_value_at(object, path);
-    int64_t n = 0;
-    if (value)
-        (void)mst_value_int(value, &n);
+    const int64_t n = mst_value_int_at(object, path, 0);
     return n >= INT32_MIN && n <= INT32_MAX ? (int32_t)n : 0;
 }
 

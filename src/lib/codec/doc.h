@@ -55,6 +55,8 @@ const struct mst_value *mst_value_member(const struct mst_value *v, struct mst_s
 const struct mst_value *mst_value_at(const struct mst_value *v, const char *path);
 /* An absent span when the value is no string. */
 struct mst_str mst_value_text(const struct mst_value *v, const char *path);
+/* The integer at the path, or `fallback` if there is none. */
+int64_t mst_value_int_at(const struct mst_value *v, const char *path, int64_t fallback);
 /* Whether two values are written alike, with members in the same order. */
 bool mst_value_equal(const struct mst_value *a, const struct mst_value *b);
 /* "spec.jobs[2].name": the path from `root` to `v`; "" if `v` is not inside. */

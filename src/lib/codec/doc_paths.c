@@ -27,6 +27,14 @@ const struct mst_value *mst_value_at(const struct mst_value *v, const char *path
     return v && v->type != MST_NULL ? v : NULL;
 }
 
+int64_t mst_value_int_at(const struct mst_value *v, const char *path, int64_t fallback)
+{
+    v = mst_value_at(v, path);
+    if (v)
+        (void)mst_value_int(v, &fallback);
+    return fallback;
+}
+
 struct mst_str mst_value_text(const struct mst_value *v, const char *path)
 {
     v = mst_value_at(v, path);

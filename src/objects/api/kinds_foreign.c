@@ -13,10 +13,7 @@
 
 static uint32_t count_of(const struct mst_value *status, const char *field)
 {
-    const struct mst_value *value = mst_value_get(status, field);
-    int64_t n = 0;
-    if (value)
-        (void)mst_value_int(value, &n);
+    const int64_t n = mst_value_int_at(status, field, 0);
     return n > 0 && n <= INT32_MAX ? (uint32_t)n : 0;
 }
 

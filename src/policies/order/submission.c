@@ -14,10 +14,7 @@ enum { RESUMED_GENERATION_MAX = 3 };
 
 static int64_t count_at(const struct mst_value *spec, const char *path)
 {
-    const struct mst_value *value = mst_value_at(spec, path);
-    int64_t count = 1;
-    if (value)
-        (void)mst_value_int(value, &count);
+    const int64_t count = mst_value_int_at(spec, path, 1);
     return count < 0 ? 0 : MST_MIN(count, (int64_t)INT32_MAX);
 }
 

@@ -111,14 +111,6 @@ void mst_restart_review_rights(struct mst_engine *engine, struct mst_restart_gan
     mst_queue_activate(engine->queue, mst_group_ref(c, root), engine->now_ns);
 }
 
-static int64_t number_at(const struct mst_value *job, const char *path, int64_t fallback)
-{
-    const struct mst_value *value = mst_value_at(job, path);
-    if (value)
-        (void)mst_value_int(value, &fallback);
-    return fallback;
-}
-
 static bool ignores_disruption(const struct mst_value *rule)
 {
     const struct mst_value *patterns = mst_value_at(rule, "onPodConditions");
@@ -142,11 +134,11 @@ static bool outlives_eviction(const struct mst_value *job)
             if (mst_str_has_prefix(mst_value_text(rule, "action"), "Fail"))
                 return false;
         }
-    const int64_t per_index = number_at(job, "spec.backoffLimitPerIndex", -1);
-    const int64_t limit =
-        number_at(job, "spec.backoffLimit", per_index < 0 ? DEFAULT_BACKOFF_LIMIT : INT32_MAX);
-    const __int128 failed = number_at(job, "status.failed", 0);
-    return per_index != 0 && failed + number_at(job, "spec.parallelism", 1) <= limit;
+    const int64_t per_index = mst_value_int_at(job, "spec.backoffLimitPerIndex", -1);
+    const int64_t limit = mst_value_int_at(job, "spec.backoffLimit",
+                                           per_index < 0 ? DEFAULT_BACKOFF_LIMIT : INT32_MAX);
+    const __int128 failed = mst_value_int_at(job, "status.failed", 0);
+    return per_index != 0 && failed + mst_value_int_at(job, "spec.parallelism", 1) <= limit;
 }
 
 void mst_restart_note_job(struct mst_engine *engine, const struct mst_object *job, bool exists)
