@@ -43,7 +43,7 @@ struct mst_stand_in {
     bool contested; /* A pod that may take the room has come to its node. */
     bool displaced; /* Such a pod has taken the room, and the last check found no other. */
     bool drained;   /* The last check found its node deleted or withdrawn, and took it away. */
-    bool sick;      /* Its node had a fault when the hold began. */
+    bool sick;      /* The node had a fault when the hold began. */
     mst_node_loss loss; /* the last one */
     bool refused;       /* The kubelet of its node has refused such a pod. */
     bool bare;          /* Restored without its constraints, the stand-in cannot move. */

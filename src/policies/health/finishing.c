@@ -34,7 +34,7 @@ struct waiter {
 
 struct mst_finishing {
     MST_VEC(struct ending) gangs;
-    MST_VEC(uint32_t) deleted; /* These pods terminate. */
+    MST_VEC(uint32_t) deleted; /* the pods that terminate */
     MST_VEC(uint32_t) index;   /* It has the position + 1 in `deleted` for each pod, or 0. */
     MST_VEC(struct waiter) waiters;
 };

@@ -26,7 +26,7 @@ struct trouble {
     int64_t seen_ns;     /* when this engine learnt of them */
     int64_t paused_ns;   /* The container last got going then. */
     int64_t delay_ns;    /* of its release, by its annotation; -1: it has none */
-    int64_t excused_ns;  /* Its crashes have had an excuse since then, or else 0. */
+    int64_t excused_ns;  /* the beginning of the excuse for crashes, or 0 */
     bool looping;        /* Its last error was a crash. */
     bool excused;        /* It crashes, but may only miss a peer. */
     bool block_reported; /* of its release */
@@ -250,7 +250,7 @@ static void excuse_crashes(struct mst_engine *engine, uint32_t root)
     struct trouble *all = engine->stuck->pods.v;
     const bool lacks =
         !mst_health_is_whole(engine, root) && mst_health_of(engine, root) != MST_HEALTH_COMPLETING;
-    bool waits = lacks;
+    bool waits = lacks, excused = false;
     for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, root, pod))
         waits |= all[pod].progress.state == MST_PROGRESS_STARTING && !all[pod].looping &&
@@ -260,10 +260,10 @@ static void excuse_crashes(struct mst_engine *engine, uint32_t root)
         if (lacks) /* The hour begins once the gang has its members. */
             all[pod].excused_ns = 0;
         set_excuse(engine, &all[pod], waits && all[pod].looping);
-        engine->stuck->may_release |= all[pod].excused && !lacks &&
-                                      engine->config->behaviour.gang_health &&
-                                      mst_health_release_delay(engine, root) != INT64_MAX;
+        excused |= all[pod].excused;
     }
+    if (excused && !lacks && engine->config->behaviour.gang_health)
+        engine->stuck->may_release |= mst_health_release_delay(engine, root) != INT64_MAX;
 }
 
 static void review_gang(struct mst_engine *engine, uint32_t root)

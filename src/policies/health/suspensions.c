@@ -122,13 +122,17 @@ static void report(struct mst_engine *engine, struct record *r, uint32_t pod, st
 static bool count(struct mst_engine *engine, struct record *r, struct mst_setback_report what)
 {
     const bool widens = mst_setback_is_shared(what.cause) && !mst_setback_is_shared(r->cause);
-    if ((r->suspended && !(widens && (r->evicted || what.decisive))) ||
-        (!what.decisive && what.began_ns < r->setback_ns))
+    const bool replaces = widens && (r->evicted || what.decisive);
+    if (r->suspended && !replaces)
+        return false;
+    if (!what.decisive && what.began_ns < r->setback_ns)
         return false;
     r->active_ns = r->setback_ns = engine->now_ns;
     r->cause = what.cause;
-    r->setbacks =
-        r->suspended ? SETBACKS_MAX : (uint8_t)MST_MIN(r->setbacks + 1, (int)SETBACKS_MAX);
+    if (r->suspended)
+        r->setbacks = SETBACKS_MAX;
+    else if (r->setbacks < SETBACKS_MAX)
+        r->setbacks++;
     if (!what.decisive && (r->setbacks < SETBACKS_MAX || !r->evicted))
         return false;
     const int64_t duration_s =
@@ -161,11 +165,7 @@ static void store(struct mst_engine *engine, const struct record *r)
                                     mst_message_time_text(r->until_ns, &engine->arena).p),
         .last_transition = mst_effect_time(engine),
     };
-    const struct mst_condition condition = mst_effect_condition(engine, MST_COND_SUSPENDED, &cond);
-    struct mst_effect *e =
-        mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, MST_KIND_POD, r->carrier);
-    e->condition_set = true;
-    e->condition = condition;
+    mst_effect_pod_condition(engine, r->carrier, MST_COND_SUSPENDED, &cond);
 }
 
 /* The carrier is the first waiting pod by name, so that the order of a list does not matter. */

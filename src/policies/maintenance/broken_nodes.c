@@ -11,6 +11,7 @@
  * CLOSED  | closed      | OFFERED after a pause, which grows fourfold
  * OFFERED | open        | TRYING when a job gets the node
  * TRYING  | closed      | CLOSED after a refusal, or else forgotten after a minute
+ * MENDED  | open        | forgotten in the next step, which stores the opening
  *
  * Invariants: at most a tenth of the nodes close, or one of several. A single job that runs nowhere
  *             else closes a node only once, and pauses grow only if the pods seem sound.
@@ -96,9 +97,9 @@ int64_t mst_broken_node_since(const struct mst_engine *engine, mst_sym node)
     uint32_t earlier = 0;
     for (const struct suspect *other = engine->broken_nodes->suspects.v; other < s; other++)
         earlier += is_closed(other);
-    return earlier && earlier >= engine->cluster.nodes.count / CLOSED_SHARE
-               ? 0
-               : s->refused_ns / MST_NS_PER_S;
+    if (earlier && earlier >= engine->cluster.nodes.count / CLOSED_SHARE)
+        return 0;
+    return s->refused_ns / MST_NS_PER_S;
 }
 
 static void enter(struct mst_engine *engine, struct suspect *s, node_state state, int64_t due_ns)

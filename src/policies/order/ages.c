@@ -290,10 +290,7 @@ static void store(struct mst_engine *engine, uint32_t row)
                            "from this time"),
         .last_transition = { .set = true, .unix_s = w->renewed_s },
     };
-    const struct mst_condition condition = mst_effect_condition(engine, MST_COND_AGE, &cond);
-    struct mst_effect *e = mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, MST_KIND_POD, row);
-    e->condition_set = true;
-    e->condition = condition;
+    mst_effect_pod_condition(engine, row, MST_COND_AGE, &cond);
     w->carrier = row;
 }
 

@@ -109,10 +109,7 @@ static void compare(struct mst_engine *engine, uint32_t pod)
                                    .reason = MST_STR("StartedIn"),
                                    .message = mst_sym_str(engine->syms, p->started_in),
                                    .last_transition = mst_effect_time(engine) };
-    const struct mst_condition condition = mst_effect_condition(engine, MST_COND_QUEUE, &cond);
-    struct mst_effect *e = mst_effect_add(engine, MST_EFFECT_GROUP_STATUS, MST_KIND_POD, pod);
-    e->condition_set = true;
-    e->condition = condition;
+    mst_effect_pod_condition(engine, pod, MST_COND_QUEUE, &cond);
 }
 
 static void take_over(struct mst_engine *engine)

@@ -261,6 +261,14 @@ void mst_effect_named_condition(struct mst_engine *engine, mst_kind kind, mst_sy
     mst_vec_push(&engine->out->list, effect);
 }
 
+void mst_effect_pod_condition(struct mst_engine *engine, uint32_t pod, const char *type,
+                              const struct mst_cond *cond)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    mst_effect_named_condition(engine, MST_KIND_POD, p->ns, p->name, p->uid,
+                               mst_effect_condition(engine, type, cond));
+}
+
 void mst_effect_group_condition(struct mst_engine *engine, uint32_t group, const char *type,
                                 struct mst_cond *kept, struct mst_cond next)
 {

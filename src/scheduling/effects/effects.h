@@ -40,6 +40,9 @@ void mst_effect_group_condition(struct mst_engine *engine, uint32_t group, const
 /* Emits a patch of one condition, with the transition time that `next` has. */
 void mst_effect_group_patch(struct mst_engine *engine, uint32_t group, const char *type,
                             const struct mst_cond *before, struct mst_cond next);
+/* Patches one of muster's own conditions into the pod. */
+void mst_effect_pod_condition(struct mst_engine *engine, uint32_t pod, const char *type,
+                              const struct mst_cond *cond);
 /* Patches a result of mst_effect_condition into an object that need not have a row. */
 void mst_effect_named_condition(struct mst_engine *engine, mst_kind kind, mst_sym ns,
                                 struct mst_str name, struct mst_str uid,

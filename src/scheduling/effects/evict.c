@@ -151,7 +151,7 @@ static void set_team(const struct mst_engine *engine, struct mst_eviction *e)
     }
 }
 
-/* Users do not expect an eviction at equal priority, so such a victim is told the cause. */
+/* Users do not expect an eviction at equal priority, so the victim's Event gives the cause. */
 static void explain_restart(const struct mst_engine *engine, struct mst_eviction *e)
 {
     const struct mst_cluster *c = &engine->cluster;

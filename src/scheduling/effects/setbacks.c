@@ -43,8 +43,10 @@ static void report_unused_room(struct mst_engine *engine, uint32_t pod, mst_setb
 
 void mst_setbacks_evicted(struct mst_engine *engine, const uint32_t *pods, uint32_t n)
 {
-    bool reported = false; /* One member speaks for its group. */
-    for (uint32_t i = 0; i < n && engine->config->behaviour.suspend_failing_preemptors; i++) {
+    bool reported = false; /* A group has one setback, whatever its size. */
+    if (!engine->config->behaviour.suspend_failing_preemptors)
+        return;
+    for (uint32_t i = 0; i < n; i++) {
         struct mst_pod_row *p = &engine->cluster.pods.v[pods[i]];
         if (p->assigned || p->assumed)
             continue;

@@ -19,7 +19,7 @@
 
 struct mst_setback_report {
     mst_setback cause;
-    bool decisive;      /* This one setback suspends the job. */
+    bool decisive;      /* The job is suspended without a second setback. */
     int64_t began_ns;   /* when the effort began that has now failed */
     struct mst_str why; /* for an Event on the pod; absent: the cause says enough */
 };
