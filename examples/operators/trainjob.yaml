@@ -2,6 +2,9 @@ apiVersion: trainer.kubeflow.org/v1alpha1
 kind: TrainingRuntime
 metadata:
   name: torch
+  labels:
+    # Kubeflow's SDK refuses a runtime without this label.
+    trainer.kubeflow.org/framework: torch
 spec:
   mlPolicy:
     torch: {}
