@@ -42,6 +42,7 @@ nav:
   - guide/evaluate.md
   - guide/install.md
   - guide/teams.md
+  - guide/launchers.md
   - guide/autoscaler.md
   - guide/operate.md
   - guide/kueue.md
