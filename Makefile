@@ -138,6 +138,11 @@ containers: release deps-e2e deps-containers ## test muster as a pod on real kub
 kueue: release deps-e2e ## test muster under the real Kueue and JobSet controllers (builds them once)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/kueue
 
+.PHONY: launchers
+launchers: $(if $(MUSTER),,release) deps-e2e ## test the recipes for JupyterHub, SkyPilot and Airflow (installs them once; MUSTER=PROGRAM, ARGS=WORD)
+	@tools/deps --install docs # for python3-venv
+	@MUSTER='$(or $(MUSTER),$(abspath $(BUILD))/release/muster)' tests/e2e/launchers $(ARGS)
+
 .PHONY: history
 history: release deps-e2e ## replay real jobs from their objects, Prometheus and the log (builds kube-state-metrics once)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/history

@@ -1,0 +1,1 @@
+"""The fixture, the clients and the pinned packages of `make launchers`."""
