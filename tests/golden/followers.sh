@@ -73,7 +73,7 @@ expect 0 'becomes a gang: 3 pods' preflight -f in.yaml --to 1.37 --scheduler-nam
 { racks && job_set w 3 'scheduling.muster/topology-key: row'; } >in.yaml
 placed 3 b
 { racks && job_set w 4 "scheduling.muster/gang: 'false'"; } >in.yaml
-run 3 'pods: 2 bound, 2 pending'
+run 3 'pods: 3 bound, 1 pending'
 { racks && lws w 6 '' 'startupPolicy: LeaderReady,'; } >in.yaml
 run 3 'pods: 0 bound'
 { racks && lws w 3 '' 'startupPolicy: LeaderReady, replicas: 2,'; } >in.yaml

@@ -105,7 +105,8 @@ def arguments(source: dict[str, str]) -> dict[str, object]:
                for plugin in point.get("enabled", [])}
     found = {}
     for plugin in sorted(plugins):
-        defaults = shown(plugin, "{}")
+        # Only a stated strategy is printed.
+        defaults = shown(plugin, "{scoringStrategy: {type: LeastAllocated}}" if plugin == "NodeResourcesFit" else "{}")
         for name in accepted(plugin, words):
             inner = defaults.get(name, shown(plugin, f"{{{name}: {{}}}}").get(name))
             nested = inner and isinstance(inner, dict)

@@ -45,6 +45,7 @@ struct mst_gang_member {
     bool running, unschedulable; /* by its status; a nominated pod is not unschedulable */
     bool has_claims;             /* it names ResourceClaims or their templates */
     bool works;                  /* The pod has accelerators or claims. */
+    bool needs_zone;             /* See mst_pod_needs_zone. */
     int64_t slice_hosts;         /* of the TPU slice that muster must find for it, or 0 */
     bool had_hold;               /* It has carried a restart hold of its gang. */
     bool initializer;            /* runs alone before the others are created */

@@ -1,12 +1,13 @@
 /*
  * confine.c - decides which members of a gang must share a domain: the workers of a gang with a
- * topology-key, and the hosts of each TPU slice.
+ * topology-key or with EFA, and the hosts of each TPU slice.
  *
  * A group's domain binds all its members, so a group whose members differ is divided into leaves.
  *
  * Invariants: the minimums of the leaves add up to that of the divided group, and a leaf keeps its
  *             minimum while a lost member is missing.
- * Source:     topology.md, "Requiring a domain"; JobSet's page on TPU multislice.
+ * Source:     topology.md, "Requiring a domain"; JobSet's page on TPU multislice; the limitations
+ *             of EFA in the user guide of Amazon EC2.
  */
 #include "adapters/gang_evidence.h"
 #include "adapters/store_internal.h"
@@ -29,12 +30,46 @@ static mst_sym value_of(const struct mst_syms *syms, mst_labels labels, const ch
     return labels.n ? mst_labels_get(labels, mst_sym_find(syms, mst_str_of(key))) : MST_SYM_NONE;
 }
 
+static bool is_zone(const struct mst_syms *syms, mst_sym key)
+{
+    return mst_str_is(mst_sym_str(syms, key), MST_LABEL_ZONE);
+}
+
+bool mst_pod_needs_zone(const struct mst_syms *syms, const struct mst_pod *pod)
+{
+    bool needs = false;
+    MST_EACH_ITEM (container, pod->spec.containers)
+        MST_EACH_ITEM (r, container->resources.requests)
+            needs |= mst_str_eq(mst_sym_str(syms, r->name), MST_STR(MST_RESOURCE_EFA)) &&
+                     r->quantity.nano > 0;
+    if (!needs)
+        return false;
+    MST_EACH_ITEM (spread, pod->spec.spread)
+        needs &= !is_zone(syms, spread->topology_key) ||
+                 mst_str_is(mst_sym_str(syms, spread->when_unsatisfiable), "ScheduleAnyway");
+    MST_EACH_ITEM (term, pod->spec.pod_anti_affinity.required)
+        needs &= !is_zone(syms, term->topology_key);
+    return needs;
+}
+
+struct mst_str mst_gang_implied_key(const struct mst_adapters *a,
+                                    const struct mst_foreign_gang *gang)
+{
+    if (!a->has_zones || a->o.no_topology || a->o.ignores_evidence)
+        return MST_STR_NONE;
+    MST_EACH_ITEM (m, gang->members)
+        if ((*m)->needs_zone)
+            return MST_STR(MST_LABEL_ZONE);
+    return MST_STR_NONE;
+}
+
 void mst_member_read_accelerators(const struct mst_syms *syms, const struct mst_pod *pod,
                                   struct mst_gang_member *m)
 {
     const int64_t own = count_accelerators(syms, pod);
     const mst_sym shape = value_of(syms, pod->spec.node_selector, MST_LABEL_TPU_TOPOLOGY);
-    m->works = own > 0 || m->has_claims;
+    m->needs_zone = mst_pod_needs_zone(syms, pod) && !mst_kueue_selects_node(m);
+    m->works = own > 0 || m->has_claims || m->needs_zone;
     /* A dynamic slice may span node pools, and Kueue chooses the nodes itself. */
     if (own <= 0 || shape == MST_SYM_NONE || mst_kueue_selects_node(m) ||
         mst_meta_annotation(&pod->meta, MST_ANN_TPU_SLICE).p)
@@ -48,8 +83,12 @@ void mst_member_read_accelerators(const struct mst_syms *syms, const struct mst_
     m->slice_hosts = hosts > 1 ? hosts : 0;
 }
 
-void mst_slices_see_node(struct mst_adapters *a, mst_labels labels)
+void mst_confine_see_node(struct mst_adapters *a, mst_labels labels)
 {
+    if (!a->has_zones && value_of(a->o.syms, labels, MST_LABEL_ZONE) != MST_SYM_NONE) {
+        a->has_zones = true;
+        mst_gangs_touch_all(a);
+    }
     if (a->slices_unnamed || value_of(a->o.syms, labels, MST_LABEL_TPU_TOPOLOGY) == MST_SYM_NONE ||
         value_of(a->o.syms, labels, MST_LABEL_NODE_POOL) != MST_SYM_NONE)
         return;

@@ -295,8 +295,8 @@ static struct mst_gang_member *add_pod(struct mst_adapters *a, uint32_t id,
     if (foreign)
         all &= ~(1u << MST_ADAPTER_OWNER);
     const bool native = pod->spec.group_name.n > 0;
-    const bool lends = native && pod->meta.annotations.n &&
-                       mst_meta_annotation(&pod->meta, MST_ANN_TOPOLOGY_KEY).n;
+    const bool lends = native && (mst_meta_annotation(&pod->meta, MST_ANN_TOPOLOGY_KEY).n ||
+                                  mst_pod_needs_zone(a->o.syms, pod));
     if (!all && !lends)
         return NULL;
     struct mst_gang_member *m = member_new(a, &pod->meta, &link);

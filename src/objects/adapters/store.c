@@ -286,7 +286,7 @@ void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object
 mst_labels mst_adapters_node_labels(struct mst_adapters *a, struct mst_str node, mst_labels labels,
                                     struct mst_arena *arena)
 {
-    mst_slices_see_node(a, labels);
+    mst_confine_see_node(a, labels);
     return mst_network_labels(&a->network, a->o.syms, node, labels, arena);
 }
 

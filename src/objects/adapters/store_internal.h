@@ -140,6 +140,7 @@ struct mst_adapters {
     struct mst_map serving;    /* It has the UIDs of the RayClusters that no RayJob owns. */
     struct mst_map undeclared; /* It has the records of undeclared.h. */
     bool requires_admission;   /* see admission.h */
+    bool has_zones;            /* Some node has had the label of a zone. */
     bool slices_unnamed;       /* A TPU node had no node pool, so the cluster is not GKE. */
     bool leading;              /* reports are being taken */
     struct mst_buf key;
@@ -238,7 +239,12 @@ void mst_gang_confine(const struct mst_adapters *a, struct mst_foreign_gang *gan
                       struct mst_layout *l, uint32_t part, struct mst_str key);
 /* Requires a node pool for each TPU slice that has no required domain yet. */
 void mst_gang_confine_slices(const struct mst_adapters *a, struct mst_layout *l);
-void mst_slices_see_node(struct mst_adapters *a, mst_labels labels);
+/* Returns whether the pod requests EFA, and does not ask to be spread over zones. */
+bool mst_pod_needs_zone(const struct mst_syms *syms, const struct mst_pod *pod);
+/* Returns the topology key that the devices of the gang's members imply, or an absent span. */
+struct mst_str mst_gang_implied_key(const struct mst_adapters *a,
+                                    const struct mst_foreign_gang *gang);
+void mst_confine_see_node(struct mst_adapters *a, mst_labels labels);
 
 /* Frees a member without removing it from its gangs. */
 void mst_gang_member_free(struct mst_gang_member *m);

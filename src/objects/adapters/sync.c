@@ -45,12 +45,26 @@ static void read_input(const struct mst_foreign_gang *gang, struct mst_layout *l
         l->queue = mst_value_text(l->object, "queueLabel");
 }
 
+/* The pods of a group with a minimum of one need not talk to each other. */
+static struct mst_str implied_key(const struct mst_adapters *a, const struct mst_foreign_gang *gang,
+                                  const struct mst_layout *l)
+{
+    if (l->parts.n == 1 && l->parts.v[0].min < 2)
+        return MST_STR_NONE;
+    MST_EACH_ITEM (part, l->parts)
+        if (part->required.n)
+            return MST_STR_NONE;
+    return mst_gang_implied_key(a, gang);
+}
+
 static void read_own_annotations(const struct mst_adapters *a, struct mst_foreign_gang *gang,
                                  struct mst_layout *l)
 {
-    if (!l->annotations && !l->newest->meta.annotations.n)
+    const struct mst_str implied = implied_key(a, gang, l);
+    if (!l->annotations && !l->newest->meta.annotations.n && !implied.p)
         return;
-    const struct mst_str key = mst_layout_annotation(l, MST_ANN_TOPOLOGY_KEY);
+    const struct mst_str stated = mst_layout_annotation(l, MST_ANN_TOPOLOGY_KEY);
+    const struct mst_str key = stated.p ? stated : implied;
     const struct mst_str mode = mst_layout_annotation(l, DISRUPTION_MODE);
     const uint32_t shared = l->of_jobs ? mst_layout_find(l, MST_STR(MST_PART_OTHERS)) : 0;
     if (key.p && !mst_name_ok(MST_NAME_LABEL_KEY, key))
@@ -325,8 +339,10 @@ static void lend_topology(struct mst_adapters *a, const struct mst_foreign_gang 
             l.newest = gang->members.v[i];
     if (l.newest && l.newest->refs[l.newest->ref_count - 1].gang->owner)
         mst_owner_annotations(l.newest->refs[l.newest->ref_count - 1].gang, &l);
-    a->o.sink.native(a->o.sink.ctx, gang->ns, gang->name,
-                     l.newest ? mst_layout_annotation(&l, MST_ANN_TOPOLOGY_KEY) : MST_STR_NONE,
+    struct mst_str key = l.newest ? mst_layout_annotation(&l, MST_ANN_TOPOLOGY_KEY) : MST_STR_NONE;
+    if (l.newest && !key.p)
+        key = mst_gang_implied_key(a, gang);
+    a->o.sink.native(a->o.sink.ctx, gang->ns, gang->name, key,
                      l.newest ? mst_layout_annotation(&l, TOPOLOGY_PREFERRED) : MST_STR_NONE);
     mst_arena_reset(&a->scratch);
 }

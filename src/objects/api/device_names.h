@@ -8,6 +8,8 @@
 
 #define MST_LABEL_TPU_TOPOLOGY "cloud.google.com/gke-tpu-topology"
 #define MST_LABEL_NODE_POOL "cloud.google.com/gke-nodepool" /* A TPU slice is a node pool. */
+#define MST_LABEL_ZONE "topology.kubernetes.io/zone"
+#define MST_RESOURCE_EFA "vpc.amazonaws.com/efa"
 #define MST_ANN_TPU_SLICE "cloud.google.com/gke-tpu-slice-topology"
 
 static inline bool mst_is_other_device(struct mst_str name)

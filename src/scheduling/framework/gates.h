@@ -60,6 +60,7 @@ typedef enum {
 #define MST_POLICY_GATES(X)                                                                        \
     X(AuditWaitingJobs, audit_waiting_jobs)                                                        \
     X(AvoidRefusingNodes, avoid_refusing_nodes)                                                    \
+    X(SpreadTimeSlices, spread_time_slices)                                                        \
     X(CloseRefusingNodes, close_refusing_nodes)                                                    \
     X(FairTurns, fair_turns)                                                                       \
     X(GangHealth, gang_health)                                                                     \

@@ -87,6 +87,7 @@ struct mst_view {
     const struct mst_gates *gates;
     struct mst_behaviour behaviour;
     uint32_t profile; /* index of the scheduler profile */
+    bool packs;       /* The profile scores nodes by packing. Plugins' init cannot read this yet. */
 };
 
 struct mst_json_writer;

@@ -32,11 +32,11 @@ const struct mst_levels *mst_compact_levels(const struct mst_placer *placer,
                                             const struct mst_group_try *t)
 {
     const struct mst_cluster *c = placer->cluster;
-    const struct mst_levels *levels = mst_framework_levels(placer->fw);
-    return levels && !mst_entity_runs_singly(c, mst_group_ref(c, t->group)) &&
-                   mst_concerned_count(placer, levels, t)
-               ? levels
-               : NULL;
+    const struct mst_levels *levels = placer->fw->levels;
+    if (!levels || (!mst_framework_levels(placer->fw) && !mst_has_small_members(c, levels, t)))
+        return NULL;
+    const bool gang = !mst_entity_runs_singly(c, mst_group_ref(c, t->group));
+    return gang && mst_concerned_count(placer, levels, t) ? levels : NULL;
 }
 
 struct mst_roles mst_roles_of(const struct mst_placer *placer, const struct mst_levels *levels,
@@ -66,7 +66,7 @@ struct mst_roles mst_roles_of(const struct mst_placer *placer, const struct mst_
 
 static bool is_hostname(const struct mst_cluster *c, mst_sym key)
 {
-    return mst_str_is(mst_sym_str(c->syms, key), "kubernetes.io/hostname");
+    return mst_str_is(mst_sym_str(c->syms, key), MST_LEVEL_NODE);
 }
 
 static bool is_soft(const struct mst_cluster *c, const struct mst_spread_constraint *s)
@@ -111,11 +111,15 @@ static bool read_term(struct term_reader *r, mst_sym key, const struct mst_label
                       bool soft)
 {
     const struct mst_cluster *c = r->c;
-    if (is_hostname(c, key))
+    if (is_hostname(c, key)) {
+        r->out->spreads_over_nodes = true;
         return true;
+    }
     for (uint32_t tier = r->out->spread_tier; tier < r->levels->network_count; tier++)
-        if (r->levels->keys[tier] == key)
+        if (r->levels->keys[tier] == key) {
             r->out->spread_tier = tier;
+            r->out->spreads = true;
+        }
     if (soft && is_in_replica(c, r->pod))
         return true;
     for (uint32_t pod = mst_tree_first_pod(c, r->group); pod != MST_ROW_NONE;

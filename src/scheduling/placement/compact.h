@@ -24,9 +24,11 @@ bool mst_place_compactly(const struct mst_placer *placer, struct mst_group_try *
 struct mst_compact {
     mst_sym_list keys;
     mst_anchors anchors;
-    uint32_t spread_tier; /* This is the widest network level that its terms name, or 0. */
-    bool one_per_node;    /* Its members avoid each other's nodes. */
-    bool by_role;         /* Its roles prefer different nodes, so each is placed by itself. */
+    uint32_t spread_tier;  /* This is the widest network level that its terms name, or 0. */
+    uint32_t network_tier; /* 1 if the first key is that of the node, and else 0 */
+    bool spreads, spreads_over_nodes; /* Its terms name a network level; they name host names. */
+    bool one_per_node;                /* Its members avoid each other's nodes. */
+    bool by_role; /* Its roles prefer different nodes, so each is placed by itself. */
 };
 /* Returns false for a single pod, and for a group whose own preferences could contradict. */
 bool mst_compact_of(const struct mst_placer *placer, const struct mst_group_try *t,

@@ -149,10 +149,11 @@ const struct mst_ranker *mst_packing_plan(struct mst_packing *p, struct mst_scop
 uint64_t mst_packing_span(struct mst_packing *p, const struct mst_node_set *nodes,
                           mst_sym_list levels)
 {
-    const uint32_t model = p->demand->levels->network_count;
+    const uint32_t first = p->compact->network_tier,
+                   model = first + p->demand->levels->network_count;
     memset(p->used, 0, sizeof(p->used));
     p->counting = true;
     plan(p, nodes, levels, p->demand->member_count);
     p->counting = false;
-    return (uint64_t)p->used[model] << 32 | p->used[0];
+    return (uint64_t)p->used[model] << 42 | (uint64_t)p->used[first] << 21 | p->used[0];
 }

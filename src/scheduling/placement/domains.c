@@ -293,7 +293,7 @@ static bool rank(struct run *r, struct mst_domain_candidate **v, uint32_t n)
 static void order_own_domains(const struct run *r, struct mst_domain_candidate **order, uint32_t n)
 {
     struct mst_compact compact;
-    if (!mst_compact_of(r->placer, r->t, r->scope, &compact))
+    if (!r->scope.levels->n || !mst_compact_of(r->placer, r->t, r->scope, &compact))
         return;
     const struct mst_group_demand demand = mst_compact_demand(r->placer, r->t, r->scope, &compact);
     struct mst_packing packing = {
@@ -320,6 +320,8 @@ static bool try_whole(struct run *r, struct mst_domain_candidate **order)
     for (uint32_t i = 0; i < r->placements.n; i++)
         if (!r->candidates[i].tried && r->candidates[i].bound == r->demand.member_count)
             order[n++] = &r->candidates[i];
+    if (r->compact && r->compact->network_tier && !r->placements.inner.n)
+        mst_nodes_sort_by_rack(r->placer, order, n);
     const bool spreads = mst_domains_spread(r->placer, r->t, order, n);
     if (r->compact && !r->placements.inner.n && !r->scope.ranker && !spreads)
         n = mst_compact_shortlist(&r->demand, order, n);
@@ -468,7 +470,8 @@ static void place_compact(struct run *r)
     r->demand = mst_compact_demand(placer, t, r->scope, r->compact);
     if (r->demand.liking) {
         const struct mst_placements models =
-            mst_placements_for(placer, t->group, r->scope.nodes, levels->network_count, r->compact);
+            mst_placements_for(placer, t->group, r->scope.nodes,
+                               r->compact->network_tier + levels->network_count, r->compact);
         mst_demand_set_floor(placer, &r->demand, r->scope.nodes, &models);
     }
     r->packing = (struct mst_packing){
@@ -478,15 +481,15 @@ static void place_compact(struct run *r)
         !t->child_count && !r->scope.part &&
         (r->compact->by_role || (levels->n > levels->network_count &&
                                  (r->demand.class_count > 1 || r->compact->anchors.n)));
-    const uint32_t spread_tier = r->compact->spread_tier;
+    const uint32_t spread_tier = r->compact->spread_tier, widest = r->compact->keys.n;
     if (spread_tier)
         r->apart_floor = mst_best_apart(placer, t, &r->demand,
                                         mst_placements_for(placer, t->group, r->scope.nodes,
                                                            spread_tier, r->compact));
-    for (uint32_t tier = r->compact->by_role ? levels->n : 0; tier <= levels->n; tier++) {
+    for (uint32_t tier = r->compact->by_role ? widest : 0; tier <= widest; tier++) {
         if (tier >= spread_tier)
             r->apart_floor = 0;
-        if (tier == levels->n && roles_differ && mst_place_roles(placer, t, r->scope))
+        if (tier == widest && roles_differ && mst_place_roles(placer, t, r->scope))
             return;
         r->placements = mst_placements_for(placer, t->group, r->scope.nodes, tier, r->compact);
         if (r->placements.n && try_tier(r))
@@ -499,8 +502,11 @@ bool mst_place_within(const struct mst_placer *placer, struct mst_group_try *t,
 {
     const struct mst_domain_result own = t->domains;
     struct mst_compact compact;
-    if (!scope.levels || mst_devices_run_low(placer->cluster->devices) ||
-        !mst_compact_of(placer, t, scope, &compact)) {
+    const bool prefers = scope.levels && !mst_devices_run_low(placer->cluster->devices) &&
+                         mst_compact_of(placer, t, scope, &compact);
+    if (prefers)
+        mst_compact_add_node_level(placer, t, scope.levels, &compact);
+    if (!prefers || !compact.keys.n) {
         place_directly(placer, t, scope);
         return false;
     }

@@ -7,6 +7,7 @@
 #include "config/plugin_args.h"
 #include "framework/placements.h"
 #include "packing/packer.h"
+#include "packing/time_slices.h"
 #include "plugins/registry.h"
 
 /* ---- AcceleratorPackingArgs ---- */
@@ -97,11 +98,17 @@ static void pre_score(const struct mst_view *view, const void *instance,
 static void score(const struct mst_view *view, const void *instance, void *state, uint32_t begin,
                   uint32_t end, int64_t *raw)
 {
-    (void)view;
     (void)instance;
     mst_packer_costs(state, begin, end, raw);
     for (uint32_t row = begin; row < end; row++)
         raw[row] = MST_MAX(MST_PACKING_SCORE_MAX - raw[row], (int64_t)0);
+    if (!view->behaviour.spread_time_slices || !mst_may_have_time_slices(view->syms))
+        return;
+    for (uint32_t row = begin; row < end; row++) { /* A node is worth the pod's part of a card. */
+        const int64_t sharers = mst_packer_sharers(state, row);
+        if (sharers)
+            raw[row] = MST_PACKING_SCORE_MAX / (1 + sharers);
+    }
 }
 
 /* ---- PlacementScore ---- */

@@ -25,7 +25,12 @@ _Static_assert(1 << BIT_MORE <= MST_VERDICT_DETAIL, "the bits fit a verdict's de
 
 struct fit_instance {
     struct mst_arena arena;
-    struct mst_fit_args args;
+    struct mst_fit_args args, batch_args;
+};
+
+struct fit_scoring {
+    const struct mst_fit_args *args;
+    struct mst_resource_inputs inputs;
 };
 
 struct fit_check {
@@ -63,6 +68,9 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
         done(instance);
         return rc;
     }
+    instance->batch_args = instance->args;
+    if (!instance->args.has_strategy)
+        instance->batch_args.strategy = MST_MOST_ALLOCATED;
     *ret_instance = instance;
     return MST_OK;
 }
@@ -258,25 +266,28 @@ static void pre_score(const struct mst_view *view, const void *instance_,
                       struct mst_pre_score *out)
 {
     const struct fit_instance *instance = instance_;
-    struct mst_resource_inputs *inputs = MST_NEW(arena, struct mst_resource_inputs);
+    struct fit_scoring *scoring = MST_NEW(arena, struct fit_scoring);
+    struct mst_resource_inputs *inputs = &scoring->inputs;
+    scoring->args = view->packs && klass->batch ? &instance->batch_args : &instance->args;
     mst_resource_inputs_make(view->nodes, instance->args.resources.v, instance->args.resources.n,
                              klass->score_amounts.v, klass->score_amounts.n, arena, inputs);
     if (klass->extended.n)
         mst_resource_inputs_add_devices(view, inputs, arena);
     *out = (struct mst_pre_score){
         .code = MST_SUCCESS,
-        .state = inputs,
+        .state = scoring,
         .uniform = inputs->n == 0, /* nothing counts: 0 everywhere */
         .generic = true,
     };
 }
 
-static void score(const struct mst_view *view, const void *instance_, void *state, uint32_t begin,
+static void score(const struct mst_view *view, const void *instance, void *state, uint32_t begin,
                   uint32_t end, int64_t *raw)
 {
-    const struct fit_instance *instance = instance_;
-    mst_resource_inputs_refresh(view, state, begin, end);
-    mst_fit_score(view->nodes, &instance->args, state, begin, end, raw);
+    const struct fit_scoring *scoring = state;
+    (void)instance;
+    mst_resource_inputs_refresh(view, &scoring->inputs, begin, end);
+    mst_fit_score(view->nodes, scoring->args, &scoring->inputs, begin, end, raw);
 }
 
 static struct mst_str placement_score(const struct mst_view *view, const void *instance_,

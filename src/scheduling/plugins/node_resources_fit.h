@@ -14,6 +14,7 @@ typedef enum {
 
 struct mst_fit_args {
     mst_sym_list ignored_resources, ignored_groups;
+    bool has_strategy; /* The profile states one. */
     mst_scoring_strategy strategy;
     mst_resource_weights resources;
     mst_shape shape;

@@ -66,6 +66,7 @@ static void read_strategy(const struct mst_args_reader *r, const struct mst_valu
     const mst_resource_weights resources = mst_args_resources(r, given ? v : NULL, path);
     out->strategy = MST_LEAST_ALLOCATED;
     out->resources = resources;
+    out->has_strategy = given;
     if (!given)
         return;
     const bool known = read_strategy_type(&rd, v, path, out);
@@ -124,6 +125,11 @@ void mst_fit_print_args(const struct mst_args_reader *r, const struct mst_value 
     mst_args_fit(r, args, &a);
     mst_args_put_given(w, args, "ignoredResources");
     mst_args_put_given(w, args, "ignoredResourceGroups");
+    if (r->own_fields && !a.has_strategy) { /* The default then depends on the pod. */
+        mst_jw_key(w, "scoringStrategy");
+        mst_jw_raw(w, MST_STR("null"));
+        return;
+    }
     mst_jw_put_object(w, "scoringStrategy");
     for (size_t i = 0; i < MST_COUNT(strategies); i++)
         if (strategies[i].strategy == a.strategy)

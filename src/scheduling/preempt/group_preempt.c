@@ -554,7 +554,8 @@ static void prefer_compact(const struct search *first, struct mst_preemption *ou
     const struct mst_scope wide = { .nodes = first->nodes,
                                     .levels = mst_compact_levels(g->placer, g->attempt) };
     struct mst_compact compact;
-    if (!wide.levels || !mst_compact_of(g->placer, g->attempt, wide, &compact) || compact.by_role)
+    if (!wide.levels || !wide.levels->n || !mst_compact_of(g->placer, g->attempt, wide, &compact) ||
+        compact.by_role)
         return;
     struct mst_preempt x = *first->x; /* A rule ranks no two units of a team alike otherwise. */
     x.coarse = true;

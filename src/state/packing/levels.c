@@ -4,6 +4,7 @@
 #include "packing/levels.h"
 
 #include "dra/supply.h"
+#include "packing/time_slices.h"
 
 #define MST_LEVEL_DEVICE_MODEL "scheduling.muster/device-model"
 
@@ -100,6 +101,23 @@ static void find_rows(struct mst_levels *l, const struct mst_cluster *c)
     }
 }
 
+static void find_node_level(struct mst_levels *l, const struct mst_cluster *c)
+{
+    l->has_node_level = !l->args.named;
+    for (uint32_t i = 0; i < l->args.n; i++)
+        l->has_node_level |= mst_str_is(mst_sym_str(c->syms, l->args.keys[i]), MST_LEVEL_NODE);
+    if (!mst_may_have_time_slices(c->syms))
+        return;
+    l->sliced_rows.v = MST_NEW_N(&l->arena, uint32_t, l->rows.n);
+    MST_EACH_ITEM (row, l->rows) {
+        bool sliced = false;
+        for (uint32_t k = 0; k < l->accelerators.n; k++)
+            sliced |= mst_time_slices_of(&c->nodes, l->accelerators.v[k].column, *row).cards > 0;
+        if (sliced)
+            l->sliced_rows.v[l->sliced_rows.n++] = *row;
+    }
+}
+
 void mst_levels_update(struct mst_levels *l, const struct mst_cluster *c)
 {
     const uint64_t version = 1 + mst_accelerators_version(c) + c->nodes.label_generation +
@@ -113,6 +131,7 @@ void mst_levels_update(struct mst_levels *l, const struct mst_cluster *c)
     find_rows(l, c);
     if (!l->rows.n)
         return;
+    find_node_level(l, c);
     struct finder f = { .out = l, .nodes = &c->nodes };
     for (uint32_t i = 0; i < l->args.n; i++)
         consider(&f, l->args.keys[i], NETWORK);

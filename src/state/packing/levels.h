@@ -9,9 +9,10 @@
 #ifndef MST_PACKING_LEVELS_H
 #define MST_PACKING_LEVELS_H
 
+#include "api/device_names.h"
 #include "packing/accelerators.h"
 
-#define MST_LEVEL_ZONE "topology.kubernetes.io/zone"
+#define MST_LEVEL_NODE "kubernetes.io/hostname"
 
 enum { MST_NETWORK_LEVELS_MAX = 6, MST_MODEL_LEVELS_MAX = 2 };
 enum { MST_LEVELS_MAX = MST_NETWORK_LEVELS_MAX + MST_MODEL_LEVELS_MAX };
@@ -40,8 +41,10 @@ struct mst_levels {
     uint32_t n, network_count;
     mst_sym keys[MST_LEVELS_MAX];
     struct mst_level v[MST_LEVELS_MAX];
-    MST_LIST(uint32_t) rows;  /* These nodes have accelerators. */
-    struct mst_rack_use *use; /* See rack_use.h. */
+    MST_LIST(uint32_t) rows;        /* These nodes have accelerators. */
+    MST_LIST(uint32_t) sliced_rows; /* These have time slices of them. */
+    bool has_node_level;            /* Gangs of small pods get MST_LEVEL_NODE before `keys`. */
+    struct mst_rack_use *use;       /* See rack_use.h. */
 };
 
 /* The caller sets `args` and `wanted`, and zeroes the rest. O(1) unless the nodes have changed. */

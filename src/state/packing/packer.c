@@ -4,6 +4,7 @@
 #include "packing/packer.h"
 
 #include "dra/supply.h"
+#include "packing/time_slices.h"
 #include "packing/usable.h"
 
 enum {
@@ -281,6 +282,20 @@ void mst_packer_costs(struct mst_packed_class *k, uint32_t begin, uint32_t end, 
             cost[row] += last;
         }
     }
+}
+
+int64_t mst_packer_sharers(const struct mst_packed_class *k, uint32_t row)
+{
+    const struct mst_nodes *nodes = &k->packer->cluster->nodes;
+    for (uint32_t i = 0; i < k->appetite.takes.n; i++) {
+        const uint32_t column = mst_nodes_resource_find(nodes, k->appetite.takes.v[i].kind);
+        if (!nodes->requested[column][row] || !mst_nodes_free(nodes, column, row))
+            continue;
+        const struct mst_time_slices slices = mst_time_slices_of(nodes, column, row);
+        if (slices.cards)
+            return slices.used / slices.cards;
+    }
+    return 0;
 }
 
 int64_t mst_packer_gap(struct mst_packed_class *k, uint32_t row)

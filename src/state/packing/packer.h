@@ -31,6 +31,9 @@ struct mst_packed_class *mst_packer_compile(struct mst_packer *packer,
 /* cost[row] >= 0 for each row in [begin, end), in units of MST_CARD; 0 without accelerators. */
 void mst_packer_costs(struct mst_packed_class *klass, uint32_t begin, uint32_t end, int64_t *cost);
 
+/* Returns how many pods a new one would share its card with there (packing/time_slices.h). */
+int64_t mst_packer_sharers(const struct mst_packed_class *klass, uint32_t row);
+
 /* Whether the class requests extended resources that count, or has claims. */
 bool mst_packed_class_takes(const struct mst_packed_class *klass);
 /* About how many pods of the class fit on the row, if some of its accelerators are in use. */

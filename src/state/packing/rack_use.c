@@ -15,7 +15,7 @@ static struct mst_rack_use *use_new(struct mst_levels *l, const struct mst_clust
     use->nodes = MST_NEW_N(&l->arena, struct mst_racked_node, c->nodes.count);
     use->stamps = MST_NEW_N(&l->arena, uint64_t, c->nodes.count);
     for (uint32_t i = 0, first = 0; i < l->network_count; first += l->v[i++].domain_count) {
-        if (mst_str_is(mst_sym_str(c->syms, l->keys[i]), MST_LEVEL_ZONE))
+        if (mst_str_is(mst_sym_str(c->syms, l->keys[i]), MST_LABEL_ZONE))
             break;
         for (uint32_t row = 0; row < c->nodes.count; row++) {
             uint32_t *rack = &use->nodes[row].racks[use->nodes[row].racks[0] > 0];
