@@ -32,6 +32,11 @@ class Evicting(Case):
         run = lose_node(young(grace=1200), job("a/next", at=LOSS - 60))
         self.expect(run, {"young": [DUE]}, train=[0, DUE + 1200], next=[])
 
+    def test_a_higher_priority_goes_first_and_the_gang_evicts_again(self):
+        more = node("m1", at=HOUR), young("a/second"), job("a/urgent", rank="meek", at=LOSS - 600)
+        run = lose_node(young(), *more)
+        assert run.starts["urgent"] == [DUE + 30] and run.starts["train"] == [0, DUE + 60], run.starts
+
     def test_a_node_that_returns_spares_the_victim(self):
         self.expect(lose_node(young(), node("m1", at=LOSS + 600)), train=[0, LOSS + 600])
 

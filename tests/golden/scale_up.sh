@@ -78,7 +78,7 @@ pair() { gang "$1" 2 && pod "$1-1" "${2-}" && pod "$1-2" "${2-}"; }
 args "$QUEUES"
 { nodes 1 && limit 3 && pair g && pair h && pair k && pod small "$AT: 1m"; } >in.yaml
 run 'a gang whose nodes never come counts for 15 minutes'
-saw "$(reason h-1 NotReadyForScheduling).*awaited by other gangs 2, limit 3" 0
+saw "$(reason h-1 NotReadyForScheduling).*awaited by other pods 2, limit 3" 0
 saw "$(reason h-1 Unschedulable)" 900
 saw "$(reason k-1 '(Unschedulable|NotReadyForScheduling)')" 0
 saw "$(bound small)" 60

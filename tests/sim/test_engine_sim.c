@@ -416,11 +416,12 @@ static void test_campaign_failures(struct mst_test *t)
         702157, /* The model overlooked an eviction while the last member awaited its volume. */
     };
     static const uint64_t with_holds[] = {
-        857,  /* The model expected a basic group not to await terminating pods. */
-        1693, /* A reservation took the room that a move had cleared for another job. */
-        2288, /* No deadline ended the time in which a holder could pass reserved room. */
-        4288, /* A plan was skipped although an overdue pod had changed the order of ends. */
-        4914, /* The model kept a restarting gang off the surge node of another. */
+        800872, /* The model forgot that an only child has its parent's guarantee. */
+        857,    /* The model expected a basic group not to await terminating pods. */
+        1693,   /* A reservation took the room that a move had cleared for another job. */
+        2288,   /* No deadline ended the time in which a holder could pass reserved room. */
+        4288,   /* A plan was skipped although an overdue pod had changed the order of ends. */
+        4914,   /* The model kept a restarting gang off the surge node of another. */
     };
     struct tally tally = { 0 };
     common = (struct sim_options){ 0 };

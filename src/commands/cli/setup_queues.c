@@ -187,11 +187,7 @@ static struct mst_doc *observed_argument(const struct mst_scenario *scenario,
 static void exempt_others(const struct mst_setup *setup, struct mst_doc *queues,
                           struct mst_arena *arena)
 {
-    const struct mst_scenario_doc *usage =
-        mst_queue_map_find(&setup->scenario, MST_QUEUE_USAGE_NAME);
-    struct mst_str own =
-        mst_value_text(usage ? usage->object.u.foreign.spec : NULL, "schedulerNames");
-    own = own.n ? mst_arena_str(arena, own) : setup->scenario.admission.installation.schedulers;
+    const struct mst_str own = mst_served_scheduler_names(&setup->scenario, arena);
     for (uint32_t i = 0; own.n && i < setup->config.profiles.n; i++) {
         const struct mst_str name = setup->config.profiles.v[i].scheduler_name;
         if (!mst_word_in(name, own.p) && !mst_str_is(name, "muster"))

@@ -144,8 +144,11 @@ struct mst_hold *mst_hold_for_pod(struct mst_diagnosis *d, uint32_t index)
     struct mst_hold *hold = mst_hold_of_pod(d, index);
     if (hold)
         return hold;
+    const struct mst_owner launched = mst_launched_owner(d->syms, &pod->meta);
     if (workload != MST_WORKLOAD_NONE)
         hold = mst_hold_for_workload(d, workload);
+    else if (launched.name.n)
+        hold = mst_hold_for_job(d, titled(d, pod->meta.namespace_, launched));
     else if (group.name.n && !mst_controlling_owner(&pod->meta))
         hold = hold_for_group(d, group, pod->spec.group_name.n > 0);
     else

@@ -18,7 +18,7 @@ void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
         return;
     if (mst_str_contains(refusal->message, MST_NO_MORE_NODES))
         e->situation.advice =
-            MST_STR("autoscalers do not see it, because gangs that wait for nodes fill its queue's "
+            MST_STR("autoscalers do not see it, because jobs that wait for nodes fill its queue's "
                     "limit: wait for them, or have the limit raised");
     else if (placeholders && mst_str_is(placeholders->reason, "Waiting") &&
              mst_str_is(refusal->reason, "Unschedulable") && e->would_fit &&

@@ -1,8 +1,82 @@
 /*
  * doctor_queues.c - amounts of team queues that count nothing, and accelerators that none counts.
  */
+#include "api/unmodelled.h"
+#include "cluster/job_queue.h"
+#include "dra/cards.h"
+#include "effects/job_log.h"
 #include "inspect/doctor_internal.h"
+#include "manifest/queue_maps.h"
+#include "share/ledger.h"
 #include "share/report.h"
+
+/* The pods with accelerators that other schedulers have in the namespaces of one queue. */
+struct bypass {
+    const struct mst_pod_row *first; /* by name */
+    uint32_t pods;
+    int64_t cards;
+};
+
+static void report_bypass(struct doctor *d, mst_sym queue, const struct bypass *b)
+{
+    const struct mst_str message =
+        TEXT(d,
+             "other schedulers run %u pod%s with %g GPUs in its namespaces, which the queue "
+             "neither counts nor limits; one is %s/%.*s, with the schedulerName %s",
+             b->pods, mst_plural(b->pods), (double)b->cards / MST_CARD, text_of(d, b->first->ns),
+             MST_ARG(b->first->name), text_of(d, b->first->scheduler_name));
+    mst_findings_add(d->out, (struct mst_finding){
+                                 MST_FINDING_WARNING, "queue-bypassed",
+                                 TEXT(d, "queue %s", text_of(d, queue)), message,
+                                 MST_STR("give such pods muster's schedulerName, or route their "
+                                         "namespace to muster (docs/guide/launchers.md)") });
+}
+
+/* Without a configuration, the run has a profile for other schedulers too. NULL: go by profiles. */
+static const char *own_names(struct doctor *d)
+{
+    if (d->options->configured)
+        return NULL;
+    const struct mst_str served =
+        mst_served_scheduler_names(d->run->server.scenario, &d->out->arena);
+    if (served.n)
+        return served.p;
+    MST_EACH_ITEM (p, d->cluster->pods)
+        if (p->live && strcmp(text_of(d, p->scheduler_name), "muster") == 0)
+            return "muster";
+    return NULL;
+}
+
+static void check_bypasses(struct doctor *d)
+{
+    const struct mst_ledger *l = mst_ledger_of(d->run->engine);
+    if (!l || !l->tree)
+        return;
+    const struct mst_cluster *c = d->cluster;
+    const char *own = own_names(d);
+    struct bypass *of_team = MST_NEW_N(&d->out->arena, struct bypass, l->tree->teams.n);
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->live || !p->assigned || p->deleting || p->succeeded)
+            continue;
+        if (own ? mst_word_in(mst_str_of(text_of(d, p->scheduler_name)), own) : p->known_profile)
+            continue;
+        const int64_t cards = mst_job_pod_cards(d->run->engine, pod);
+        const struct mst_team_choice choice =
+            mst_team_choose(l->tree, mst_job_queue_request(c, pod));
+        const bool listed = choice.leaf != l->tree->fallback || choice.hold == MST_TEAM_AMBIGUOUS;
+        if (!cards || (!listed && l->tree->teams.v[choice.leaf].implicit))
+            continue;
+        struct bypass *b = &of_team[choice.leaf];
+        b->pods++;
+        b->cards += cards;
+        if (!b->first || mst_str_cmp(p->name, b->first->name) < 0)
+            b->first = p;
+    }
+    for (uint32_t team = 0; team < l->tree->teams.n; team++)
+        if (of_team[team].first)
+            report_bypass(d, l->tree->teams.v[team].name, &of_team[team]);
+}
 
 void mst_doctor_check_amounts(struct doctor *d)
 {
@@ -11,4 +85,5 @@ void mst_doctor_check_amounts(struct doctor *d)
         mst_findings_add(d->out,
                          (struct mst_finding){ MST_FINDING_WARNING, "queue", MST_STR("team queues"),
                                                gaps.v[i].message, gaps.v[i].remedy });
+    check_bypasses(d);
 }

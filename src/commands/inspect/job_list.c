@@ -22,7 +22,7 @@ struct gathering {
     struct mst_engine *engine;
     struct mst_gangs gangs;
     struct mst_map rows; /* from "ns/job" to an index of the list */
-    mst_sym user_label;
+    struct mst_queue_args queues;
 };
 
 const struct mst_pod *mst_job_list_pod(const struct mst_job_list *list, uint32_t index)
@@ -98,7 +98,7 @@ static void add_pod(struct gathering *g, uint32_t index, const struct mst_pod *p
     struct mst_job_row *row =
         row_of(g, mst_sym_str(g->d->syms, pod->meta.namespace_), job_of(g, pod, pod_row));
     mst_vec_push(&row->pods, index);
-    row->user = mst_sym_str(g->d->syms, mst_user_of(g->user_label, &pod->meta));
+    row->user = mst_sym_str(g->d->syms, mst_user_of(g->d->syms, &g->queues, &pod->meta));
     if (state == MST_STATE_PENDING || state == MST_STATE_GATED) {
         const bool stored = mst_facts_stored(&g->d->facts, index);
         row->waiting++;
@@ -141,7 +141,7 @@ static struct mst_str team_of_template(struct gathering *g, const struct mst_pla
 
 static void add_templates(struct gathering *g, const struct mst_plan *plan, struct mst_job_row *row)
 {
-    const char *label = mst_sym_str(g->d->syms, g->user_label).p;
+    const char *label = mst_arena_str(&g->list->arena, mst_user_label(&g->queues)).p;
     MST_EACH_ITEM (set, plan->sets) {
         const struct mst_value *containers = mst_value_at(set->pod, "spec.containers");
         const struct mst_value *labels = mst_value_at(set->pod, "metadata.labels");
@@ -251,7 +251,7 @@ void mst_job_list_init(struct mst_job_list *list, struct mst_diagnosis *d)
                            .d = d,
                            .engine = d->options.run->engine,
                            .gangs = { .syms = d->syms, .arena = &list->arena },
-                           .user_label = mst_sym_of(d->syms, mst_user_label(&queues)) };
+                           .queues = queues };
     mst_gangs_add_served_nodes(&g.gangs, d->server);
     for (uint32_t i = 0; i < d->server->served.n; i++) {
         const struct mst_object *object = mst_facts_object(&d->facts, i);

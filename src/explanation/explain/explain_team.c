@@ -64,6 +64,18 @@ static void describe_bound(struct mst_team_explanation *t, struct mst_arena *are
             "%shave the maxRunningJobs of %s raised to %s, plus one for each job that waits ahead",
             v->bound ? "wait until other jobs end, or " : "", queue, amount(v, total, arena));
         break;
+    case MST_STOP_USER:
+        if (v->requested > v->bound) {
+            t->short_cause = TEXT("larger than the userLimit of %s", queue);
+            t->advice = TEXT("shrink the job to at most %s %.*s", amount(v, v->bound, arena),
+                             MST_ARG(v->resource));
+        } else {
+            t->short_cause = TEXT("waits for the userLimit of %s", queue);
+            t->advice = TEXT("wait until jobs of user %s release %s", v->user.p, excess);
+        }
+        t->advice = TEXT("%s, or have the userLimit of %s raised to %s", t->advice.p, queue,
+                         new_bound(v, total, arena));
+        break;
     case MST_STOP_NONE:
     case MST_STOP_NO_TREE:
     case MST_STOP_HELD: mst_assert(!"not a bound");

@@ -247,7 +247,8 @@ static struct mst_str job_above(const struct mst_scenario *s, struct mst_str ns,
 
 struct mst_str mst_job_of_pod(const struct mst_scenario *s, const struct mst_meta *pod)
 {
-    const struct mst_owner *owner = controller_of(pod);
+    const struct mst_owner launched = mst_launched_owner(s->syms, pod);
+    const struct mst_owner *owner = launched.name.n ? &launched : controller_of(pod);
     return owner ? job_above(s, mst_sym_str(s->syms, pod->namespace_), owner) : MST_STR_NONE;
 }
 

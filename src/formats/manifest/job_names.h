@@ -18,7 +18,7 @@
 struct mst_job_names *mst_job_names_new(void);
 void mst_job_names_free(struct mst_job_names *names);
 
-/* Absent for a pod without an owner, and for a static pod. */
+/* Absent for a pod without an owner or a launcher's job (api/launchers.h), and for a static pod. */
 struct mst_str mst_job_of_pod(const struct mst_scenario *scenario, const struct mst_meta *pod);
 /* The metadata of the latest pod of this name, or NULL. */
 const struct mst_meta *mst_job_pod_named(const struct mst_scenario *scenario, struct mst_str ns,

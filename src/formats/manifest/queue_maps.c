@@ -89,3 +89,12 @@ void mst_queue_maps_choose(struct mst_scenario *scenario, struct mst_diags *diag
     choose(scenario, MST_QUEUES_NAME, diags);
     choose(scenario, MST_QUEUE_USAGE_NAME, diags);
 }
+
+struct mst_str mst_served_scheduler_names(const struct mst_scenario *scenario,
+                                          struct mst_arena *arena)
+{
+    const struct mst_scenario_doc *usage = mst_queue_map_find(scenario, MST_QUEUE_USAGE_NAME);
+    const struct mst_str own =
+        mst_value_text(usage ? usage->object.u.foreign.spec : NULL, "schedulerNames");
+    return own.n ? mst_arena_str(arena, own) : scenario->admission.installation.schedulers;
+}

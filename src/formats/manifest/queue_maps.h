@@ -16,5 +16,8 @@ void mst_queue_maps_choose(struct mst_scenario *scenario, struct mst_diags *diag
 /* The first document of that ConfigMap, or NULL. */
 const struct mst_scenario_doc *mst_queue_map_find(const struct mst_scenario *scenario,
                                                   const char *name);
+/* Returns the names that the cluster's muster serves, between spaces. Empty if they are unknown. */
+struct mst_str mst_served_scheduler_names(const struct mst_scenario *scenario,
+                                          struct mst_arena *arena);
 
 #endif

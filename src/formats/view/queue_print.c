@@ -244,6 +244,8 @@ static void amounts_json(struct mst_str resource, const struct mst_share_amounts
     put_amount(w, "unlent", resource, a->unlent);
     if (a->limit != MST_TEAM_UNLIMITED)
         put_amount(w, "limit", resource, a->limit);
+    if (a->user_limit != MST_TEAM_UNLIMITED)
+        put_amount(w, "userLimit", resource, a->user_limit);
     if (!shared)
         return;
     put_amount(w, "demand", resource, a->demand);
@@ -411,6 +413,7 @@ static const char *stop_name(mst_stop_kind stop)
     case MST_STOP_GUARANTEE: return "guarantee";
     case MST_STOP_RESERVED: return "reserved";
     case MST_STOP_JOBS: return "maxRunningJobs";
+    case MST_STOP_USER: return "userLimit";
     }
     return "";
 }
@@ -427,6 +430,7 @@ static void stop_json(const struct mst_share_verdict *v, struct mst_json_writer 
         put_amount(w, "kept", v->resource, v->kept);
         put_amount(w, "bound", v->resource, v->bound);
         mst_jw_put_nonempty(w, "holder", v->holder);
+        mst_jw_put_nonempty(w, "user", v->user);
     }
     mst_jw_object_end(w);
 }

@@ -10,6 +10,7 @@
 #include "api/device_names.h"
 #include "api/devices_internal.h"
 #include "api/kinds.h"
+#include "api/launchers.h"
 #include "api/operator_labels.h"
 #include "api/scale_down.h"
 #include "api/schema_fields.h"
@@ -38,6 +39,7 @@ static const char *const kept_annotations[] = {
     "gpu-fraction",
     "gpu-memory",
     MST_ANN_TPU_SLICE,
+    MST_ANN_METAFLOW_USER,
     "gang.scheduling.koordinator.sh/",
     "yunikorn.apache.org/app-id",
     "yunikorn.apache.org/task-group-name",

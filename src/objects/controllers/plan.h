@@ -47,6 +47,8 @@ bool mst_workload_owns(const struct mst_syms *syms, const struct mst_workload_ki
                        struct mst_str name, const struct mst_meta *pod);
 /* The controlling owner, or NULL. */
 const struct mst_owner *mst_controlling_owner(const struct mst_meta *meta);
+/* Returns the job that a launcher's label puts the pod in, as an owner that may have no name. */
+struct mst_owner mst_launched_owner(const struct mst_syms *syms, const struct mst_meta *pod);
 /* The owner of a pod's controller, as far as the pod's labels name it; else its name is absent. */
 struct mst_owner mst_pod_outer_owner(const struct mst_syms *syms, const struct mst_meta *pod);
 /* An owner as an argument of kubectl: "job/train", "vcjob/train". */

@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <strings.h>
 
+#include "api/launchers.h"
 #include "controllers/plan_internal.h"
 
 #define REPLICA_FIELDS "replicas selector template minReadySeconds"
@@ -172,6 +173,16 @@ struct mst_str mst_pod_deployment(const struct mst_syms *syms, const struct mst_
     return without_suffix(owner->name);
 }
 
+struct mst_owner mst_launched_owner(const struct mst_syms *syms, const struct mst_meta *pod)
+{
+    const struct mst_launched_job job = mst_launched_job_of(syms, pod);
+    if (!job.launcher)
+        return (struct mst_owner){ 0 };
+    return (struct mst_owner){ .api_version = MST_STR(""),
+                               .kind = mst_str_of(job.launcher->job_kind),
+                               .name = job.name };
+}
+
 struct mst_owner mst_pod_outer_owner(const struct mst_syms *syms, const struct mst_meta *pod)
 {
     static const struct {
@@ -181,9 +192,11 @@ struct mst_owner mst_pod_outer_owner(const struct mst_syms *syms, const struct m
                    { "StatefulSet", "LeaderWorkerSet" },
                    { "Pod", "SparkApplication" } };
     const struct mst_owner *owner = mst_controlling_owner(pod);
+    if (!owner)
+        return mst_launched_owner(syms, pod);
     struct mst_owner outer = { .kind = MST_STR("Deployment"),
                                .name = mst_pod_deployment(syms, pod) };
-    for (size_t i = 0; i < MST_COUNT(chains) && owner && !outer.name.n; i++) {
+    for (size_t i = 0; i < MST_COUNT(chains) && !outer.name.n; i++) {
         if (!mst_str_is(owner->kind, chains[i].controller))
             continue;
         outer.kind = mst_str_of(chains[i].outer);
@@ -216,7 +229,8 @@ struct mst_str mst_workload_argument(const struct mst_workload_kind *kind, struc
 bool mst_workload_owns(const struct mst_syms *syms, const struct mst_workload_kind *kind,
                        struct mst_str name, const struct mst_meta *pod)
 {
-    const struct mst_owner *owner = mst_controlling_owner(pod);
+    const struct mst_owner launched = mst_launched_owner(syms, pod);
+    const struct mst_owner *owner = launched.name.n ? &launched : mst_controlling_owner(pod);
     if (kind->name_label && mst_str_eq(mst_label_text(syms, pod, kind->name_label), name))
         return true;
     if (!owner)

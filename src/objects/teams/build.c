@@ -259,6 +259,7 @@ static struct mst_team_amounts amounts_of(const struct builder *b, uint32_t team
     const struct mst_team_entry *limit = given[MST_LIMIT], *guarantee = given[MST_GUARANTEE];
     struct mst_team_amounts out = {
         .limit = limit && limit->value < MST_TEAM_AMOUNT_MAX ? limit->value : MST_TEAM_UNLIMITED,
+        .user_limit = given[MST_USER_LIMIT] ? given[MST_USER_LIMIT]->value : MST_TEAM_UNLIMITED,
         .unlent = given[MST_UNLENT] ? given[MST_UNLENT]->value : 0,
         .weight = given[MST_WEIGHT] ? given[MST_WEIGHT]->value : tree->teams.v[team].weight,
     };
@@ -291,6 +292,14 @@ static void add_amounts(const struct builder *b, uint32_t team)
     for (uint32_t r = 0; r < tree->resources.n; r++)
         amounts[r] = amounts_of(b, team, r, given[r]);
     tree->teams.v[team].amounts = amounts;
+}
+
+static void inherit_user_limits(struct mst_team_tree *tree)
+{
+    for (struct mst_team *team = tree->teams.v + 1; team < tree->teams.v + tree->teams.n; team++)
+        for (uint32_t r = 0; r < tree->resources.n; r++)
+            if (team->amounts[r].user_limit == MST_TEAM_UNLIMITED)
+                team->amounts[r].user_limit = tree->teams.v[team->parent].amounts[r].user_limit;
 }
 
 /* ---- pools ---- */
@@ -394,6 +403,7 @@ struct mst_team_tree *mst_team_tree_build(struct mst_team_drafts *drafts)
     add_resources(&b);
     for (uint32_t team = tree->teams.n; team-- > 0;)
         add_amounts(&b, team);
+    inherit_user_limits(tree);
     tree->pools.v = MST_NEW_N(&tree->arena, mst_sym, MST_TEAM_POOLS_MAX);
     for (uint32_t t = 1; t < tree->teams.n; t++) {
         add_pools(&b, t);

@@ -10,8 +10,9 @@
 #include "teams/draft.h"
 
 static const char *const FIELDS[] = {
-    "name",       "parent",     "guarantee",   "unlent", "limit",      "weight", "priority",
-    "maxRuntime", "minRuntime", "reclaimable", "closed", "namespaces", "pools",  "maxRunningJobs",
+    "name",   "parent",     "guarantee",  "unlent",         "limit",
+    "weight", "priority",   "maxRuntime", "minRuntime",     "reclaimable",
+    "closed", "namespaces", "pools",      "maxRunningJobs", "userLimit",
 };
 
 static void check_field(struct mst_team_drafts *drafts, struct mst_team_draft *draft,
@@ -32,11 +33,12 @@ static void check_field(struct mst_team_drafts *drafts, struct mst_team_draft *d
         mst_team_fault(drafts, draft, key, "unknown field %s; did you mean \"%s\"?",
                        mst_team_quote(drafts, name), similar);
     else
-        mst_team_fault(drafts, draft, key,
-                       "unknown field %s; a queue has name, parent, guarantee, unlent, limit, "
-                       "weight, priority, minRuntime, maxRuntime, maxRunningJobs, reclaimable, "
-                       "closed, namespaces and pools",
-                       mst_team_quote(drafts, name));
+        mst_team_fault(
+            drafts, draft, key,
+            "unknown field %s; a queue has name, parent, guarantee, unlent, limit, userLimit, "
+            "weight, priority, minRuntime, maxRuntime, maxRunningJobs, reclaimable, "
+            "closed, namespaces and pools",
+            mst_team_quote(drafts, name));
 }
 
 static void read_namespaces(struct mst_team_input in)
@@ -80,6 +82,7 @@ static void read_queue(struct mst_team_drafts *drafts, const struct mst_value *q
     mst_team_read_amounts(field(drafts, draft, "guarantee"), MST_GUARANTEE);
     mst_team_read_amounts(field(drafts, draft, "unlent"), MST_UNLENT);
     mst_team_read_amounts(field(drafts, draft, "limit"), MST_LIMIT);
+    mst_team_read_amounts(field(drafts, draft, "userLimit"), MST_USER_LIMIT);
     (void)mst_team_read_weight(field(drafts, draft, "weight"), &draft->weight);
     (void)mst_team_read_priority(field(drafts, draft, "priority"));
     (void)mst_team_read_min_runtime(field(drafts, draft, "minRuntime"));

@@ -7,7 +7,7 @@
 #include "codec/doc.h"
 #include "teams/tree.h"
 
-typedef enum { MST_GUARANTEE, MST_UNLENT, MST_LIMIT, MST_WEIGHT } mst_team_field;
+typedef enum { MST_GUARANTEE, MST_UNLENT, MST_LIMIT, MST_USER_LIMIT, MST_WEIGHT } mst_team_field;
 
 struct mst_team_entry {
     mst_sym resource;

@@ -59,8 +59,9 @@ struct mst_team_resource {
 struct mst_team_amounts {
     int64_t guarantee; /* a parent without its own has its children's sum; at most `limit` */
     int64_t unlent;
-    int64_t limit;  /* its own, not its ancestors'; MST_TEAM_UNLIMITED: none */
-    int64_t weight; /* may be 0 */
+    int64_t limit;      /* its own, not its ancestors'; MST_TEAM_UNLIMITED: none */
+    int64_t user_limit; /* its own or inherited, for each user of a leaf; none as above */
+    int64_t weight;     /* may be 0 */
 };
 
 struct mst_team {
@@ -68,8 +69,8 @@ struct mst_team {
     uint32_t parent; /* MST_TEAM_NONE for the cluster */
     uint32_t end;    /* after its last descendant; also its next sibling, if it has one */
     uint32_t depth;
-    const struct mst_team_amounts *amounts; /* by index into the tree's resources */
-    int64_t weight;                         /* for the resources that the tree does not name */
+    struct mst_team_amounts *amounts; /* by index into the tree's resources */
+    int64_t weight;                   /* for the resources that the tree does not name */
     int32_t priority;
     int64_t min_runtime_ns;              /* its own, or inherited */
     int64_t max_runtime_ns;              /* It is inherited too, and 0 if there is none. */

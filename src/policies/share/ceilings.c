@@ -4,7 +4,7 @@
  * The ceilings are the limits on its path and the capacity, each less what other queues below it do
  * not lend; for a non-preemptible job also its leaf's guarantee. The job's own nominations are no
  * usage to it, and a resource that it does not request cannot stop it. No eviction gets a job
- * past a maxRunningJobs (caps.c).
+ * past a maxRunningJobs (caps.c) or a userLimit (user_limits.c).
  */
 #include "share/share_internal.h"
 
@@ -113,7 +113,9 @@ static struct mst_stop run(struct test *t, const int64_t *amounts, const int64_t
         return t->stop;
     if (t->job->leaf == MST_TEAM_NONE || t->job->hold != MST_TEAM_ADMITTED)
         return (struct mst_stop){ .kind = s->ledger.tree ? MST_STOP_HELD : MST_STOP_NO_TREE };
-    const struct mst_stop cap = mst_cap_stop(s, t->job);
+    struct mst_stop cap = mst_cap_stop(s, t->job);
+    if (cap.kind == MST_STOP_NONE && s->teams[t->job->leaf].limits_users)
+        cap = mst_user_stop(s, t->slot, amounts, asked);
     t->weighs_victims &= cap.kind == MST_STOP_NONE;
     for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
         if (asked[r] > 0 && s->teams[t->job->leaf].bounded)

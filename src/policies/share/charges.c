@@ -216,7 +216,8 @@ static uint64_t key_of(const struct mst_share *s, uint32_t pod)
         p->started_in,
         p->foreign_queue,
         s->pods.v[pod].label,
-        s->pods.v[pod].user_name,
+        p->user,
+        (int64_t)p->job_id,
         p->runtime.submitted_s,
         p->runtime.deadline_s,
         p->runtime.declared_ns,
@@ -325,6 +326,8 @@ static void book(struct mst_share *s, uint32_t pod, int sign)
     if (charge.leaf == MST_TEAM_NONE || charge.state == MST_CHARGE_PENDING)
         return;
     mst_loads_add(s, pod, sign);
+    if (s->teams[charge.leaf].limits_users)
+        mst_user_usage_add(s, pod, sign);
     if (charge.state != MST_CHARGE_TERMINATING)
         list_pod(s, &l->accounts[charge.leaf].pods, pod, sign);
     l->generation++;
@@ -406,6 +409,8 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
         mst_nodes_restamp(&s->engine->cluster.nodes, p->node);
     p->team = team;
     p->team_name = team ? s->teams[team].name : (mst_sym)MST_SYM_NONE;
+    p->user_limited = s->teams[team].limits_users;
+    const mst_sym user = p->user_limited ? p->user : (mst_sym)MST_SYM_NONE;
     const struct mst_stake stake = mst_stake_of(s, pod, charge);
     mst_stake_add(s, stake, +1);
     mst_stake_add(s, known->stake, -1);
@@ -416,13 +421,15 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     if (charge.state == l->charges.v[pod].state && charge.leaf == l->charges.v[pod].leaf &&
         charge.finished == l->charges.v[pod].finished && system == l->charges.v[pod].system &&
         capacity == known->capacity && fixed == known->fixed && held == known->held &&
-        lingers(s, pod, state) == known->lingers && memcmp(amounts, kept, size) == 0)
+        user == known->charged_user && lingers(s, pod, state) == known->lingers &&
+        memcmp(amounts, kept, size) == 0)
         return;
     book(s, pod, -1);
     l->charges.v[pod] = charge;
     known->capacity = capacity;
     known->fixed = fixed;
     known->held = held;
+    known->charged_user = user;
     known->lingers = lingers(s, pod, state);
     memcpy(kept, amounts, size);
     book(s, pod, +1);

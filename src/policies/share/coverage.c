@@ -20,7 +20,8 @@ static bool has_amount(const struct mst_share *s, uint32_t counter)
     for (uint32_t team = 0; team < s->team_count; team++) {
         const struct mst_balance *b = &s->ledger.accounts[team].of[counter];
         any |= (b->guarantee && b->guarantee < MST_TEAM_AMOUNT_MAX) ||
-               (b->limit && b->limit < MST_TEAM_AMOUNT_MAX);
+               (b->limit && b->limit < MST_TEAM_AMOUNT_MAX) ||
+               (b->user_limit && b->user_limit < MST_TEAM_AMOUNT_MAX);
     }
     return any;
 }

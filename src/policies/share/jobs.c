@@ -216,12 +216,16 @@ static bool counts(struct mst_share *s, struct mst_share_job *job)
 static bool is_capped(const struct mst_share *s, const struct mst_share_job *job)
 {
     const struct mst_stop stop = mst_cap_stop(s, job);
-    return stop.kind != MST_STOP_NONE && !stop.kept;
+    return (stop.kind != MST_STOP_NONE && !stop.kept) || mst_user_is_full(s, job);
 }
 
 void mst_job_recount(struct mst_share *s, struct mst_share_job *job)
 {
-    set_counted(s, job, counts(s, job) && !is_capped(s, job));
+    const bool counted = counts(s, job) && !is_capped(s, job);
+    if (counted && !job->counted && job->roster == MST_ROSTER_STOPPED &&
+        s->teams[job->leaf].limits_users)
+        mst_room_consider(s, (uint32_t)(job - s->jobs.v));
+    set_counted(s, job, counted);
 }
 
 /* ---- updates ---- */
@@ -336,14 +340,22 @@ static uint64_t measure_options(struct mst_share *s, uint32_t slot, struct mst_s
 static void read_pending(struct mst_share *s, uint32_t slot, struct mst_share_job *job,
                          const struct mst_job_pools *old)
 {
+    const struct mst_pod_row *first = NULL; /* by name, in case the pods differ in their users */
     uint64_t pods = 0, sizes = 0;
     MST_EACH_JOB_POD (pod, s, slot) {
         if (!mst_charge_is_pending(s->ledger.charges.v[pod].state))
             continue;
         pods += mst_hash_mix(1, add_pending(s, pod, job));
-        if (!s->engine->cluster.pods.v[pod].gates.p)
+        const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
+        if (p->user_limited && (!first || mst_str_cmp(p->name, first->name) < 0))
+            first = p;
+        if (!p->gates.p)
             sizes += mst_hash(mst_ledger_amounts(&s->ledger, pod),
                               s->ledger.counters.n * sizeof(int64_t));
+    }
+    if (first) {
+        job->limited_user = first->user;
+        pods = mst_hash_mix(pods, first->user);
     }
     if (s->pools.on)
         mst_options_find(s, slot, job);

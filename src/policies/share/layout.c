@@ -223,7 +223,9 @@ static void take_amounts(struct mst_share *s, uint32_t team, const uint32_t *cou
     const struct mst_team *t = &tree->teams.v[team];
     struct mst_balance *of = s->ledger.accounts[team].of;
     for (uint32_t r = 0; r < s->ledger.counters.n; r++)
-        of[r] = (struct mst_balance){ .limit = MST_TEAM_UNLIMITED, .weight = t->weight };
+        of[r] = (struct mst_balance){ .limit = MST_TEAM_UNLIMITED,
+                                      .user_limit = MST_TEAM_UNLIMITED,
+                                      .weight = t->weight };
     for (uint32_t i = 0; i < tree->resources.n; i++) {
         struct mst_balance *b = &of[counter_of[i]];
         const int64_t unit = s->ledger.counters.v[counter_of[i]].unit;
@@ -232,7 +234,9 @@ static void take_amounts(struct mst_share *s, uint32_t team, const uint32_t *cou
             MST_MIN(MST_MAX(b->guarantee, in_units(t->amounts[i].guarantee, unit)), b->limit);
         const int64_t unlent = MST_MIN(in_units(t->amounts[i].unlent, unit), UNLENT_MAX);
         b->unlent = MST_MIN(MST_MAX(b->unlent, unlent), b->limit);
+        b->user_limit = MST_MIN(b->user_limit, in_units(t->amounts[i].user_limit, unit));
         b->weight = t->amounts[i].weight;
+        s->teams[team].limits_users |= b->user_limit != MST_TEAM_UNLIMITED;
         s->teams[team].limited |= b->limit != MST_TEAM_UNLIMITED;
         s->has_unlent |= b->unlent > 0;
     }
@@ -253,6 +257,7 @@ static void read_tree(struct mst_share *s)
         s->teams[team].name = t->name;
         s->teams[team].capped = t->max_running_jobs.set || (team && s->teams[t->parent].capped);
         s->teams[team].bounded = s->teams[team].capped || s->teams[team].limited ||
+                                 s->teams[team].limits_users ||
                                  (team ? s->teams[t->parent].bounded : s->has_unlent);
         mst_group_log_add(&s->changed_leaves, team);
     }
@@ -326,7 +331,6 @@ static void note_everything(struct mst_share *s)
     s->jobs.n = s->ledger.charges.n = s->ledger.amounts.n = s->ledger.unshielded.n = 0;
     for (uint32_t pod = 0; pod < s->pods.n; pod++)
         s->pods.v[pod] = (struct mst_share_pod){ .label = s->pods.v[pod].label,
-                                                 .user_name = s->pods.v[pod].user_name,
                                                  .critical = s->pods.v[pod].critical,
                                                  .pinned = s->pods.v[pod].pinned,
                                                  .prospect = s->pods.v[pod].prospect };
@@ -353,6 +357,7 @@ static void rebuild(struct mst_share *s, const struct mst_team_tree *tree,
     struct mst_team_state *old = drop_teams(s);
     mst_group_log_clear(&s->changed_leaves);
     mst_map_clear(&s->stakes);
+    mst_map_clear(&s->user_usage);
     mst_group_log_clear(&s->loosened);
     mst_group_log_clear(&s->tightened);
     s->ledger.tree = tree;

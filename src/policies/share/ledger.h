@@ -27,6 +27,7 @@ struct mst_team_counter {
 /* One queue's amounts of one counter, descendants included. */
 struct mst_balance {
     int64_t guarantee, unlent, limit, weight; /* as in struct mst_team_amounts */
+    int64_t user_limit;                       /* likewise */
     int64_t backed;                           /* see MST_BOUND_BACKED */
     int64_t usage;                            /* of running, nominated and lingering pods */
     int64_t terminating;                      /* counts against limits too */

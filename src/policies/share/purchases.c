@@ -1,8 +1,11 @@
 /*
  * purchases.c - see purchases.h.
  *
- * Invariants: a gang that has asked for nodes is not deferred again in the same wait, because they
- *             may be on their way. It counts for MST_NODES_DUE_NS, in case they never come.
+ * A buyer has the slot of its gang, or the slot that its pod would have without a group.
+ *
+ * Invariants: a buyer that has asked for nodes is not deferred again in the same wait, because they
+ *             may be on their way. It counts for MST_NODES_DUE_NS, in case they never come. After
+ *             that, a pod still counts against equal pods, for which no nodes would come either.
  */
 #include "share/purchases.h"
 
@@ -12,7 +15,7 @@
 
 struct buyer {
     uint64_t wait;    /* This is the result of wait_of when it first failed. */
-    int64_t until_ns; /* It is 0 while the gang is deferred. */
+    int64_t until_ns; /* It is 0 while the buyer is deferred. */
 };
 
 struct mst_purchases {
@@ -22,16 +25,48 @@ struct mst_purchases {
     int64_t review_ns;
 };
 
-/* Identifies the job's present wait for nodes. Returns 0 if it has none. */
+static bool is_gang(uint32_t slot)
+{
+    return slot & 1;
+}
+
+static uint32_t job_slot(const struct mst_share *s, uint32_t slot)
+{
+    return is_gang(slot) ? slot : mst_pod_slot(&s->engine->cluster, slot / 2);
+}
+
+/* Identifies the buyer's present wait for nodes. Returns 0 if it has none. */
 static uint64_t wait_of(const struct mst_share *s, uint32_t slot)
 {
-    const struct mst_share_job *job = mst_pending_job(s, slot);
-    if (!job || job->leaf == MST_TEAM_NONE || job->nominated)
+    if (!is_gang(slot) && mst_charge_state_of(s, slot / 2) != MST_CHARGE_PENDING)
         return 0;
+    const struct mst_share_job *job = mst_pending_job(s, job_slot(s, slot));
+    if (!job || job->leaf == MST_TEAM_NONE)
+        return 0;
+    if (!is_gang(slot))
+        return job->leaf + UINT64_C(1); /* pod_removed and pod_failing end the wait. */
     const struct mst_queued_group queued = mst_queue_group(s->engine->queue, slot / 2);
-    return queued.tracked && !queued.gated
+    return queued.tracked && !queued.gated && !job->nominated
                ? mst_hash_mix(queued.since_serial + 1, job->leaf + UINT64_C(1)) | 1
                : 0;
+}
+
+static int64_t amount_of(const struct mst_share *s, uint32_t slot, uint32_t counter)
+{
+    const int64_t next = s->jobs.v[job_slot(s, slot)].next[counter];
+    if (job_slot(s, slot) == slot || s->ledger.counters.v[counter].pool)
+        return next;
+    return mst_ledger_amounts(&s->ledger, slot / 2)[counter];
+}
+
+/* Pods of one kind get the same answer. A gang is a kind of its own. */
+static uint64_t kind_of(const struct mst_share *s, uint32_t slot)
+{
+    if (is_gang(slot))
+        return slot;
+    const struct mst_pod_row *p = &s->engine->cluster.pods.v[slot / 2];
+    const uint32_t parts[] = { p->class_id, p->team, p->user };
+    return mst_hash(parts, sizeof(parts));
 }
 
 static void prune(const struct mst_engine *engine, struct mst_group_log *log, bool asking)
@@ -39,8 +74,9 @@ static void prune(const struct mst_engine *engine, struct mst_group_log *log, bo
     MST_VEC(uint32_t) kept = { 0 };
     for (uint32_t i = 0; i < log->rows.n; i++) {
         const struct buyer *b = &engine->purchases->buyers.v[log->rows.v[i]];
+        const bool counts = b->until_ns > (is_gang(log->rows.v[i]) ? engine->now_ns : 0);
         if (b->wait && b->wait == wait_of(engine->share, log->rows.v[i]) &&
-            (asking ? b->until_ns > engine->now_ns : !b->until_ns))
+            (asking ? counts : !b->until_ns))
             mst_vec_push(&kept, log->rows.v[i]);
     }
     mst_group_log_clear(log);
@@ -49,75 +85,138 @@ static void prune(const struct mst_engine *engine, struct mst_group_log *log, bo
     mst_vec_done(&kept);
 }
 
-/* Lets the gang ask, or returns the limit in its way, with what other gangs await as `kept`. */
-static struct mst_stop ask(const struct mst_engine *engine, uint32_t slot)
+/* Returns whether what other buyers await, which it puts in at->kept, leaves too little. */
+static bool exceeds(const struct mst_engine *engine, uint32_t slot, struct mst_stop *at)
 {
-    struct mst_purchases *p = engine->purchases;
     const struct mst_share *s = engine->share;
-    const struct mst_share_job *job = &s->jobs.v[slot];
-    bool limited = false;
-    MST_EACH_ANCESTOR (team, s, job->leaf) {
-        for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
+    const struct mst_purchases *p = engine->purchases;
+    const mst_sym user = s->jobs.v[job_slot(s, slot)].limited_user;
+    at->requested = amount_of(s, slot, at->counter);
+    if (!at->requested || at->bound == MST_TEAM_UNLIMITED)
+        return false;
+    if (engine->cluster.limits && !is_gang(slot)) /* The ledger lacks what this attempt starts. */
+        at->used += s->trial.placed[at->counter];
+    MST_EACH_ITEM (other, p->asking.rows) {
+        const struct mst_share_job *job = &s->jobs.v[job_slot(s, *other)];
+        if (!mst_team_within(s->ledger.tree, job->leaf, at->team) ||
+            (at->kind == MST_STOP_USER && job->limited_user != user))
+            continue;
+        if (p->buyers.v[*other].until_ns > engine->now_ns || kind_of(s, *other) == kind_of(s, slot))
+            at->kept += amount_of(s, *other, at->counter);
+    }
+    return at->kept && at->used + at->kept + at->requested > at->bound;
+}
+
+/* Returns the limit in the buyer's way, if any. */
+static struct mst_stop stop_of(const struct mst_engine *engine, uint32_t slot)
+{
+    const struct mst_share *s = engine->share;
+    const struct mst_share_job *job = &s->jobs.v[job_slot(s, slot)];
+    if (is_gang(slot) && job->running) /* Its running members would idle while it is deferred. */
+        return (struct mst_stop){ 0 };
+    for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
+        struct mst_stop at = mst_user_bound(s, job, r);
+        if (exceeds(engine, slot, &at))
+            return at;
+        MST_EACH_ANCESTOR (team, s, job->leaf) {
             const struct mst_balance *b = &s->ledger.accounts[team].of[r];
-            int64_t awaited = 0;
-            if (!job->next[r] || b->limit == MST_TEAM_UNLIMITED)
-                continue;
-            limited = true;
-            for (uint32_t i = 0; i < p->asking.rows.n; i++) {
-                const struct mst_share_job *other = &s->jobs.v[p->asking.rows.v[i]];
-                if (mst_team_within(s->ledger.tree, other->leaf, team))
-                    awaited += other->next[r];
-            }
-            /* The running members of a gang would idle while it is deferred. */
-            if (awaited && !job->running && b->usage + awaited + job->next[r] > b->limit)
-                return (struct mst_stop){ .kind = MST_STOP_LIMIT,
-                                          .team = team,
-                                          .counter = r,
-                                          .requested = job->next[r],
-                                          .used = b->usage,
-                                          .kept = awaited,
-                                          .bound = b->limit };
+            at = (struct mst_stop){ MST_STOP_LIMIT, team, r, .used = b->usage, .bound = b->limit };
+            if (exceeds(engine, slot, &at))
+                return at;
         }
     }
-    p->buyers.v[slot].until_ns = engine->now_ns + MST_NODES_DUE_NS;
-    if (limited)
-        mst_group_log_add(&p->asking, slot);
     return (struct mst_stop){ 0 };
+}
+
+static bool is_limited(const struct mst_share *s, uint32_t slot)
+{
+    MST_EACH_ANCESTOR (team, s, s->jobs.v[job_slot(s, slot)].leaf)
+        for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
+            const struct mst_balance *b = &s->ledger.accounts[team].of[r];
+            if (MST_MIN(b->limit, b->user_limit) != MST_TEAM_UNLIMITED && amount_of(s, slot, r))
+                return true;
+        }
+    return false;
+}
+
+static void let_ask(const struct mst_engine *engine, uint32_t slot)
+{
+    engine->purchases->buyers.v[slot].until_ns = engine->now_ns + MST_NODES_DUE_NS;
+    if (is_limited(engine->share, slot))
+        mst_group_log_add(&engine->purchases->asking, slot);
+}
+
+static struct mst_str text_of(struct mst_engine *engine, const struct mst_stop *stop)
+{
+    const struct mst_share *s = engine->share;
+    struct mst_arena *arena = &engine->arena;
+    const struct mst_str name = mst_sym_str(engine->syms, s->ledger.counters.v[stop->counter].name);
+    return mst_arena_printf(arena,
+                            "queue \"%.*s\" " MST_NO_MORE_NODES
+                            ": %.*s requested %.*s, used %.*s, awaited by other pods %.*s, %s %.*s",
+                            MST_ARG(mst_sym_str(engine->syms, s->teams[stop->team].name)),
+                            MST_ARG(name),
+                            MST_ARG(mst_share_amount_text(name, stop->requested, arena)),
+                            MST_ARG(mst_share_amount_text(name, stop->used, arena)),
+                            MST_ARG(mst_share_amount_text(name, stop->kept, arena)),
+                            stop->kind == MST_STOP_USER ? "userLimit" : "limit",
+                            MST_ARG(mst_share_amount_text(name, stop->bound, arena)));
+}
+
+/* Lets a buyer that has failed ask for nodes, or returns why it is deferred. */
+static struct mst_str decide(struct mst_engine *engine, uint32_t slot, uint32_t profile)
+{
+    struct mst_purchases *p = engine->purchases;
+    const uint64_t wait = wait_of(engine->share, slot);
+    if (!wait || engine->share->trial.may_evict ||
+        engine->gang_options[profile].grows == MST_GROWS_NEVER)
+        return MST_STR_NONE;
+    while (p->buyers.n <= slot)
+        mst_vec_push(&p->buyers, (struct buyer){ 0 });
+    if (p->buyers.v[slot].wait != wait)
+        p->buyers.v[slot] = (struct buyer){ .wait = wait };
+    if (p->buyers.v[slot].until_ns)
+        return MST_STR_NONE;
+    if (is_limited(engine->share, slot))
+        prune(engine, &p->asking, true);
+    const struct mst_stop stop = stop_of(engine, slot);
+    if (stop.kind == MST_STOP_NONE) {
+        let_ask(engine, slot);
+        return MST_STR_NONE;
+    }
+    mst_group_log_add(&p->deferred, slot);
+    return text_of(engine, &stop);
 }
 
 bool mst_purchase_defer(struct mst_engine *engine, const struct mst_group_try *t)
 {
     struct mst_purchases *p = engine->purchases;
-    const struct mst_share *s = engine->share;
     const struct mst_ref entity = mst_group_ref(&engine->cluster, t->group);
-    const uint32_t slot = mst_entity_slot(entity);
-    if (!p || t->code != MST_UNSCHEDULABLE || t->evicting || !wait_of(s, slot) ||
-        s->trial.may_evict || engine->gang_options[t->fw->profile].grows == MST_GROWS_NEVER ||
+    if (!p || t->code != MST_UNSCHEDULABLE || t->evicting ||
         mst_entity_runs_singly(&engine->cluster, entity))
         return false;
-    while (p->buyers.n <= slot)
-        mst_vec_push(&p->buyers, (struct buyer){ 0 });
-    if (p->buyers.v[slot].wait != wait_of(s, slot))
-        p->buyers.v[slot] = (struct buyer){ .wait = wait_of(s, slot) };
-    if (p->buyers.v[slot].until_ns)
-        return false;
-    prune(engine, &p->asking, true);
-    const struct mst_stop stop = ask(engine, slot);
-    if (stop.kind == MST_STOP_NONE)
-        return false;
-    mst_group_log_add(&p->deferred, slot);
-    struct mst_arena *arena = &engine->arena;
-    const struct mst_str name = mst_sym_str(engine->syms, s->ledger.counters.v[stop.counter].name);
-    p->text = mst_arena_printf(
-        arena,
-        "queue \"%.*s\" " MST_NO_MORE_NODES
-        ": %.*s requested %.*s, used %.*s, awaited by other gangs %.*s, limit %.*s",
-        MST_ARG(mst_sym_str(engine->syms, s->teams[stop.team].name)), MST_ARG(name),
-        MST_ARG(mst_share_amount_text(name, stop.requested, arena)),
-        MST_ARG(mst_share_amount_text(name, stop.used, arena)),
-        MST_ARG(mst_share_amount_text(name, stop.kept, arena)),
-        MST_ARG(mst_share_amount_text(name, stop.bound, arena)));
-    return true;
+    p->text = decide(engine, mst_entity_slot(entity), t->fw->profile);
+    return p->text.n > 0;
+}
+
+static void end_wait_of_pod(struct mst_purchases *p, uint32_t pod)
+{
+    if (2 * pod < p->buyers.n)
+        p->buyers.v[(size_t)2 * pod].wait = 0;
+}
+
+/* Returns why the pod is deferred, if it is a buyer of its own. */
+static struct mst_str decide_for_pod(struct mst_engine *engine, uint32_t pod,
+                                     const struct mst_failure *failure)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (!engine->share->teams[c->pods.v[pod].team].bounded || engine->share->pools.continues ||
+        !mst_entity_runs_singly(c, mst_pod_entity(c, pod)))
+        return MST_STR_NONE;
+    if (!failure->error && !mst_failure_is_refusal(engine, failure))
+        return decide(engine, 2 * pod, c->pods.v[pod].profile);
+    end_wait_of_pod(engine->purchases, pod);
+    return MST_STR_NONE;
 }
 
 static void group_decided(struct mst_engine *engine, const struct mst_group_try *t,
@@ -130,7 +229,8 @@ static void group_decided(struct mst_engine *engine, const struct mst_group_try 
 static void pod_failing(struct mst_engine *engine, uint32_t pod, const struct mst_failure *failure,
                         struct mst_pod_report *report)
 {
-    const struct mst_str text = engine->purchases->text;
+    const struct mst_str of_gang = engine->purchases->text;
+    const struct mst_str text = of_gang.n ? of_gang : decide_for_pod(engine, pod, failure);
     const struct mst_str old = engine->cluster.pods.v[pod].scheduled.message;
     if (!text.n || failure->error)
         return;
@@ -158,9 +258,15 @@ static void row_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
     review_soon(engine);
 }
 
-static void row_removed(struct mst_engine *engine, uint32_t row)
+static void group_removed(struct mst_engine *engine, uint32_t row)
 {
     (void)row;
+    review_soon(engine);
+}
+
+static void pod_removed(struct mst_engine *engine, uint32_t row)
+{
+    end_wait_of_pod(engine->purchases, row);
     review_soon(engine);
 }
 
@@ -174,7 +280,7 @@ static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
 {
     struct mst_purchases *p = engine->purchases;
     const uint32_t slot = mst_entity_slot(entity);
-    if (slot < p->buyers.n && !mst_queue_entity(engine->queue, entity).tracked)
+    if (is_gang(slot) && slot < p->buyers.n && !mst_queue_entity(engine->queue, entity).tracked)
         p->buyers.v[slot].wait = 0;
     p->text = MST_STR_NONE;
     review_soon(engine);
@@ -183,9 +289,30 @@ static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
 static int by_order(const void *a, const void *b, void *ctx)
 {
     const struct mst_share *s = ctx;
-    const struct mst_ref x = mst_slot_entity(s, *(const uint32_t *)a);
-    const struct mst_ref y = mst_slot_entity(s, *(const uint32_t *)b);
-    return mst_queue_before(s->engine->queue, x, y) ? -1 : x.row != y.row;
+    const uint32_t x = job_slot(s, *(const uint32_t *)a), y = job_slot(s, *(const uint32_t *)b);
+    if (x == y)
+        return 0;
+    return mst_queue_before(s->engine->queue, mst_slot_entity(s, x), mst_slot_entity(s, y)) ? -1
+                                                                                            : 1;
+}
+
+static void admit_deferred(struct mst_engine *engine)
+{
+    struct mst_purchases *p = engine->purchases;
+    struct mst_share *s = engine->share;
+    MST_AUTO(mst_map) refused = { 0 }; /* kinds */
+    mst_sort(p->deferred.rows.v, p->deferred.rows.n, sizeof(uint32_t), by_order, s);
+    MST_EACH_ITEM (slot, p->deferred.rows) {
+        const uint64_t kind = kind_of(s, *slot);
+        if (mst_map_has(&refused, MST_KEY(kind)))
+            continue;
+        if (stop_of(engine, *slot).kind != MST_STOP_NONE) {
+            mst_map_set(&refused, MST_KEY(kind), 0);
+            continue;
+        }
+        let_ask(engine, *slot);
+        mst_group_log_add(&s->requeues, job_slot(s, *slot));
+    }
 }
 
 static void poll(struct mst_engine *engine)
@@ -198,18 +325,18 @@ static void poll(struct mst_engine *engine)
     /* A gang whose wait has changed must not keep a reason that nothing reviews. */
     for (uint32_t i = 0; i < p->deferred.rows.n; i++) {
         const uint32_t slot = p->deferred.rows.v[i];
-        if (wait_of(s, slot) && wait_of(s, slot) != p->buyers.v[slot].wait)
+        if (is_gang(slot) && wait_of(s, slot) && wait_of(s, slot) != p->buyers.v[slot].wait)
             mst_group_log_add(&s->requeues, slot);
     }
     prune(engine, &p->asking, true);
     prune(engine, &p->deferred, false);
-    mst_sort(p->deferred.rows.v, p->deferred.rows.n, sizeof(uint32_t), by_order, s);
-    for (uint32_t i = 0; i < p->deferred.rows.n; i++)
-        if (ask(engine, p->deferred.rows.v[i]).kind == MST_STOP_NONE)
-            mst_group_log_add(&s->requeues, p->deferred.rows.v[i]);
+    admit_deferred(engine);
     p->review_ns = INT64_MAX;
-    for (uint32_t i = 0; i < p->asking.rows.n && p->deferred.rows.n; i++)
-        p->review_ns = MST_MIN(p->review_ns, p->buyers.v[p->asking.rows.v[i]].until_ns);
+    if (!p->deferred.rows.n)
+        return;
+    MST_EACH_ITEM (slot, p->asking.rows)
+        if (p->buyers.v[*slot].until_ns > engine->now_ns)
+            p->review_ns = MST_MIN(p->review_ns, p->buyers.v[*slot].until_ns);
 }
 
 static bool init(struct mst_engine *engine)
@@ -239,9 +366,9 @@ const struct mst_policy mst_purchases_policy = {
     .done = done,
     .deadline = deadline,
     .pod_set = row_set,
-    .pod_removed = row_removed,
+    .pod_removed = pod_removed,
     .group_set = row_set,
-    .group_removed = row_removed,
+    .group_removed = group_removed,
     .other_object = other_object,
     .group_decided = group_decided,
     .pod_failing = pod_failing,

@@ -1,15 +1,16 @@
 /*
- * purchases.h - gangs that wait for nodes count against the limits of their queues.
+ * purchases.h - jobs that wait for nodes count against the limits of their queues.
  *
- * A gang beyond a limit is deferred: autoscalers do not see it, but it is attempted, preempts and
- * reserves as before. So a gang that can never start keeps no job off the present nodes.
+ * A buyer is a gang, or a pod that starts by itself. A buyer beyond a limit is deferred: autoscalers
+ * do not see it, but it is attempted, preempts and reserves as before. So a job that can never
+ * start keeps no other off the present nodes.
  */
 #ifndef MST_PURCHASES_H
 #define MST_PURCHASES_H
 
 #include "cycle/attempt.h"
 
-/* The condition of a deferred gang's members has these words. */
+/* The condition of a deferred buyer's pods has these words. */
 #define MST_NO_MORE_NODES "asks for no more nodes"
 
 /* Decides whether the gang of this attempt must not ask for nodes. It is idempotent. */

@@ -97,6 +97,11 @@ struct mst_str mst_stop_text(const struct mst_share *s, uint32_t slot, const str
     } else if (stop->kind == MST_STOP_GUARANTEE) {
         what = "starts non-preemptible jobs only within its guarantee";
         bound = "guarantee";
+    } else if (stop->kind == MST_STOP_USER) {
+        what = mst_arena_printf(arena, "caps user \"%s\"",
+                                mst_sym_str(syms, s->jobs.v[slot].limited_user).p)
+                   .p;
+        bound = "userLimit";
     } else if (stop->kind == MST_STOP_UNLENT) {
         what = "must leave free what other queues do not lend";
         rest = mst_arena_printf(arena, ", unlent %.*s", MST_ARG(kept));
@@ -185,19 +190,23 @@ static bool same_but_amounts(struct mst_str a, struct mst_str b)
     }
 }
 
-/* Also for the members that placement has rejected because of a ceiling. */
+bool mst_failure_is_refusal(const struct mst_engine *engine, const struct mst_failure *failure)
+{
+    if (engine->share->refusing)
+        return true;
+    return engine->cluster.limits && !engine->share->trial.may_evict && !engine->pass.other_pools &&
+           !failure->error && failure->nominated != MST_NNN_SET &&
+           mst_str_has_prefix(failure->message, PREFIX);
+}
+
 void mst_refusal_pod_failing(struct mst_engine *engine, uint32_t pod,
                              const struct mst_failure *failure, struct mst_pod_report *report)
 {
     const struct mst_share *s = engine->share;
     const struct mst_cond *old = &engine->cluster.pods.v[pod].scheduled;
-    const bool rejected = engine->cluster.limits && !s->trial.may_evict &&
-                          !engine->pass.other_pools && !failure->error &&
-                          failure->nominated != MST_NNN_SET &&
-                          mst_str_has_prefix(failure->message, PREFIX);
     if (s->pools.continues)
         *report = (struct mst_pod_report){ .silent = true };
-    if (!s->refusing && !rejected)
+    if (!mst_failure_is_refusal(engine, failure))
         return;
     report->reason = REASON;
     report->silent =

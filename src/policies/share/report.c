@@ -60,6 +60,7 @@ static struct mst_share_queue describe(struct mst_share *s, uint32_t team, struc
             .share = b->share,
             .borrowed = l->counters.v[r].shared ? borrowed_below(s, team, r) : 0,
             .limit = b->limit,
+            .user_limit = b->user_limit,
         };
     }
     return queue;
@@ -70,7 +71,7 @@ static void count_stopped(const struct mst_share *s, uint32_t team, struct mst_s
     const struct mst_roster *stopped = &s->teams[team].rosters[MST_ROSTER_STOPPED];
     for (uint32_t i = 0; i < stopped->n; i++) {
         const struct mst_share_job *job = mst_pending_job(s, mst_roster_at(stopped, i)->slot);
-        if (job && !mst_cap_stop(s, job).kind)
+        if (job && !mst_cap_stop(s, job).kind && !mst_user_is_full(s, job))
             queues[job->leaf].stopped_jobs++;
     }
 }
@@ -120,7 +121,7 @@ uint32_t mst_share_leaf_of(struct mst_engine *engine, struct mst_ref entity)
 struct mst_str mst_share_labelled_user(const struct mst_engine *engine, uint32_t pod)
 {
     const mst_sym ns = engine->cluster.pods.v[pod].ns;
-    const mst_sym user = engine->share ? mst_share_pod(engine->share, pod)->user_name : ns;
+    const mst_sym user = engine->share ? engine->cluster.pods.v[pod].user : ns;
     return mst_sym_str(engine->syms, user == ns ? MST_SYM_EMPTY : user);
 }
 
@@ -245,7 +246,10 @@ struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst
             mst_arena_str(arena, mst_sym_str(engine->syms, l->counters.v[stop.counter].name));
     if (stop.kind == MST_STOP_RESERVED)
         out.holder = mst_room_holder_text(s, stop.team, arena);
-    find_borrowers(s, job, &stop, arena, &out);
+    if (stop.kind == MST_STOP_USER)
+        out.user = mst_arena_str(arena, mst_sym_str(engine->syms, job->limited_user));
+    else
+        find_borrowers(s, job, &stop, arena, &out);
     return out;
 }
 

@@ -25,7 +25,7 @@ struct mst_share_resource {
 /* Descendants included. */
 struct mst_share_amounts {
     int64_t usage, terminating, demand, guarantee, unlent, share, borrowed;
-    int64_t limit;                      /* MST_TEAM_UNLIMITED: none */
+    int64_t limit, user_limit;          /* MST_TEAM_UNLIMITED: none */
     double usage_seconds, held_seconds; /* Only mst_share_read_meters sets them. */
 };
 
@@ -96,6 +96,7 @@ typedef enum {
     MST_STOP_GUARANTEE, /* it is non-preemptible; `used` and `bound` are of such pods */
     MST_STOP_RESERVED,  /* `kept` is reserved for `holder` */
     MST_STOP_JOBS,      /* maxRunningJobs; the amounts are jobs, and `resource` is absent */
+    MST_STOP_USER,      /* userLimit; `used` is the usage of the job's user */
 } mst_stop_kind;
 
 struct mst_share_borrower {
@@ -118,6 +119,7 @@ struct mst_share_verdict {
     struct mst_str resource;
     int64_t requested, used, kept, bound;
     struct mst_str holder; /* "ns/name" */
+    struct mst_str user;   /* of MST_STOP_USER */
 
     /*
      * The other leaves that borrow `borrowed_resource`, most first: below `queue` if it is stopped.

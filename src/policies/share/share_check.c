@@ -201,4 +201,5 @@ void mst_share_check(struct mst_engine *engine)
     }
     mst_assert(!rostered && !sums.listed);
     mst_users_check(s);
+    mst_user_usage_check(s);
 }

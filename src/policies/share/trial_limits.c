@@ -105,6 +105,11 @@ static bool admit(void *ctx, uint32_t pod, struct mst_str *why)
     if (stop.kind == MST_STOP_NONE && pod != MST_ROW_NONE && needs_own_slot(s, pod))
         stop = mst_cap_stop_beside(s, &s->jobs.v[s->trial.slot],
                                    mst_job_id(&s->engine->cluster, pod), s->trial.tasks - !adds);
+    if (stop.kind == MST_STOP_USER && pod != MST_ROW_NONE &&
+        mst_pod_is_task(&s->engine->cluster, pod)) {
+        stop.used += stop.requested - own[stop.counter]; /* The tasks that are placed do start. */
+        stop.requested = own[stop.counter];
+    }
     if (stop.kind != MST_STOP_NONE && why)
         *why = mst_stop_text(s, s->trial.slot, &stop, &s->engine->arena);
     if (stop.kind != MST_STOP_NONE || !adds || !is_deferred(s, sum, own))

@@ -17,6 +17,7 @@
 #define MST_SHARE_USERS_H
 
 #include "cluster/members.h"
+#include "config/queue_args.h"
 #include "queue/turn.h"
 #include "share/ledger.h"
 #include "share/time_sums.h"
@@ -56,7 +57,6 @@ struct mst_team_users {
 };
 
 struct mst_users {
-    mst_sym key;                    /* of the label */
     struct mst_map by_name;         /* by leaf and name */
     struct mst_group_log changed;   /* the leaves to settle */
     struct mst_group_log reordered; /* the leaves of which the backlog has not been told */
@@ -64,12 +64,12 @@ struct mst_users {
     uint32_t contested_teams;
 };
 
-/* Returns the pod's label with this key, or else its namespace. */
-static inline mst_sym mst_user_of(mst_sym key, const struct mst_meta *pod)
-{
-    const mst_sym label = mst_labels_get(pod->labels, key);
-    return label == MST_SYM_NONE || label == MST_SYM_EMPTY ? pod->namespace_ : label;
-}
+/*
+ * Returns the user in muster's label or a launcher's key, or else the pod's namespace. If the site
+ * has chosen a label, only that one is read.
+ */
+mst_sym mst_user_of(struct mst_syms *syms, const struct mst_queue_args *args,
+                    const struct mst_meta *pod);
 
 /* Frees all users. Pods, jobs and the queue must forget theirs. */
 void mst_users_clear(struct mst_share *s);

@@ -8,9 +8,9 @@
 
 #define MST_REASON_PARTIAL_START "PartialStart"
 
-/* Returns whether the pod has accelerators, and its job has not said whether it is a gang. */
-bool mst_pod_is_undeclared(struct mst_engine *engine, uint32_t pod);
-/* Returns the warning if such a pod waits while another has a node. It takes O(the job's pods). */
+/* Returns when a job is next checked for a partial start, or INT64_MAX. */
+int64_t mst_markers_deadline(const struct mst_engine *engine, int64_t now_ns);
+/* Returns the warning if the pod waits while another of its job has a node. O(the job's pods). */
 struct mst_str mst_partial_start(struct mst_engine *engine, uint32_t pod, struct mst_arena *arena);
 
 #endif

@@ -9,6 +9,7 @@
 #include "cluster/awaited.h"
 #include "cluster/budgets.h"
 #include "cluster/cluster_internal.h"
+#include "cluster/job_queue.h"
 #include "cluster/movable.h"
 #include "cluster/preemptors.h"
 #include "cluster/topology.h"
@@ -215,6 +216,10 @@ static void take_properties(struct mst_cluster *cluster, uint32_t row, const str
         p->run = mst_pod_run(cluster->syms, &pod->meta);
     p->start_time = pod->status.start_time;
     mst_runtime_update(&p->runtime, pod);
+    p->job_id = 0;
+    MST_EACH_ITEM (owner, pod->meta.owners) /* Spark's executors use their driver's slot. */
+        if (owner->controller.value && mst_str_eq(owner->kind, MST_STR("Pod")))
+            p->job_id = mst_job_id_named(p->ns, owner->uid.n ? owner->uid : owner->name);
     p->status_nominated = pod->status.nominated_node_name;
     mst_text_set(&p->gates, joined_gates(cluster, &pod->spec.scheduling_gates));
     mst_cond_set(&p->scheduled, &pod->status.conditions, "PodScheduled");

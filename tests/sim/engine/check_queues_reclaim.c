@@ -63,7 +63,7 @@ static bool exceeds_guarantee(const struct sim_world *w, int pod, int queue, int
         bool exceeds = false;
         for (int r = 0; r < SIM_RESOURCES; r++)
             exceeds |= w->queues.shared >> r & 1 && (own.n[r] || !guaranteed) &&
-                       request.n[r] > w->queues.v[queue].guarantee.n[r];
+                       request.n[r] > sim_own_guarantee(&w->queues, queue, r);
         all &= exceeds;
     }
     return all;

@@ -49,6 +49,7 @@ static void draw_cap(struct sim_queues *all, struct sim_queue *q)
 {
     q->capped = all->has_caps && mst_rng_below(&all->cap_rng, 2);
     q->max_running_jobs = (int)mst_rng_below(&all->cap_rng, 5);
+    q->user_pods = all->has_user_limits ? (int)mst_rng_below(&all->user_rng, 5) : 0;
 }
 
 static void draw_queue(struct sim_world *w, int i)
@@ -145,6 +146,8 @@ static void print_queue(struct sim_world *w, int i, struct mst_buf *out)
         mst_buf_printf(out, ", priority: %d", q->priority);
     if (q->capped)
         mst_buf_printf(out, ", maxRunningJobs: %d", q->max_running_jobs);
+    if (q->user_pods)
+        mst_buf_printf(out, ", userLimit: {pods: %d}", q->user_pods);
     if (q->max_runtime_s)
         mst_buf_printf(out, ", maxRuntime: %ds", q->max_runtime_s);
     if (q->min_runtime_s != SIM_NONE)
@@ -378,6 +381,8 @@ static void begin(struct sim *s)
         all->contested |= 1u << SIM_CARDS;
     mst_rng_init(&all->cap_rng, mst_hash_mix(s->o.seed, mst_hash("caps", strlen("caps"))));
     all->has_caps = mst_rng_below(&all->cap_rng, 100) < CAPS_PERCENT;
+    mst_rng_init(&all->user_rng, mst_hash_mix(s->o.seed, mst_hash("users", strlen("users"))));
+    all->has_user_limits = all->has_caps && mst_rng_below(&all->user_rng, 2);
     for (int i = 0; i < SIM_CLUSTER; i++)
         draw_queue(w, i);
     if (sim_chance(w, 70))

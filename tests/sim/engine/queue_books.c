@@ -355,9 +355,35 @@ static int jobs_beside(const struct sim *s, const struct sim_plan *plan, int pod
     return count;
 }
 
+/* Returns the most pods that may count against the user of the pod's job, beside the pod. */
+static int pods_of_user(const struct sim *s, const struct sim_plan *plan, int pod, int queue)
+{
+    const struct sim_world *w = &s->world;
+    unsigned users = 0;
+    int count = 0;
+    for (int i = 0; i < SIM_PODS; i++)
+        if (w->pods[i].live && (i == pod || sim_together(w, i, pod)))
+            users |= 1u << w->pods[i].extras.user;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        if (i != pod && p->live && p->charge.maybe >> queue & 1 && users >> p->extras.user & 1)
+            count += plan->at[i] != SIM_NONE || sim_node_of(s, i) != SIM_NONE ||
+                     sim_together(w, i, pod) || may_hold(s, plan, i, pod);
+    }
+    for (int group = 0; group < SIM_GROUPS; group++)
+        count += sim_placeholders_max(s, group);
+    SIM_EACH_HOLD (h, &s->holds)
+        count += (int)MST_MAX(h->amounts.n[SIM_POD_COUNT], (int64_t)1);
+    return count;
+}
+
 bool sim_caps_admit(const struct sim *s, const struct sim_plan *plan, int pod)
 {
     const struct sim_queue *v = s->world.queues.v;
+    for (int q = 0; q < SIM_CLUSTER; q++)
+        if (v[q].user_pods && s->world.pods[pod].charge.maybe >> q & 1 &&
+            pods_of_user(s, plan, pod, q) >= v[q].user_pods)
+            return false;
     for (int q = 0; q < SIM_CLUSTER; q++)
         if (v[q].capped && s->world.pods[pod].charge.maybe >> q & 1 &&
             jobs_beside(s, plan, pod, q) >= v[q].max_running_jobs)

@@ -66,7 +66,9 @@ int64_t sim_unlent_below(const struct sim_queues *all, const struct sim_books *b
 /* At most: the room that waiting jobs have reserved under each limit. */
 void sim_book_reserved(const struct sim *s, const struct sim_plan *plan, int pod,
                        struct sim_range *by_queue);
-/* Returns whether no maxRunningJobs can stop the waiting pod beside the plan. */
+/* An only child has its parent's guarantee too. */
+int64_t sim_own_guarantee(const struct sim_queues *all, int leaf, int r);
+/* Returns whether no maxRunningJobs or userLimit can stop the waiting pod beside the plan. */
 bool sim_caps_admit(const struct sim *s, const struct sim_plan *plan, int pod);
 /* Whether the queues certainly let a waiting pod start beside the plan. True if they are off. */
 bool sim_queues_admit(const struct sim *s, const struct sim_plan *plan, int pod);

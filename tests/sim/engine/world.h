@@ -254,6 +254,7 @@ struct sim_queue {
     int max_runtime_s; /* Only turns.c sets it; 0: there is none. */
     bool capped;
     int max_running_jobs;
+    int user_pods; /* its own userLimit of pods, or 0 */
     enum sim_access access;
     struct sim_amounts guarantee, unlent, limit;
     /* In force. */
@@ -278,6 +279,8 @@ struct sim_queues {
     int64_t since_ns;
     struct mst_rng cap_rng; /* Caps have their own, so that they shift no other draw. */
     bool has_caps;
+    struct mst_rng user_rng; /* likewise for userLimit */
+    bool has_user_limits;
     /* The ConfigMap. */
     struct sim_queue declared[SIM_CLUSTER];
     const char *fault; /* lines that make it invalid, or NULL */

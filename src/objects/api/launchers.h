@@ -1,0 +1,30 @@
+/*
+ * launchers.h - what the pods of launchers, such as JupyterHub and SkyPilot, say about themselves.
+ */
+#ifndef MST_LAUNCHERS_H
+#define MST_LAUNCHERS_H
+
+#include "api/api.h"
+
+#define MST_ANN_METAFLOW_USER "metaflow/user" /* Snapshots and recordings keep it. */
+
+struct mst_launcher {
+    const char *user_label, *user_annotation; /* One of them is NULL. */
+    /* The rest is NULL unless the launcher's jobs are several pods without an owner. */
+    const char *job_label;
+    const char *job_kind; /* in the commands, as in "skypilot/NAME" */
+    const char *gang_advice;
+};
+
+/* Returns the user that a launcher has recorded on the pod, or an empty span. */
+struct mst_str mst_launched_by(const struct mst_syms *syms, const struct mst_meta *pod);
+
+struct mst_launched_job {
+    const struct mst_launcher *launcher; /* NULL: the pod has an owner, or no such label */
+    struct mst_str name;
+};
+/* Returns the job that a launcher's label puts the pod in. */
+struct mst_launched_job mst_launched_job_of(const struct mst_syms *syms,
+                                            const struct mst_meta *pod);
+
+#endif
