@@ -139,7 +139,7 @@ static void on_relabel(void *ctx)
 }
 
 static void on_native(void *ctx, mst_sym ns, struct mst_str group, struct mst_str required,
-                      struct mst_str preferred)
+                      struct mst_str preferred, bool implied)
 {
     struct mst_engine *engine = ctx;
     struct mst_cluster *c = &engine->cluster;
@@ -147,7 +147,8 @@ static void on_native(void *ctx, mst_sym ns, struct mst_str group, struct mst_st
     if (row == MST_ROW_NONE ||
         !mst_cluster_group_lend(c, row,
                                 required.n ? mst_sym_of(engine->syms, required) : MST_SYM_NONE,
-                                preferred.n ? mst_sym_of(engine->syms, preferred) : MST_SYM_NONE) ||
+                                preferred.n ? mst_sym_of(engine->syms, preferred) : MST_SYM_NONE,
+                                implied) ||
         !c->groups.v[row].known)
         return;
     mst_backlog_invalidate(engine, row);

@@ -96,9 +96,11 @@ void mst_engine_node_set(struct mst_engine *engine, const struct mst_object *obj
 {
     struct mst_node labelled = object->u.node;
     const struct mst_node *node = &labelled;
-    if (engine->adapters)
+    if (engine->adapters) {
         labelled.meta.labels = mst_adapters_node_labels(engine->adapters, node->meta.name,
                                                         node->meta.labels, &engine->arena);
+        mst_adapters_node_zone(engine->adapters, mst_sym_of(engine->syms, node->meta.name), node);
+    }
     labelled.meta.labels =
         mst_labels_with_model(&engine->cluster, mst_sym_of(engine->syms, node->meta.name),
                               node->meta.labels, &engine->arena);
@@ -144,6 +146,8 @@ void mst_engine_node_removed(struct mst_engine *engine, const struct mst_object 
     MST_CALL_HOOKS(node_removed, engine, row);
     members_changed(engine, row, true);
     mst_cluster_node_remove(&engine->cluster, sym);
+    if (engine->adapters)
+        mst_adapters_node_zone(engine->adapters, sym, NULL);
     mst_devices_node_changed(engine->cluster.devices, sym);
 }
 

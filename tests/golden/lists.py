@@ -257,8 +257,9 @@ def check_kinds(source: dict[str, str]) -> None:
         return {kind for word in re.findall(r"\w+", macros[macro])
                 for kind in (named(word) if word in macros else [word])}
 
+    launched = {kind.lower() for kind in re.findall(r'job_kind = "(\w+)"', source["objects/api/launchers.c"])}
     compare("MST_KUBEFLOW_KINDS", named("MST_KUBEFLOW_KINDS"), kubeflow)
-    compare("MST_BATCH_KINDS", named("MST_BATCH_KINDS"), kinds - OTHER_KINDS)
+    compare("MST_BATCH_KINDS", named("MST_BATCH_KINDS"), kinds - OTHER_KINDS | launched)
 
 
 def main() -> int:

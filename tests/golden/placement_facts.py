@@ -36,6 +36,11 @@ class SmallGangs(Case):
         for levels, count in ([], 3), ([ZONE], 3), ([HOST, ZONE], 1):
             assert len(set(Run(used(7, 6, 3), job("g", 4, gpus=1), compactLevels=levels).nodes["g"])) == count
 
+    def test_the_required_domain_is_one_with_such_a_node(self):
+        zones = [node(f"n{i}", labels={ZONE: "ab"[i // 2]}) for i in range(4)]
+        gang = job("g", 4, gpus=1, notes={"scheduling.muster/topology-key": ZONE})
+        assert len(set(Run(zones, used(6, 6)[2:], gang).nodes["g"])) == 1
+
     def test_an_idle_rack_stays_whole(self):
         racks = [node(f"n{i}", labels={"nvidia.com/gpu.clique": f"r{i // 2}"}) for i in range(4)]
         assert set(Run(racks, pod("busy", nodeName="n3"), job("g", 4, gpus=1)).nodes["g"]) == {"n2"}
@@ -49,6 +54,11 @@ class Batch(Case):
 
     def test_tasks_leave_whole_nodes_free(self):
         self.expect(Run(*self.cluster, self.tasks(), job("solver", 2, at=600, gpus=0, cpu=60)), solver=[600])
+
+    def test_tasks_strand_no_gpus(self):
+        tasks = [pod(f"t-{i}", 0, 4, at=3) for i in range(14)]
+        self.expect(Run(nodes(4), job("old", 4, cpu=8, run=100), tasks, job("g", 4, cpu=16, at=2)), g=[100])
+        self.expect(Run(nodes(4), tasks, job("g", 4, cpu=16, at=9)), g=[9])
 
     def test_a_modest_job_leaves_the_large_node_free(self):
         sizes = [with_amounts(node(name), {"memory": size}) for name, size in (("a", "1Ti"), ("b", "192Gi"))]
@@ -111,6 +121,15 @@ class Efa(Case):
     def test_not_without_zones_or_evidence(self):
         gang = with_amounts(job("j", 2), {EFA: 4})
         assert self.start(gang, key="other") == self.start(gang, gangEvidence=False) == [0]
+        assert self.start([gang, node("system", gpus=0, labels={ZONE: "c"})], key="other") == [0]
+
+    def test_not_with_a_minimum_of_one_or_members_in_two_zones(self):
+        group = make("PodGroup", "g", "scheduling.k8s.io/v1beta1", spec={"schedulingPolicy": {"gang": {"minCount": 1}}})
+        native = [with_amounts(pod(f"j-{i}", schedulingGroup={"podGroupName": "g"}), {EFA: 1}) for i in range(2)]
+        assert self.start([group, *native]) == [0]
+        spread = [with_amounts(p, {EFA: 1}) for p in members("j", 3)]
+        spread[0]["spec"]["nodeName"], spread[1]["spec"]["nodeName"] = "a1", "b0"
+        assert self.start(spread) == [HOUR]
 
 
 class Purchases(Case):
@@ -127,10 +146,14 @@ class Purchases(Case):
                 assert [self.asking(run, at) for at in (60, HOUR, 3 * HOUR)] == [4, 4, 3]
             assert self.asking(Run(node("system", gpus=0), sweep, teams=[queue], clusterGrows="Never"), 60) == 20
 
-    def test_the_next_pod_asks_when_one_leaves_or_gets_no_node(self):
-        first, other = pod("t/a", 4, delete=60), pod("t/c", 2, at=2)
-        run = Run(node("system", delete=HOUR, gpus=0), first, pod("t/b", 4, at=1), other, teams=[team("t", limit=4)])
-        assert [self.asking(run, at) for at in (30, 90, 1200)] == [1, 1, 2]
+    def test_the_next_pod_asks_when_one_leaves(self):
+        pods = pod("t/a", 4, delete=60), pod("t/b", 4, at=1)
+        run = Run(node("system", delete=HOUR, gpus=0), *pods, teams=[team("t", limit=4)])
+        assert [self.asking(run, at) for at in (30, 90)] == [1, 1]
+
+    def test_a_pod_hides_no_other_kind_of_job(self):
+        others = pod("t/high", 4, at=1, rank="high"), pod("t/small", 1, at=1), job("t/gang", 2, gpus=2, at=1)
+        assert self.asking(Run(node("system", gpus=0), pod("t/a", 4), *others, teams=[team("t", limit=4)]), 9) == 5
 
 
 if __name__ == "__main__":

@@ -58,6 +58,10 @@ class Limits(Case):
         self.expect(run, g=[60])
         assert len(run.nodes["g"]) == 2
 
+    def test_the_workers_name_the_user(self):
+        gangs = [[members(f"t/{name}", 2, gpus=0)[0], by("a", members(f"t/{name}", 2)[1])] for name in "xy"]
+        self.expect(Run(nodes(4), *gangs, teams=[limited(8)]), x=[0], y=[])
+
     def test_a_stopped_job_evicts_and_reserves_nothing(self):
         own = by("a", [pod("t/low", deadline=HOUR), pod("t/high", at=9, rank="high")])
         for teams in [limited(8)], [limited(8, limit=12)]:

@@ -37,7 +37,7 @@ struct mst_gang_member {
     uint32_t id;
     int32_t priority;
     mst_sym priority_class;
-    mst_sym scheduler;
+    mst_sym scheduler, node;
     mst_sym shared_device; /* a resource that only Koordinator can assign, or MST_SYM_NONE */
     uint64_t owner;        /* see mst_pod_run */
     bool never_preempts, gated, deleting, bound, lost, succeeded;

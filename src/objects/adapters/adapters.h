@@ -138,7 +138,7 @@ struct mst_adapter_sink {
     void (*relabel)(void *ctx); /* mst_adapters_node_labels has changed; may be NULL */
     /* The topology that the pods or the Job of a native PodGroup ask for; may be NULL. */
     void (*native)(void *ctx, mst_sym ns, struct mst_str group, struct mst_str required,
-                   struct mst_str preferred);
+                   struct mst_str preferred, bool implied);
 };
 
 struct mst_late_members;
@@ -189,6 +189,8 @@ struct mst_str mst_adapters_past_root_of(struct mst_adapters *a, const struct ms
 /* Takes foreign kinds, PriorityClasses, the internal kinds and succeeded pods; ignores the rest. */
 void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object, bool exists);
 
+/* Notes the zone of a node with EFA. `node` is NULL if it is gone. */
+void mst_adapters_node_zone(struct mst_adapters *a, mst_sym name, const struct mst_node *node);
 /* A node's labels, with one for each tier of its HyperNodes. They are replaced if present. */
 mst_labels mst_adapters_node_labels(struct mst_adapters *a, struct mst_str node, mst_labels labels,
                                     struct mst_arena *arena);

@@ -35,13 +35,19 @@ static bool is_zone(const struct mst_syms *syms, mst_sym key)
     return mst_str_is(mst_sym_str(syms, key), MST_LABEL_ZONE);
 }
 
+static bool has_efa(const struct mst_syms *syms, mst_resources resources)
+{
+    MST_EACH_ITEM (r, resources)
+        if (mst_str_eq(mst_sym_str(syms, r->name), MST_STR(MST_RESOURCE_EFA)))
+            return r->quantity.nano > 0;
+    return false;
+}
+
 bool mst_pod_needs_zone(const struct mst_syms *syms, const struct mst_pod *pod)
 {
     bool needs = false;
     MST_EACH_ITEM (container, pod->spec.containers)
-        MST_EACH_ITEM (r, container->resources.requests)
-            needs |= mst_str_eq(mst_sym_str(syms, r->name), MST_STR(MST_RESOURCE_EFA)) &&
-                     r->quantity.nano > 0;
+        needs |= has_efa(syms, container->resources.requests);
     if (!needs)
         return false;
     MST_EACH_ITEM (spread, pod->spec.spread)
@@ -55,12 +61,38 @@ bool mst_pod_needs_zone(const struct mst_syms *syms, const struct mst_pod *pod)
 struct mst_str mst_gang_implied_key(const struct mst_adapters *a,
                                     const struct mst_foreign_gang *gang)
 {
-    if (!a->has_zones || a->o.no_topology || a->o.ignores_evidence)
+    if (a->efa_unzoned || a->o.no_topology || a->o.ignores_evidence)
         return MST_STR_NONE;
-    MST_EACH_ITEM (m, gang->members)
-        if ((*m)->needs_zone)
-            return MST_STR(MST_LABEL_ZONE);
-    return MST_STR_NONE;
+    uint64_t first = MST_SYM_NONE, zone;
+    bool needs = false;
+    MST_EACH_ITEM (m, gang->members) {
+        needs |= (*m)->needs_zone;
+        if (!(*m)->needs_zone || (*m)->deleting || (*m)->succeeded ||
+            !mst_map_get(&a->efa_zones, MST_KEY((*m)->node), &zone))
+            continue;
+        if (first != MST_SYM_NONE && zone != first) /* The gang runs across zones already. */
+            return MST_STR_NONE;
+        first = zone;
+    }
+    return needs ? MST_STR(MST_LABEL_ZONE) : MST_STR_NONE;
+}
+
+void mst_adapters_node_zone(struct mst_adapters *a, mst_sym name, const struct mst_node *node)
+{
+    uint64_t old = MST_SYM_NONE;
+    const bool had = mst_map_get(&a->efa_zones, MST_KEY(name), &old);
+    const bool has = node && has_efa(a->o.syms, node->allocatable);
+    const mst_sym zone =
+        has ? value_of(a->o.syms, node->meta.labels, MST_LABEL_ZONE) : MST_SYM_NONE;
+    if (has == had && zone == old)
+        return;
+    a->efa_unzoned -= had && old == MST_SYM_NONE;
+    a->efa_unzoned += has && zone == MST_SYM_NONE;
+    if (has)
+        mst_map_set(&a->efa_zones, MST_KEY(name), zone);
+    else
+        mst_map_delete(&a->efa_zones, MST_KEY(name));
+    mst_gangs_touch_all(a);
 }
 
 void mst_member_read_accelerators(const struct mst_syms *syms, const struct mst_pod *pod,
@@ -85,10 +117,6 @@ void mst_member_read_accelerators(const struct mst_syms *syms, const struct mst_
 
 void mst_confine_see_node(struct mst_adapters *a, mst_labels labels)
 {
-    if (!a->has_zones && value_of(a->o.syms, labels, MST_LABEL_ZONE) != MST_SYM_NONE) {
-        a->has_zones = true;
-        mst_gangs_touch_all(a);
-    }
     if (a->slices_unnamed || value_of(a->o.syms, labels, MST_LABEL_TPU_TOPOLOGY) == MST_SYM_NONE ||
         value_of(a->o.syms, labels, MST_LABEL_NODE_POOL) != MST_SYM_NONE)
         return;

@@ -264,6 +264,7 @@ static void take_state(struct mst_adapters *a, struct mst_gang_member *m, const 
             mst_gang_touch(a, m->refs[i].gang);
     m->gated = gated;
     m->bound = bound;
+    m->node = pod->spec.node_name;
     m->running = running;
     m->awaits_name =
         failure.n && memmem(failure.p, failure.n, MST_HOLD_FOR_NAME, strlen(MST_HOLD_FOR_NAME));

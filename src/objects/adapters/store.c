@@ -54,6 +54,7 @@ void mst_adapters_free(struct mst_adapters *a)
     mst_vec_done(&a->dirty);
     mst_map_done(&a->succeeded);
     mst_map_done(&a->failed);
+    mst_map_done(&a->efa_zones);
     mst_map_done(&a->gangs);
     mst_map_done(&a->timed);
     mst_map_done(&a->unreported);

@@ -140,7 +140,8 @@ struct mst_adapters {
     struct mst_map serving;    /* It has the UIDs of the RayClusters that no RayJob owns. */
     struct mst_map undeclared; /* It has the records of undeclared.h. */
     bool requires_admission;   /* see admission.h */
-    bool has_zones;            /* Some node has had the label of a zone. */
+    struct mst_map efa_zones;  /* The zone of each node with EFA, by the symbol of its name. */
+    uint32_t efa_unzoned;      /* This many of them have none. */
     bool slices_unnamed;       /* A TPU node had no node pool, so the cluster is not GKE. */
     bool leading;              /* reports are being taken */
     struct mst_buf key;

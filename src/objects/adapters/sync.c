@@ -340,10 +340,12 @@ static void lend_topology(struct mst_adapters *a, const struct mst_foreign_gang 
     if (l.newest && l.newest->refs[l.newest->ref_count - 1].gang->owner)
         mst_owner_annotations(l.newest->refs[l.newest->ref_count - 1].gang, &l);
     struct mst_str key = l.newest ? mst_layout_annotation(&l, MST_ANN_TOPOLOGY_KEY) : MST_STR_NONE;
-    if (l.newest && !key.p)
+    const bool implied = l.newest && !key.p;
+    if (implied)
         key = mst_gang_implied_key(a, gang);
     a->o.sink.native(a->o.sink.ctx, gang->ns, gang->name, key,
-                     l.newest ? mst_layout_annotation(&l, TOPOLOGY_PREFERRED) : MST_STR_NONE);
+                     l.newest ? mst_layout_annotation(&l, TOPOLOGY_PREFERRED) : MST_STR_NONE,
+                     implied && key.p);
     mst_arena_reset(&a->scratch);
 }
 

@@ -336,26 +336,35 @@ static uint64_t measure_options(struct mst_share *s, uint32_t slot, struct mst_s
     return pools->key + mst_hash(pools->amounts, n * pools->options.n * sizeof(*job->next));
 }
 
+/* A job's pods may differ in their users, as when only the workers have the label. */
+static bool names_user_before(const struct mst_share *s, uint32_t a, uint32_t b)
+{
+    const struct mst_pod_row *pods = s->engine->cluster.pods.v;
+    if (mst_user_limit_concerns(s, a) != mst_user_limit_concerns(s, b))
+        return mst_user_limit_concerns(s, a);
+    return mst_str_cmp(pods[a].name, pods[b].name) < 0;
+}
+
 /* The job keeps the view of `old`, which may be NULL. */
 static void read_pending(struct mst_share *s, uint32_t slot, struct mst_share_job *job,
                          const struct mst_job_pools *old)
 {
-    const struct mst_pod_row *first = NULL; /* by name, in case the pods differ in their users */
+    uint32_t first = MST_ROW_NONE;
     uint64_t pods = 0, sizes = 0;
     MST_EACH_JOB_POD (pod, s, slot) {
         if (!mst_charge_is_pending(s->ledger.charges.v[pod].state))
             continue;
         pods += mst_hash_mix(1, add_pending(s, pod, job));
         const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
-        if (p->user_limited && (!first || mst_str_cmp(p->name, first->name) < 0))
-            first = p;
+        if (p->user_limited && (first == MST_ROW_NONE || names_user_before(s, pod, first)))
+            first = pod;
         if (!p->gates.p)
             sizes += mst_hash(mst_ledger_amounts(&s->ledger, pod),
                               s->ledger.counters.n * sizeof(int64_t));
     }
-    if (first) {
-        job->limited_user = first->user;
-        pods = mst_hash_mix(pods, first->user);
+    if (first != MST_ROW_NONE) {
+        job->limited_user = s->engine->cluster.pods.v[first].user;
+        pods = mst_hash_mix(pods, job->limited_user);
     }
     if (s->pools.on)
         mst_options_find(s, slot, job);

@@ -4,8 +4,9 @@
  * A buyer has the slot of its gang, or the slot that its pod would have without a group.
  *
  * Invariants: a buyer that has asked for nodes is not deferred again in the same wait, because they
- *             may be on their way. It counts for MST_NODES_DUE_NS, in case they never come. After
- *             that, a pod still counts against equal pods, for which no nodes would come either.
+ *             may be on their way. A gang counts for MST_NODES_DUE_NS, in case they never come.
+ *             A pod counts only against equal pods, and for its whole wait: if no nodes come for
+ *             it, none would come for them. So no sweep hides another job from the autoscaler.
  */
 #include "share/purchases.h"
 
@@ -19,9 +20,11 @@ struct buyer {
 };
 
 struct mst_purchases {
-    MST_VEC(struct buyer) buyers;          /* They are indexed by slot. */
-    struct mst_group_log asking, deferred; /* Both may have slots that no longer belong there. */
-    struct mst_str text;                   /* It says why the attempt at hand is deferred. */
+    MST_VEC(struct buyer) buyers; /* They are indexed by slot. */
+    /* These may have slots that no longer belong there. */
+    struct mst_group_log asking_gangs, asking_pods, deferred;
+    struct mst_map kinds; /* The number of asking_pods of each kind. */
+    struct mst_str text;  /* It says why the attempt at hand is deferred. */
     int64_t review_ns;
 };
 
@@ -65,7 +68,8 @@ static uint64_t kind_of(const struct mst_share *s, uint32_t slot)
     if (is_gang(slot))
         return slot;
     const struct mst_pod_row *p = &s->engine->cluster.pods.v[slot / 2];
-    const uint32_t parts[] = { p->class_id, p->team, p->user };
+    const uint32_t parts[] = { p->class_id, p->team, (uint32_t)p->priority,
+                               p->user_limited ? p->user : 0 };
     return mst_hash(parts, sizeof(parts));
 }
 
@@ -85,25 +89,53 @@ static void prune(const struct mst_engine *engine, struct mst_group_log *log, bo
     mst_vec_done(&kept);
 }
 
+static uint64_t asking_equals(const struct mst_engine *engine, uint32_t slot)
+{
+    const uint64_t kind = kind_of(engine->share, slot);
+    uint64_t count;
+    return mst_map_get(&engine->purchases->kinds, MST_KEY(kind), &count) ? count : 0;
+}
+
+static void count_kind(const struct mst_engine *engine, uint32_t slot)
+{
+    const uint64_t kind = kind_of(engine->share, slot);
+    mst_map_set(&engine->purchases->kinds, MST_KEY(kind), asking_equals(engine, slot) + 1);
+}
+
+static void prune_pods(const struct mst_engine *engine)
+{
+    struct mst_purchases *p = engine->purchases;
+    prune(engine, &p->asking_pods, true);
+    mst_map_clear(&p->kinds);
+    MST_EACH_ITEM (slot, p->asking_pods.rows)
+        count_kind(engine, *slot);
+}
+
+static int64_t awaited_by_gangs(const struct mst_engine *engine, mst_sym user,
+                                const struct mst_stop *at)
+{
+    const struct mst_share *s = engine->share;
+    int64_t sum = 0;
+    MST_EACH_ITEM (slot, engine->purchases->asking_gangs.rows) {
+        const struct mst_share_job *job = &s->jobs.v[*slot];
+        if (mst_team_within(s->ledger.tree, job->leaf, at->team) &&
+            (at->kind != MST_STOP_USER || job->limited_user == user))
+            sum += job->next[at->counter];
+    }
+    return sum;
+}
+
 /* Returns whether what other buyers await, which it puts in at->kept, leaves too little. */
 static bool exceeds(const struct mst_engine *engine, uint32_t slot, struct mst_stop *at)
 {
     const struct mst_share *s = engine->share;
-    const struct mst_purchases *p = engine->purchases;
-    const mst_sym user = s->jobs.v[job_slot(s, slot)].limited_user;
     at->requested = amount_of(s, slot, at->counter);
     if (!at->requested || at->bound == MST_TEAM_UNLIMITED)
         return false;
     if (engine->cluster.limits && !is_gang(slot)) /* The ledger lacks what this attempt starts. */
         at->used += s->trial.placed[at->counter];
-    MST_EACH_ITEM (other, p->asking.rows) {
-        const struct mst_share_job *job = &s->jobs.v[job_slot(s, *other)];
-        if (!mst_team_within(s->ledger.tree, job->leaf, at->team) ||
-            (at->kind == MST_STOP_USER && job->limited_user != user))
-            continue;
-        if (p->buyers.v[*other].until_ns > engine->now_ns || kind_of(s, *other) == kind_of(s, slot))
-            at->kept += amount_of(s, *other, at->counter);
-    }
+    at->kept = is_gang(slot) ? awaited_by_gangs(engine, s->jobs.v[slot].limited_user, at)
+                             : (int64_t)asking_equals(engine, slot) * at->requested;
     return at->kept && at->used + at->kept + at->requested > at->bound;
 }
 
@@ -141,9 +173,13 @@ static bool is_limited(const struct mst_share *s, uint32_t slot)
 
 static void let_ask(const struct mst_engine *engine, uint32_t slot)
 {
-    engine->purchases->buyers.v[slot].until_ns = engine->now_ns + MST_NODES_DUE_NS;
-    if (is_limited(engine->share, slot))
-        mst_group_log_add(&engine->purchases->asking, slot);
+    struct mst_purchases *p = engine->purchases;
+    p->buyers.v[slot].until_ns = engine->now_ns + MST_NODES_DUE_NS;
+    if (!is_limited(engine->share, slot))
+        return;
+    mst_group_log_add(is_gang(slot) ? &p->asking_gangs : &p->asking_pods, slot);
+    if (!is_gang(slot))
+        count_kind(engine, slot);
 }
 
 static struct mst_str text_of(struct mst_engine *engine, const struct mst_stop *stop)
@@ -177,8 +213,10 @@ static struct mst_str decide(struct mst_engine *engine, uint32_t slot, uint32_t 
         p->buyers.v[slot] = (struct buyer){ .wait = wait };
     if (p->buyers.v[slot].until_ns)
         return MST_STR_NONE;
-    if (is_limited(engine->share, slot))
-        prune(engine, &p->asking, true);
+    if (is_gang(slot))
+        prune(engine, &p->asking_gangs, true);
+    else if (stop_of(engine, slot).kind != MST_STOP_NONE || mst_map_count(&p->kinds) > p->buyers.n)
+        prune_pods(engine);
     const struct mst_stop stop = stop_of(engine, slot);
     if (stop.kind == MST_STOP_NONE) {
         let_ask(engine, slot);
@@ -328,15 +366,15 @@ static void poll(struct mst_engine *engine)
         if (is_gang(slot) && wait_of(s, slot) && wait_of(s, slot) != p->buyers.v[slot].wait)
             mst_group_log_add(&s->requeues, slot);
     }
-    prune(engine, &p->asking, true);
+    prune(engine, &p->asking_gangs, true);
+    prune_pods(engine);
     prune(engine, &p->deferred, false);
     admit_deferred(engine);
     p->review_ns = INT64_MAX;
     if (!p->deferred.rows.n)
         return;
-    MST_EACH_ITEM (slot, p->asking.rows)
-        if (p->buyers.v[*slot].until_ns > engine->now_ns)
-            p->review_ns = MST_MIN(p->review_ns, p->buyers.v[*slot].until_ns);
+    MST_EACH_ITEM (slot, p->asking_gangs.rows)
+        p->review_ns = MST_MIN(p->review_ns, p->buyers.v[*slot].until_ns);
 }
 
 static bool init(struct mst_engine *engine)
@@ -351,7 +389,9 @@ static bool init(struct mst_engine *engine)
 static void done(struct mst_engine *engine)
 {
     mst_vec_done(&engine->purchases->buyers);
-    mst_group_log_done(&engine->purchases->asking);
+    mst_group_log_done(&engine->purchases->asking_gangs);
+    mst_group_log_done(&engine->purchases->asking_pods);
+    mst_map_done(&engine->purchases->kinds);
     mst_group_log_done(&engine->purchases->deferred);
     mst_free(engine->purchases);
 }

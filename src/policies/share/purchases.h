@@ -1,8 +1,8 @@
 /*
  * purchases.h - jobs that wait for nodes count against the limits of their queues.
  *
- * A buyer is a gang, or a pod that starts by itself. A buyer beyond a limit is deferred: autoscalers
- * do not see it, but it is attempted, preempts and reserves as before. So a job that can never
+ * A buyer is a gang, or a pod that starts by itself. A buyer beyond a limit is deferred, so that
+ * autoscalers do not see it. It is still attempted, preempts and reserves. So a job that can never
  * start keeps no other off the present nodes.
  */
 #ifndef MST_PURCHASES_H

@@ -39,11 +39,34 @@ static bool add_pod(const struct mst_share *s, struct mst_map *sums, uint32_t po
     return changed;
 }
 
+/* Returns whether some waiting job may be too large for the pod's user, with the pod or without. */
+static bool is_near_limit(const struct mst_share *s, uint32_t pod)
+{
+    const uint32_t leaf = s->ledger.charges.v[pod].leaf;
+    for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
+        const int64_t most = usage_of(&s->user_usage, leaf, s->pods.v[pod].charged_user, r) +
+                             mst_ledger_amounts(&s->ledger, pod)[r];
+        if (most + s->supplies[r].counted_max > s->ledger.accounts[leaf].of[r].user_limit)
+            return true;
+    }
+    return false;
+}
+
+bool mst_user_limit_concerns(const struct mst_share *s, uint32_t pod)
+{
+    const uint32_t leaf = s->ledger.charges.v[pod].leaf;
+    for (uint32_t r = 0; leaf != MST_TEAM_NONE && r < s->ledger.counters.n; r++)
+        if (mst_ledger_amounts(&s->ledger, pod)[r] &&
+            s->ledger.accounts[leaf].of[r].user_limit != MST_TEAM_UNLIMITED)
+            return true;
+    return false;
+}
+
 void mst_user_usage_add(struct mst_share *s, uint32_t pod, int sign)
 {
     if (!add_pod(s, &s->user_usage, pod, sign))
         return;
-    s->recount = true;
+    s->recount |= is_near_limit(s, pod);
     mst_group_log_add(sign > 0 ? &s->tightened : &s->loosened, s->ledger.charges.v[pod].leaf);
 }
 

@@ -230,8 +230,9 @@ mst_rc mst_framework_init(struct mst_framework *fw, struct mst_cluster *cluster,
     if (config->behaviour.replays_version_2 &&
         mst_framework_slot(fw, "DynamicResources") != MST_ROW_NONE)
         fw->missing |= MST_NEEDS_CLAIMS; /* that release refused pods with claims */
-    fw->view.packs = fw->packing_slot != MST_ROW_NONE && fw->slots[fw->packing_slot].weight &&
-                     !config->behaviour.replays_version_2;
+    if (fw->packing_slot != MST_ROW_NONE && fw->slots[fw->packing_slot].weight &&
+        !config->behaviour.replays_version_2)
+        fw->view.packer = fw->slots[fw->packing_slot].instance;
     find_gang(fw, profile);
     find_placement(fw, profile);
     find_levels(fw);

@@ -86,8 +86,8 @@ struct mst_view {
     struct mst_syms *syms;
     const struct mst_gates *gates;
     struct mst_behaviour behaviour;
-    uint32_t profile; /* index of the scheduler profile */
-    bool packs;       /* The profile scores nodes by packing. Plugins' init cannot read this yet. */
+    uint32_t profile;          /* index of the scheduler profile */
+    struct mst_packer *packer; /* NULL unless the profile scores by packing, and in plugins' init */
 };
 
 struct mst_json_writer;

@@ -301,8 +301,9 @@ static void order_own_domains(const struct run *r, struct mst_domain_candidate *
     };
     const bool narrowest =
         r->placements.key == compact.keys.v[0] && compact.keys.n == r->scope.levels->network_count;
-    const mst_sym_list inner = { compact.keys.v,
-                                 narrowest || r->placements.inner.n ? 0 : compact.keys.n };
+    mst_compact_add_node_level(r->placer, r->t, r->scope.levels, &compact);
+    const uint32_t below = narrowest ? compact.network_tier : compact.keys.n;
+    const mst_sym_list inner = { compact.keys.v, r->placements.inner.n ? 0 : below };
     mst_compact_order(&packing, inner, order, n);
 }
 

@@ -11,6 +11,7 @@
 #include "base/sort.h"
 #include "cluster/fit.h"
 #include "dra/devices.h"
+#include "packing/packer.h"
 #include "plugins/registry.h"
 #include "plugins/vector.h"
 
@@ -30,6 +31,7 @@ struct fit_instance {
 
 struct fit_scoring {
     const struct mst_fit_args *args;
+    const struct mst_packed_class *guest; /* a batch pod without accelerators, or NULL */
     struct mst_resource_inputs inputs;
 };
 
@@ -268,7 +270,12 @@ static void pre_score(const struct mst_view *view, const void *instance_,
     const struct fit_instance *instance = instance_;
     struct fit_scoring *scoring = MST_NEW(arena, struct fit_scoring);
     struct mst_resource_inputs *inputs = &scoring->inputs;
-    scoring->args = view->packs && klass->batch ? &instance->batch_args : &instance->args;
+    scoring->args = &instance->args;
+    if (view->packer && klass->batch) {
+        const struct mst_packed_class *packed = mst_packer_compile(view->packer, klass, arena);
+        scoring->args = &instance->batch_args;
+        scoring->guest = packed && !mst_packed_class_takes(packed) ? packed : NULL;
+    }
     mst_resource_inputs_make(view->nodes, instance->args.resources.v, instance->args.resources.n,
                              klass->score_amounts.v, klass->score_amounts.n, arena, inputs);
     if (klass->extended.n)
@@ -285,9 +292,16 @@ static void score(const struct mst_view *view, const void *instance, void *state
                   uint32_t end, int64_t *raw)
 {
     const struct fit_scoring *scoring = state;
-    (void)instance;
+    const struct fit_instance *fit = instance;
     mst_resource_inputs_refresh(view, &scoring->inputs, begin, end);
     mst_fit_score(view->nodes, scoring->args, &scoring->inputs, begin, end, raw);
+    /* Pods that filled a node's CPUs would strand its accelerators, so they are spread there. */
+    for (uint32_t row = begin; scoring->guest && row < end; row++) {
+        const uint32_t from = row;
+        while (row < end && mst_packer_is_guest(scoring->guest, row))
+            row++;
+        mst_fit_score(view->nodes, &fit->args, &scoring->inputs, from, row, raw);
+    }
 }
 
 static struct mst_str placement_score(const struct mst_view *view, const void *instance_,

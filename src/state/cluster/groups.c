@@ -129,17 +129,20 @@ static void apply_lent(struct mst_group_row *g)
     if (g->owns_required)
         return;
     g->topology_keys.v[0] = g->lent_required;
-    g->topology_keys.n = g->lent_required != MST_SYM_NONE;
+    g->topology_keys.n =
+        g->lent_required != MST_SYM_NONE && (!g->lent_implied || g->declared_min_count > 1);
 }
 
 bool mst_cluster_group_lend(struct mst_cluster *cluster, uint32_t row, mst_sym required,
-                            mst_sym preferred)
+                            mst_sym preferred, bool implied)
 {
     struct mst_group_row *g = &cluster->groups.v[row];
-    if (g->lent_required == required && g->lent_preferred == preferred)
+    if (g->lent_required == required && g->lent_preferred == preferred &&
+        g->lent_implied == implied)
         return false;
     g->lent_required = required;
     g->lent_preferred = preferred;
+    g->lent_implied = implied;
     if (g->known)
         apply_lent(g);
     mst_topology_trim(cluster);

@@ -75,10 +75,11 @@ struct mst_domain_usage mst_domain_usage(const struct mst_nodes *nodes, struct m
 
 /*
  * The annotations of a group's pods or Job, which apply where its object sets nothing. Either may
- * be MST_SYM_NONE. Returns whether they have changed.
+ * be MST_SYM_NONE. An `implied` requirement spares a group with a minimum of one.
+ * Returns whether they have changed.
  */
 bool mst_cluster_group_lend(struct mst_cluster *cluster, uint32_t row, mst_sym required,
-                            mst_sym preferred);
+                            mst_sym preferred, bool implied);
 
 /* The value of MST_ANN_TOPOLOGY_PREFERRED, or MST_SYM_NONE. */
 mst_sym mst_topology_preferred(struct mst_syms *syms, const struct mst_meta *meta);

@@ -247,6 +247,15 @@ bool mst_packed_class_takes(const struct mst_packed_class *k)
     return k->appetite.takes.n || k->claims;
 }
 
+bool mst_packer_is_guest(const struct mst_packed_class *k, uint32_t row)
+{
+    const struct mst_packer *p = k->packer;
+    for (uint32_t i = 0; i < p->accelerators.n && !mst_packed_class_takes(k); i++)
+        if (mst_accelerator_cards(p->cluster, &p->accelerators.v[i], row).total)
+            return true;
+    return false;
+}
+
 /* Returns whether the row costs what the one before it does, as neighbours in a pool often do. */
 static bool follows_twin(const struct mst_nodes *nodes, uint32_t column, uint32_t row)
 {
