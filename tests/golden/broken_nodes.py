@@ -2,7 +2,7 @@
 
 import json
 
-from resume import ask, dump
+from dumps import ask, dump
 from timeline import HOUR, Case, Run, job, main, node, pod
 
 

@@ -13,44 +13,16 @@ from datetime import datetime, timedelta
 from pathlib import Path
 
 from builders import GPU, make, muster
+from dumps import BEGIN, ask, dump, exact, forecast
 from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, team
 
 SEEDS = range(int(os.environ.get("RESUME_SEEDS", "8")))
-BEGIN = datetime.fromisoformat("2026-06-01T00:00:00+00:00")
 RESERVED = "scheduling.muster/Reserved"
-
-
-def dump(run, now):
-    """A heartbeat tells the commands what time it is."""
-    items = [o for o in run.snapshot(now) if o["metadata"]["name"] != "muster-queue-usage"]
-    stamp = f"{BEGIN + timedelta(seconds=now):%FT%TZ}"
-    for o in items:
-        if o["kind"] == "Node":
-            o["status"]["conditions"] = [{"type": "Ready", "status": "True", "lastHeartbeatTime": stamp}]
-    return json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
-
-
-def ask(text, *args):
-    Path("dump.json").write_text(text)
-    return muster(*args, "-f", "dump.json", "--config", "config.yaml")
-
-
-def forecast(text):
-    def seconds(item):
-        start = item.get("expectedStart")
-        return (datetime.fromisoformat(start[:19] + "+00:00") - BEGIN).total_seconds() if start else float("inf")
-
-    items = json.loads(ask(text, "forecast", "-A", "-o", "json"))["items"]
-    return {item["name"].rpartition("/")[2].partition("-")[0]: seconds(item) for item in items}
 
 
 def messages(text):
     found = (c for o in json.loads(text)["items"] for c in o.get("status", {}).get("conditions", []))
     return sorted(c["message"] for c in found if c["type"] == RESERVED and c.get("message"))
-
-
-def exact(seconds):
-    return {"run": seconds, "deadline": seconds, "grace": 0}
 
 
 def unequal_gang(name, size, at, **how):

@@ -54,10 +54,7 @@ static int answer(struct mst_job_view *view)
     if (view->setup->live.confined)
         return answer_from_events(view);
     (void)mst_args_duration(view->args, "until", &options.until_ns); /* `run` has checked it. */
-    struct mst_starts *starts = mst_starts_new(&options);
-    const int code = answer_from_starts(view, starts);
-    mst_starts_free(starts);
-    return code;
+    return answer_from_starts(view, mst_diagnosis_forecast(&view->diagnosis, &options));
 }
 
 static int run_once(const struct mst_args *args)

@@ -26,7 +26,11 @@ static int answer(struct mst_job_view *view)
         return mst_usage_error(view->args->command,
                                "flag --team: there is no team \"%s\"; muster top queues lists them",
                                filter.team);
+    const bool any = view->list.rows.n > 0;
     mst_job_list_filter(&view->list, &filter);
+    if (filter.user && any && !view->list.rows.n && view->setup->live.confined)
+        mst_print_error("muster jobs: you may not read which label names the users here, so only "
+                        "the usual ones count; list the jobs without --user\n");
     if (!has_nodes)
         mst_job_list_read_events(&view->list);
     else if (any_waits(&view->list))
@@ -66,8 +70,8 @@ static const struct mst_flag flags[] = {
       .letter = 'o',
       .arg = "FORMAT",
       .values = "table|wide|json",
-      .help = "output format (default table); wide adds pods, priority, the time of the\n"
-              "start and what it waits for, and cuts no text" },
+      .help = "output format (default table); wide adds pods, priority, the time left,\n"
+              "the nodes, the time of the start and what it waits for, and cuts no text" },
     MST_SETUP_FLAGS,
 };
 
@@ -98,7 +102,7 @@ const struct mst_command mst_command_jobs = {
                 "  muster jobs train -w\n"
                 "  muster jobs -A --team vision\n"
                 "  muster jobs -A --user alice -o json\n"
-                "  muster jobs -f examples/busy-cluster\n",
+                "  muster jobs -f examples/busy-cluster --nodes 4:nvidia.com/gpu=8\n",
     .plugin = true,
     .run = run,
 };

@@ -113,6 +113,10 @@ struct mst_diagnosis {
     struct mst_victim_log *evictions;
     struct mst_what_if *what_if;
     struct mst_starts *starts;
+    struct {
+        MST_VEC(int64_t) at_ns; /* by row; see mst_starts_end_of */
+        uint64_t stamp;
+    } leaving;
     struct mst_sums *sums;
     int64_t trials_work; /* spent on forecasts of remedies */
     mst_marker_findings markers;
@@ -159,6 +163,10 @@ const struct mst_forecast *mst_hold_forecast(struct mst_diagnosis *d, struct mst
 
 /* Returns NULL without the option `forecasts`, or without nodes. The first call loads a copy. */
 struct mst_starts *mst_diagnosis_starts(struct mst_diagnosis *d);
+struct mst_starts_options;
+/* Replaces that forecast by one with these options. */
+struct mst_starts *mst_diagnosis_forecast(struct mst_diagnosis *d,
+                                          const struct mst_starts_options *options);
 /* Returns NULL unless the job waits for a team queue, nodes or a back-off, and has a forecast. */
 const struct mst_start *mst_diagnosis_start(struct mst_diagnosis *d, struct mst_ref entity);
 

@@ -96,6 +96,12 @@ mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *o
 void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, struct mst_arena *arena,
                     struct mst_explanation *e);
 
+/* ---- order.c ---- */
+
+/* O(pods + nodes + the jobs that start earlier). */
+struct mst_wait_outlook mst_outlook_for(struct mst_diagnosis *d, const struct mst_start *start,
+                                        struct mst_arena *arena);
+
 /* ---- sooner.c ---- */
 
 struct mst_proposing mst_proposing_for(struct mst_diagnosis *d, const struct mst_start *start);

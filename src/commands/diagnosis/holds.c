@@ -331,6 +331,7 @@ void mst_diagnosis_done(struct mst_diagnosis *d)
     if (!d->evictions)
         return;
     mst_starts_free(d->starts);
+    mst_vec_done(&d->leaving.at_ns);
     mst_what_if_free(d);
     forget(d);
     mst_victim_log_done(d->evictions);

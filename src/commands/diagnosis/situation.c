@@ -481,26 +481,44 @@ static void apply_with_evidence(struct mst_diagnosis *d, struct mst_ref entity,
         mst_add_evidence(e, failure->text, arena);
 }
 
+/* Every command gets its cause from here. Returns the job's start, or NULL. */
+static const struct mst_start *try_with_forecast(struct mst_diagnosis *d, struct mst_ref entity,
+                                                 bool remedies, struct mst_arena *arena,
+                                                 struct mst_explanation *out)
+{
+    struct mst_run *run = d->options.run;
+    const struct mst_start *start = mst_diagnosis_start(d, entity);
+    if (start) {
+        run->ahead = mst_find_ahead(d, start, arena);
+        run->outlook = mst_outlook_for(d, start, arena);
+    }
+    if (start && remedies)
+        run->proposing = mst_proposing_for(d, start);
+    if (remedies)
+        mst_run_explain(run, entity, arena, out);
+    else
+        mst_run_explain_cause(run, entity, arena, out);
+    run->ahead.n = 0;
+    run->proposing.wanted = false;
+    run->outlook = (struct mst_wait_outlook){ 0 };
+    return start;
+}
+
 void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struct mst_arena *arena,
                            struct mst_explanation *out)
 {
     struct mst_hold *hold = mst_hold_of_entity(d, entity);
     if (hold)
         (void)mst_hold_forecast(d, hold);
-    const struct mst_start *start = mst_diagnosis_start(d, entity);
-    if (start) {
-        d->options.run->ahead = mst_find_ahead(d, start, arena);
-        d->options.run->proposing = mst_proposing_for(d, start);
-    }
-    mst_run_explain(d->options.run, entity, arena, out);
-    d->options.run->ahead.n = 0;
-    d->options.run->proposing.wanted = false;
+    const struct mst_start *start = try_with_forecast(d, entity, true, arena, out);
     /* Attempts on the virtual clock have lost the order in which the cluster's jobs wait. */
     for (uint32_t i = 0; out->team.place.position && i < d->positions.n; i++) {
         const struct mst_ref job = d->positions.v[i].entity;
         if (job.kind == out->team.place.entity.kind && job.row == out->team.place.entity.row)
             out->team.place = d->positions.v[i];
     }
+    if (start && start->place && out->team.place.position)
+        out->team.place.position = start->place;
     apply_with_evidence(d, entity, hold, arena, out);
     mst_note_rules(d, entity, start, arena, out);
     if (start) {
@@ -513,7 +531,7 @@ void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struc
 void mst_diagnosis_explain_cause(struct mst_diagnosis *d, struct mst_ref entity,
                                  struct mst_arena *arena, struct mst_explanation *out)
 {
-    mst_run_explain_cause(d->options.run, entity, arena, out);
+    (void)try_with_forecast(d, entity, false, arena, out);
     out->job = mst_job_of_entity(d->scenario, out->kind, out->ns, out->name);
     apply_with_evidence(d, entity, mst_hold_of_entity(d, entity), arena, out);
 }

@@ -1,6 +1,6 @@
 /*
- * sooner.c - keeps the proposals that bring a job's start much closer, and puts the remedies that
- * its owner can apply first.
+ * sooner.c - keeps the proposals that bring a job's start much closer, and sorts the remedies by
+ * who must act.
  */
 #include "diagnosis/diagnosis_internal.h"
 #include "forecast/remedied.h"
@@ -71,10 +71,10 @@ static bool works_alone(const struct mst_fix *fix)
     return fix->changes.n == 1 && !fix->overtaken;
 }
 
-static bool has_kind(mst_fixes fixes, mst_fix_kind kind)
+static bool has_like(mst_fixes fixes, const struct mst_fix *like)
 {
     MST_EACH_ITEM (fix, fixes)
-        if (fix->kind == kind && works_alone(fix))
+        if (fix->kind == like->kind && fix->of_others <= like->of_others && works_alone(fix))
             return true;
     return false;
 }
@@ -88,30 +88,44 @@ static bool is_repeat(mst_fixes kept, const struct mst_fix *fix)
     return false;
 }
 
-typedef enum { CORRECTION, DECLARATION, OWNERS, SOONER, OTHER, RANKS } rank;
+/* The order among the remedies of one actor. */
+typedef enum { DECLARATION, FORECAST, OTHER, PURCHASE, STEPS } step;
 
-static rank rank_of(const struct mst_explanation *e, const struct mst_fix *fix)
+/* The correction of a mistake has rank 0. */
+static uint32_t rank_of(const struct mst_explanation *e, const struct mst_fix *fix)
 {
-    if (fix->wait_s.set)
-        return fix->kind == MST_FIX_UNCORDON ? SOONER : OWNERS;
     if (fix->kind < MST_FIX_WAIT && mst_str_eq(fix->text, e->fixes.v->text))
-        return CORRECTION;
-    if (!works_alone(fix))
-        return OTHER;
-    if (fix->kind == MST_FIX_RUNTIME)
-        return DECLARATION;
-    return fix->kind == MST_FIX_FREE && e->team.verdict.leaf.n && !fix->intrusive ? OWNERS : OTHER;
+        return 0;
+    step at = OTHER;
+    if (fix->wait_s.set)
+        at = FORECAST;
+    else if (fix->kind == MST_FIX_RUNTIME && works_alone(fix))
+        at = DECLARATION;
+    else if (fix->kind >= MST_FIX_NODES && fix->kind <= MST_FIX_LARGER_NODES)
+        at = PURCHASE;
+    return 1 + mst_fix_actor(fix) * STEPS + at;
+}
+
+static void drop_overtaken(mst_fixes *fixes)
+{
+    uint32_t kept = 0;
+    MST_EACH_ITEM (fix, *fixes)
+        if (!fix->overtaken)
+            fixes->v[kept++] = *fix;
+    fixes->n = kept;
 }
 
 void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
                      struct mst_arena *arena, struct mst_explanation *e)
 {
+    if (start->at_ns != MST_NEVER) /* Otherwise such a remedy still helps in the end. */
+        drop_overtaken(&e->fixes);
     if (!waits_long(d, start) || !e->situation.start.text.n || e->situation.evicts.n)
         return;
     mst_fixes all = { MST_NEW_N(arena, struct mst_fix, e->proposals.n + e->fixes.n), 0 };
     MST_EACH_ITEM (fix, e->proposals) {
-        const bool known = has_kind(all, fix->kind) ||
-                           (fix->kind == MST_FIX_UNCORDON && has_kind(e->fixes, fix->kind));
+        const bool known =
+            has_like(all, fix) || (fix->kind == MST_FIX_UNCORDON && has_like(e->fixes, fix));
         if (!known && !mst_first_only_placed(d, fix).n && try_proposal(d, start, arena, fix))
             all.v[all.n++] = *fix;
     }
@@ -119,7 +133,7 @@ void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
         if (!is_repeat(all, fix))
             all.v[all.n++] = *fix;
     mst_fixes sorted = { MST_NEW_N(arena, struct mst_fix, MST_FIXES_MAX), 0 };
-    for (rank r = CORRECTION; r < RANKS; r++)
+    for (uint32_t r = 0; r <= MST_ACTORS * STEPS; r++)
         MST_EACH_ITEM (fix, all)
             if (rank_of(e, fix) == r && sorted.n < MST_FIXES_MAX)
                 sorted.v[sorted.n++] = *fix;

@@ -6,6 +6,14 @@
 
 #define NO_ESTIMATE "no estimate: "
 
+struct mst_starts *mst_diagnosis_forecast(struct mst_diagnosis *d,
+                                          const struct mst_starts_options *options)
+{
+    mst_starts_free(d->starts);
+    d->starts = mst_starts_new(options);
+    return d->starts;
+}
+
 struct mst_starts *mst_diagnosis_starts(struct mst_diagnosis *d)
 {
     if (!d->starts && d->options.forecasts && d->cluster->nodes.count)
@@ -39,7 +47,7 @@ static bool is_ahead(const struct mst_start *other, const struct mst_start *own)
 {
     if (!mst_str_eq(other->queue, own->queue))
         return own->at_ns != MST_NEVER;
-    return !own->place || other->place < own->place;
+    return !own->rank.place || other->rank.place < own->rank.place;
 }
 
 static bool is_restarting(const struct mst_diagnosis *d, const struct mst_start *start)

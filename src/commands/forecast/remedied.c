@@ -163,6 +163,37 @@ static void edit_owners(const struct editing *x, const struct mst_served *served
         group->object.u.group.spec.min_count = x->fix->count;
 }
 
+static void lower_request(const struct editing *x, struct mst_pod_spec *spec)
+{
+    spec->containers.v = mst_copy_bytes(x->arena, spec->containers.v,
+                                        spec->containers.n * sizeof(*spec->containers.v));
+    MST_EACH_ITEM (container, spec->containers) {
+        mst_resources *list = &container->resources.requests;
+        list->v = mst_copy_bytes(x->arena, list->v, list->n * sizeof(*list->v));
+        MST_EACH_ITEM (request, *list)
+            if (request->quantity.nano > 0 &&
+                mst_str_eq(mst_sym_str(x->server->syms, request->name), x->fix->resource))
+                request->quantity.nano = (mst_nano)x->fix->amount * 1000000000;
+    }
+}
+
+/* Labels are sorted by their keys. The value is no valid label, so no other user has it. */
+static void name_user(const struct editing *x, mst_labels *labels)
+{
+    struct mst_syms *syms = x->server->syms;
+    const struct mst_label user = { mst_sym_of(syms, x->fix->changes.v->key),
+                                    mst_sym_of_text(syms, "(you)") };
+    mst_labels all = { MST_NEW_N(x->arena, struct mst_label, labels->n + 1), 0 };
+    MST_EACH_ITEM (label, *labels)
+        if (label->key < user.key)
+            all.v[all.n++] = *label;
+    all.v[all.n++] = user;
+    MST_EACH_ITEM (label, *labels)
+        if (label->key > user.key)
+            all.v[all.n++] = *label;
+    *labels = all;
+}
+
 static void resubmit(const struct editing *x, const struct mst_cluster *c, struct mst_ref job)
 {
     const struct mst_served *changed = NULL;
@@ -173,6 +204,12 @@ static void resubmit(const struct editing *x, const struct mst_cluster *c, struc
             continue;
         changed = mst_apiserver_find(x->server, MST_KIND_POD, mst_sym_str(c->syms, p->ns), p->name);
         struct mst_scenario_doc *doc = &x->scenario->docs.v[changed->doc];
+        if (x->fix->kind == MST_FIX_USER) { /* A label needs no new pod. */
+            name_user(x, &doc->object.u.meta.labels);
+            continue;
+        }
+        if (x->fix->kind == MST_FIX_REQUEST)
+            lower_request(x, &doc->object.u.pod.spec);
         renew(x, doc);
         doc->object.u.pod.status =
             (struct mst_pod_status){ .phase = doc->object.u.pod.status.phase };
@@ -184,7 +221,7 @@ static void resubmit(const struct editing *x, const struct mst_cluster *c, struc
         changed = pod_of(x, *key);
         LEAVE_OUT(&x->scenario->docs.v[changed->doc]);
     }
-    if (changed)
+    if (changed && x->fix->kind != MST_FIX_USER)
         edit_owners(x, changed);
 }
 

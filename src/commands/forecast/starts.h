@@ -11,6 +11,7 @@
 #define MST_STARTS_H
 
 #include "forecast/job_timers.h"
+#include "forecast/ranks.h"
 #include "forecast/run_times.h"
 
 /* Why a pod has left its node. */
@@ -20,6 +21,7 @@ struct mst_leaver {
     struct mst_str ns, job, pod, node;
     mst_leaving how;
     int64_t at_ns;
+    uint32_t needed_by; /* It ran to its end, but the job with this number may need all its pods. */
 };
 
 /* A standalone pod or a root group that has pods without a node. */
@@ -32,7 +34,14 @@ struct mst_start {
     int64_t cards; /* in units of MST_CARD */
     int32_t priority;
     int64_t since_s;
-    uint32_t place, of; /* in the line of its team, or of the cluster; 0: it cannot be tried yet */
+    uint32_t place, of; /* by start, within its team or the cluster; 0: it cannot be tried yet */
+    struct mst_start_rank rank;
+    uint32_t number;     /* of its job; see struct mst_pod_ending */
+    bool begun;          /* in the run */
+    bool follows_itself; /* The run has ended its own pods first, so it gets no time. */
+    bool begins_job, guaranteed;
+    mst_sym node;    /* of its first pod */
+    int64_t end_ns;  /* likewise */
     int64_t at_ns;   /* when its next pod gets a node; MST_NEVER: not as far as the run has gone */
     int64_t shown_s; /* that time for all output: rounded, if it is a guess */
     struct mst_job_timers timers;
@@ -63,6 +72,9 @@ void mst_starts_free(struct mst_starts *starts);
 const struct mst_start *mst_start_of(struct mst_starts *starts, mst_entity_kind kind,
                                      struct mst_str ns, struct mst_str name);
 
+/* Returns when a pod has ended by itself so far, or MST_NEVER. A pod that came without a node has 0. */
+int64_t mst_starts_end_of(struct mst_starts *starts, struct mst_str ns, struct mst_str pod);
+
 typedef MST_LIST(const struct mst_start *) mst_start_list;
 /* Returns those that have started so far, in that order. */
 mst_start_list mst_starts_so_far(const struct mst_starts *starts);
@@ -78,6 +90,7 @@ struct mst_starts_summary {
     uint32_t finished_jobs; /* so many gave their run times */
     mst_basis basis;        /* the worst so far */
     bool skips_extenders;
+    uint64_t steps;
 };
 /* Describes the run as far as it has gone. */
 struct mst_starts_summary mst_starts_summary(const struct mst_starts *starts);
@@ -90,6 +103,7 @@ typedef enum {
     MST_NO_START_DEADLINE,   /* The job's own deadline ends it first. */
     MST_NO_START_LACKS_PODS, /* fewer than its minimum */
     MST_NO_START_OBSTACLES,  /* cordons or stuck jobs, which the cause names */
+    MST_NO_START_OWN_PODS,   /* see follows_itself */
 } mst_no_start;
 /* Returns whether the job's own deadline has passed in the run, without a start. */
 bool mst_start_is_too_late(const struct mst_starts *starts, const struct mst_start *start);

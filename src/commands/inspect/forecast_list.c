@@ -56,6 +56,9 @@ struct mst_forecast_list mst_forecast_list(struct mst_diagnosis *d, struct mst_s
         listed[of_job ? of_job - d->holds.v : d->holds.n] = true;
     }
     add_podless(d, listed, &list);
+    const struct mst_hold *named = scope->job.n ? mst_hold_of_job(d, scope->ns, scope->job) : NULL;
+    if (named && named->deliberate && mst_str_has_prefix(named->cause, "suspended"))
+        list.idle = named->cause;
     return list;
 }
 
@@ -120,7 +123,9 @@ void mst_forecast_list_print(const struct mst_forecast_list *list, bool wide, bo
     };
     struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
     if (!list->jobs.n) {
-        if (list->scope.job.n)
+        if (list->idle.n)
+            mst_buf_printf(out, "%.*s is %.*s\n", MST_ARG(list->scope.job), MST_ARG(list->idle));
+        else if (list->scope.job.n)
             mst_buf_printf(out, "%.*s does not wait\n", MST_ARG(list->scope.job));
         else if (list->scope.all)
             mst_buf_text(out, "no job waits\n");

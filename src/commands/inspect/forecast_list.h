@@ -17,6 +17,7 @@ struct mst_listed_job {
 struct mst_forecast_list {
     struct mst_starts *starts;
     struct mst_ns_scope scope;
+    struct mst_str idle;                  /* The scope is one job, which is suspended. */
     MST_LIST(struct mst_listed_job) jobs; /* in the order of their starts */
     uint32_t timed;                       /* The first so many have a time. */
 };

@@ -84,8 +84,12 @@ static void add_engine_facts(struct gathering *g, uint32_t pod, mst_pod_state st
     } else if (p->assigned && !(p->lost && g->gangs.knows_nodes)) {
         row->held_cards += cards;
         row->leaving_cards += p->deleting ? cards : 0;
-        keep_earliest(&row->started_s,
-                      mst_runtime_start(c, pod, g->list->now_s * MST_NS_PER_S) / MST_NS_PER_S);
+        const int64_t start_s =
+            mst_runtime_start(c, pod, g->list->now_s * MST_NS_PER_S) / MST_NS_PER_S;
+        const int64_t limit_s = mst_runtime_limit(c, pod, true) / MST_NS_PER_S;
+        keep_earliest(&row->started_s, start_s);
+        if (!p->deleting)
+            row->ends_s = MST_MAX(row->ends_s, limit_s ? start_s + limit_s : MST_NEVER);
     }
 }
 

@@ -35,6 +35,7 @@ struct mst_job_row {
     int64_t leaving_cards;           /* the part of held_cards whose pods terminate */
     int32_t priority;
     int64_t started_s, waits_since_s; /* Each is 0 without such a pod. */
+    int64_t ends_s;                   /* by the declared run times; MST_NEVER: a pod has none */
     bool grouped;                     /* Some pod is in a group. */
     bool batch;                       /* Some pod belongs to no service or daemon. */
     bool blocked;                     /* A layer before the team queues gives the cause. */

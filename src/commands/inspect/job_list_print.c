@@ -1,6 +1,7 @@
 /*
  * job_list_print.c - the list of jobs as a table and as JSON.
  */
+#include "base/sort.h"
 #include "dra/cards.h"
 #include "forecast/start_text.h"
 #include "inspect/job_list.h"
@@ -51,7 +52,47 @@ static mst_basis worst_basis(const struct mst_job_list *list)
     return worst;
 }
 
+/* Returns a negative number if the job declares no run time. */
+static int64_t seconds_left(const struct mst_job_list *list, const struct mst_job_row *row)
+{
+    if (!row->ends_s || row->ends_s == MST_NEVER)
+        return -1;
+    return MST_MAX(row->ends_s - list->now_s, (int64_t)0);
+}
+
+static mst_strs node_names(const struct mst_job_list *list, const struct mst_job_row *row,
+                           struct mst_arena *arena)
+{
+    MST_AUTO(mst_map) seen = { 0 };
+    mst_strs names = { MST_NEW_N(arena, struct mst_str, row->nodes.n + 1), 0 };
+    MST_EACH_ITEM (node, row->nodes) {
+        const struct mst_str name = mst_sym_str(list->diagnosis->syms, *node);
+        if (mst_map_set(&seen, name, 0))
+            names.v[names.n++] = name;
+    }
+    return names;
+}
+
 /* ---- the table ---- */
+
+static struct mst_str span_cell(int64_t seconds, struct mst_arena *arena)
+{
+    if (seconds < 0)
+        return MST_STR_NONE;
+    return seconds < 2 ? MST_STR("0s") : mst_wait_text(seconds, arena);
+}
+
+static struct mst_str nodes_cell(mst_strs names, struct mst_arena *arena)
+{
+    enum { NAMED_MAX = 4 };
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_sort_strs(names.v, names.n);
+    for (uint32_t i = 0; i < names.n && i < NAMED_MAX; i++)
+        mst_buf_printf(&text, "%s%.*s", i ? "," : "", MST_ARG(names.v[i]));
+    if (names.n > NAMED_MAX)
+        mst_buf_printf(&text, ",+%u", names.n - NAMED_MAX);
+    return mst_arena_str(arena, mst_buf_span(&text));
+}
 
 /* Terminating pods do not add to the size of a job that awaits their replacements. */
 static int64_t kept_cards(const struct mst_job_row *row)
@@ -71,10 +112,7 @@ static struct mst_str time_cell(const struct mst_job_list *list, const struct ms
                                 struct mst_arena *arena)
 {
     const int64_t since_s = row->state == MST_JOB_WAITING ? row->waits_since_s : row->started_s;
-    if (!since_s)
-        return MST_STR_NONE;
-    const int64_t seconds = seconds_since(list, since_s);
-    return seconds < 2 ? MST_STR("0s") : mst_wait_text(seconds, arena);
+    return since_s ? span_cell(seconds_since(list, since_s), arena) : MST_STR_NONE;
 }
 
 static struct mst_str start_cell(const struct mst_job_list *list, const struct mst_job_row *row,
@@ -114,6 +152,8 @@ static void add_row(const struct mst_job_list *list, const struct mst_job_row *r
     mst_table_addf(table, MST_STYLE_PLAIN, "%u/%u", row->running, row->running + row->waiting);
     mst_table_addf(table, MST_STYLE_PLAIN, "%d", row->priority);
     mst_table_add(table, MST_STYLE_PLAIN, p->start_s ? time_text(p->start_s, arena) : MST_STR_NONE);
+    mst_table_add(table, MST_STYLE_PLAIN, span_cell(seconds_left(list, row), arena));
+    mst_table_add(table, MST_STYLE_PLAIN, nodes_cell(node_names(list, row, arena), arena));
     mst_table_add(table, MST_STYLE_PLAIN, row->note);
 }
 
@@ -135,13 +175,14 @@ static void print_terms(const struct mst_job_list *list, struct mst_buf *out)
 void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours,
                         struct mst_buf *out)
 {
-    enum { WIDE_COLUMNS = 4 };
+    enum { WIDE_COLUMNS = 6 };
     static const struct mst_column columns[] = {
         { "NAMESPACE", false, 0 }, { "JOB", false, 0 },  { "TEAM", false, 0 },
         { "USER", false, 0 },      { "GPUS", true, 0 },  { "STATE", false, 0 },
         { "TIME", true, 0 },       { "PLACE", true, 0 }, { "START", true, 0 },
         { "CAUSE", false, 0 },     { "PODS", true, 0 },  { "PRIORITY", true, 0 },
-        { "AT", false, 0 },        { "NOTE", false, 0 },
+        { "AT", false, 0 },        { "LEFT", true, 0 },  { "NODES", false, 0 },
+        { "NOTE", false, 0 },
     };
     static const uint32_t weights[MST_COUNT(columns)] = { 1, 3, 1, 1, [9] = 3 };
     if (!list->rows.n && list->scope.all) {
@@ -185,14 +226,9 @@ static void put_cards(struct mst_json_writer *w, const char *key, int64_t cards)
 static void put_nodes(const struct mst_job_list *list, const struct mst_job_row *row,
                       struct mst_json_writer *w)
 {
-    MST_AUTO(mst_map) seen = { 0 };
-    mst_jw_put_array(w, "nodes");
-    MST_EACH_ITEM (node, row->nodes) {
-        const struct mst_str name = mst_sym_str(list->diagnosis->syms, *node);
-        if (mst_map_set(&seen, name, 0))
-            mst_jw_str(w, name);
-    }
-    mst_jw_array_end(w);
+    MST_AUTO(mst_arena) arena = { 0 };
+    const mst_strs names = node_names(list, row, &arena);
+    mst_jw_put_strs(w, "nodes", names.v, names.n);
 }
 
 static void put_prospect(const struct mst_job_list *list, const struct mst_job_row *row,
@@ -233,6 +269,8 @@ static void row_json(const struct mst_job_list *list, const struct mst_job_row *
     put_nodes(list, row, w);
     if (row->started_s)
         mst_jw_put_int(w, "ranSeconds", seconds_since(list, row->started_s));
+    if (seconds_left(list, row) >= 0)
+        mst_jw_put_int(w, "secondsLeft", seconds_left(list, row));
     if (row->waits_since_s)
         mst_jw_put_int(w, "waitedSeconds", seconds_since(list, row->waits_since_s));
     put_prospect(list, row, w);

@@ -11,7 +11,6 @@
 #include "view/job_words.h"
 
 enum { TRIALS_MAX = 1000 }; /* Each cause takes a trial, so only the next jobs to start get one. */
-enum { OVERDUE_S = 300 };   /* Until then, a published start that has passed reads as "now". */
 
 /* ---- from a forecast ---- */
 
@@ -162,12 +161,34 @@ static void read_event(struct mst_job_list *list, struct mst_job_row *row)
         row->prospect.cause = refusal.n ? refusal : MST_STR("not attempted yet");
     if (row->throttled || row->state == MST_JOB_FAILING)
         row->prospect.cause = own_cause;
-    if (row->prospect.start_s && row->prospect.start_s < list->now_s - OVERDUE_S) {
+    if (row->prospect.start_s && row->prospect.start_s < list->now_s) {
         row->prospect.start_s = 0;
         row->note = MST_STR("the published start has passed");
     } else if (!row->prospect.start_s) {
         row->note = mst_str_of(forecast ? "the published forecast has found no start"
                                         : "no forecast has been published for it");
+    }
+}
+
+/* Events differ in age, so their places can repeat, or contradict their starts. */
+static void align_places(struct mst_job_list *list)
+{
+    MST_AUTO(mst_map) last_of_team = { 0 };
+    MST_AUTO(mst_map) taken = { 0 };
+    MST_EACH_ITEM (row, list->rows) {
+        struct mst_prospect *p = &row->prospect;
+        const struct mst_str team = p->team.n ? p->team : MST_STR("");
+        uint64_t last = 0;
+        if (!p->place || row->state != MST_JOB_WAITING)
+            continue;
+        (void)mst_map_get(&last_of_team, team, &last);
+        if (p->start_s)
+            p->place = MST_MAX(p->place, (uint32_t)last + 1);
+        const uint64_t line = mst_hash(team.p, team.n);
+        for (uint64_t key = line + p->place; !mst_map_set(&taken, MST_KEY(key), 0); key++)
+            p->place++;
+        p->of = MST_MAX(p->of, p->place);
+        mst_map_set(&last_of_team, team, p->place);
     }
 }
 
@@ -178,6 +199,7 @@ void mst_job_list_read_events(struct mst_job_list *list)
         if (row->waiting && !row->blocked)
             read_event(list, row);
     mst_job_list_sort(list);
+    align_places(list);
 }
 
 static struct mst_expected_start expected_start(struct mst_job_list *list,

@@ -5,8 +5,6 @@
 
 #include <stdlib.h>
 
-#include "backlog/facts.h"
-
 #define SAYS_TEAM "the line of team "
 #define SAYS_START "; expected start "
 #define SAYS_NO_START "; no start can be forecast"
@@ -89,7 +87,7 @@ struct mst_prospect mst_prospect_read(struct mst_str message)
         message = after(message, ": ");
     }
     p.cause = before(message, "; ");
-    p.start_s = MST_MAX(time_after(message, SAYS_START), time_after(message, MST_SAYS_ESTIMATE));
+    p.start_s = time_after(message, SAYS_START);
     for (mst_basis basis = MST_BASIS_NONE; basis <= MST_BASIS_AGES; basis++)
         if (mst_str_contains(message, mst_prospect_basis_text(basis)))
             p.basis = basis;

@@ -116,7 +116,9 @@ void mst_run_explain_cause(struct mst_run *run, struct mst_ref entity, struct ms
                            struct mst_explanation *out)
 {
     struct mst_effects calls = { 0 };
-    while (!mst_explain_cause(run->engine, entity, run->clock.now_ns, arena, out, &calls))
+    const struct mst_catalog catalog = mst_run_catalog(run);
+    const struct mst_question question = { entity, run->clock.now_ns, &catalog, false };
+    while (!mst_explain_cause(run->engine, &question, arena, out, &calls))
         answer_all(run, &calls);
     mst_effects_done(&calls);
 }

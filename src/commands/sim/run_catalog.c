@@ -129,7 +129,8 @@ struct mst_catalog mst_run_catalog(struct mst_run *run)
                                          selector_source,
                                          .endings = &run->endings,
                                          .ahead = run->ahead,
-                                         .proposing = run->proposing };
+                                         .proposing = run->proposing,
+                                         .outlook = run->outlook };
     const uint64_t stamp = run->server.change_count + run->step_count + 1;
     if (run->endings_stamp != stamp)
         mst_endings_find(run->engine, &catalog, &run->endings);

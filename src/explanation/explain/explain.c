@@ -523,12 +523,14 @@ bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_n
                             out, calls);
 }
 
-bool mst_explain_cause(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
+bool mst_explain_cause(struct mst_engine *engine, const struct mst_question *q,
                        struct mst_arena *arena, struct mst_explanation *out,
                        struct mst_effects *calls)
 {
-    const struct mst_trial t = { .engine = engine, .entity = entity, .arena = arena };
-    return explain(t, now_ns, out, calls);
+    const struct mst_trial t = {
+        .engine = engine, .entity = q->entity, .arena = arena, .catalog = q->catalog
+    };
+    return explain(t, q->now_ns, out, calls);
 }
 
 bool mst_explain_cause_only(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,

@@ -167,7 +167,7 @@ bool mst_explain_with(struct mst_engine *engine, const struct mst_question *ques
                       struct mst_arena *arena, struct mst_explanation *out,
                       struct mst_effects *calls);
 /* The same without the search for remedies, which takes most of the time. */
-bool mst_explain_cause(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
+bool mst_explain_cause(struct mst_engine *engine, const struct mst_question *q,
                        struct mst_arena *arena, struct mst_explanation *out,
                        struct mst_effects *calls);
 /* The same cause, but the findings about devices may leave nodes out. */

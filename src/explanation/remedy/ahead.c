@@ -91,6 +91,27 @@ static bool is_intrusive(const struct mst_advisor *a, const struct mst_draft *d)
     return false;
 }
 
+static bool stops_colleague(const struct mst_advisor *a, const struct mst_draft *d)
+{
+    for (const struct mst_edit *e = d->v; e < d->v + d->n; e++) {
+        if (e->kind != MST_FIX_FREE && e->kind != MST_FIX_MOVE)
+            continue;
+        MST_EACH_ITEM (pod, e->pods)
+            if (mst_advisor_user(a, *pod) != mst_advisor_user(a, a->pending.v[0]))
+                return true;
+    }
+    return false;
+}
+
+struct mst_fix mst_proposal_describe(struct mst_advisor *a, const struct mst_draft *d,
+                                     struct mst_arena *arena)
+{
+    struct mst_fix fix = mst_draft_describe(a, d, arena);
+    fix.intrusive = is_intrusive(a, d);
+    fix.of_others = stops_colleague(a, d);
+    return fix;
+}
+
 struct mst_fix mst_offer_describe(struct mst_advisor *a, struct mst_draft *d,
                                   struct mst_arena *arena)
 {
@@ -106,9 +127,8 @@ struct mst_fix mst_offer_describe(struct mst_advisor *a, struct mst_draft *d,
         mst_draft_load(a, NULL);
         a->steps += steps - CHECK_STEPS;
     }
-    struct mst_fix fix = mst_draft_describe(a, d, arena);
+    struct mst_fix fix = mst_proposal_describe(a, d, arena);
     fix.overtaken = overtaken;
-    fix.intrusive = is_intrusive(a, d);
     if (overtaken || d->v[d->n - 1].count != alone)
         fix.text = mst_arena_printf(arena, "%s%s", fix.text.p,
                                     overtaken ? "; the jobs ahead of it would get that first"

@@ -40,6 +40,20 @@ struct mst_proposing {
     int64_t window_s; /* until the job for which a queue keeps room starts; 0: unknown */
 };
 
+struct mst_named_cause {
+    const char *label; /* the short cause; NULL: there is none */
+    struct mst_str text;
+};
+
+/* What a driver's forecast knows about the subject's wait. */
+struct mst_wait_outlook {
+    bool known, starts;
+    /* Pods that end before the start, or that only a trial has placed. */
+    MST_LIST(uint32_t) leaving;
+    struct mst_named_cause order;  /* the rule by which other jobs start first */
+    struct mst_named_cause policy; /* why the subject does not reclaim its guarantee */
+};
+
 struct mst_catalog {
     void *ctx;
     /* `ns` is empty for a cluster-scoped kind. */
@@ -61,6 +75,7 @@ struct mst_catalog {
     const struct mst_endings *endings; /* See endings.h; it may be NULL. */
     mst_jobs_ahead ahead; /* the waiting jobs that would get new capacity before the subject */
     struct mst_proposing proposing;
+    struct mst_wait_outlook outlook;
 };
 
 /* These return the entry and the `job` of a row. The catalog may be NULL. */

@@ -13,7 +13,7 @@ void mst_advisor_cause(struct mst_advisor *a, const char *label, struct mst_str 
 {
     if (a->cause.n)
         mst_buf_text(&a->cause, "; ");
-    else
+    if (!a->short_cause.n)
         a->short_cause = mst_str_of(label);
     mst_buf_str(&a->cause, text);
 }
@@ -153,11 +153,12 @@ static uint32_t blocked_by(const struct mst_advisor *a, const struct mst_shortfa
 static void count_cause(struct mst_advisor *a, uint32_t n, const char *state)
 {
     if (n)
-        MST_CAUSE(a, state, "%u %s %s", n, n == 1 ? "node is" : "nodes are", state);
+        MST_CAUSE(a, MST_PHRASE(a, "nodes %s", state), "%u %s %s", n,
+                  n == 1 ? "node is" : "nodes are", state);
 }
 
-/* Nodes that would do but for a fault or a taint. */
-static void side_causes(struct mst_advisor *a, const struct mst_shortfall *s)
+/* Nodes that would do but for a fault. */
+static void fault_causes(struct mst_advisor *a, const struct mst_shortfall *s)
 {
     struct mst_draft repairs = { 0 };
     const uint32_t cordoned = blocked_by(a, s, MST_BLOCK_CORDON);
@@ -171,8 +172,6 @@ static void side_causes(struct mst_advisor *a, const struct mst_shortfall *s)
         count_cause(a, cordoned, "cordoned");
         count_cause(a, unhealthy, "unhealthy");
     }
-    (void)leaving_cause(a, s);
-    count_cause(a, blocked_by(a, s, MST_BLOCK_TAINT), "tainted");
 }
 
 static const char *progress(struct mst_advisor *a, const struct mst_shortfall *s)
@@ -220,7 +219,7 @@ static bool taken_by_members(const struct mst_device_finding *f)
     return f->holders.n && strcmp(f->cause, "inUse") == 0;
 }
 
-/* Whether the finding is about a taint that side_causes names with its device. */
+/* Whether the finding is about a taint that fault_causes names with its device. */
 static bool names_own_taint(const struct mst_advisor *a, const struct mst_device_finding *f)
 {
     return strcmp(f->cause, "taint") == 0 && f->nodes.n &&
@@ -311,24 +310,77 @@ static const char *excess_of(struct mst_advisor *a, const struct mst_shortfall *
     return NULL;
 }
 
-void mst_remedy_cause(struct mst_advisor *a, const struct mst_shortfall *s)
+/* The next cause that is added becomes the short one. */
+static void prefer_next(struct mst_advisor *a, bool decides)
+{
+    if (decides)
+        a->short_cause = MST_STR_NONE;
+}
+
+/* With `open`, the last of the causes that decide replaces the short cause. */
+static void decisive_causes(struct mst_advisor *a, const struct mst_shortfall *s,
+                            const struct mst_decisive *d, bool open)
+{
+    if (d->selector) {
+        prefer_next(a, open && !d->reservation);
+        MST_CAUSE(a, "selected nodes are busy", "the selector %s excludes free nodes", d->selector);
+    }
+    if (!d->faults_are_harmless) {
+        prefer_next(a, open && d->faults && !d->reservation);
+        fault_causes(a, s);
+    }
+    if (d->hung.n) {
+        prefer_next(a, open && !d->reservation);
+        mst_advisor_cause(a, "behind a stuck pod", mst_hung_text(a, d->hung.v[0]));
+    }
+    (void)leaving_cause(a, s);
+    count_cause(a, blocked_by(a, s, MST_BLOCK_TAINT), "tainted");
+    if (!a->catalog)
+        return;
+    const struct mst_wait_outlook *o = &a->catalog->outlook;
+    if (d->order) {
+        prefer_next(a, open && !d->reservation && !d->selector);
+        mst_advisor_cause(a, o->order.label, o->order.text);
+    }
+    if (o->policy.label && o->starts && open) {
+        prefer_next(a, true);
+        mst_advisor_cause(a, o->policy.label, o->policy.text);
+    }
+}
+
+static void room_causes(struct mst_advisor *a, const struct mst_draft *base,
+                        struct mst_shortfall *s)
+{
+    const bool first = !a->cause.n;
+    const struct mst_decisive decisive = mst_decisive_find(a, base, s);
+    if (s->generation != mst_advisor_generation(a))
+        mst_draft_diagnose(a, base, s);
+    const bool known = exclusive_cause(a, s) || volume_cause(a, s);
+    const char *excess = known ? NULL : excess_of(a, s);
+    const bool obstacle = s->reserved ? decisive.reservation : s->reason.n > 0;
+    if (!known && !excess && (obstacle || s->resource == MST_RES_NONE))
+        obstacle_cause(a, s);
+    else if (!known && s->resource != MST_RES_NONE)
+        capacity_cause(a, s);
+    if (excess) {
+        prefer_next(a, first);
+        mst_advisor_cause(a, "larger than the cluster", mst_str_of(excess));
+    }
+    decisive_causes(a, s, &decisive, first && !known && !excess && (!s->obstacle || s->reserved));
+}
+
+void mst_remedy_cause(struct mst_advisor *a, const struct mst_draft *base, struct mst_shortfall *s)
 {
     if (!a->node_count) {
         MST_CAUSE(a, "no nodes", "the cluster has no nodes");
     } else if (!s->member || s->attempt.code == MST_ERROR) {
         mst_advisor_cause(a, "no placement", s->attempt.text);
-    } else if (!s->eligible && !s->everywhere) {
-        block_causes(a, s);
-    } else {
-        const bool known = exclusive_cause(a, s) || volume_cause(a, s);
-        const char *excess = known || s->everywhere ? NULL : excess_of(a, s);
-        if (!known && !excess && (s->reason.n || s->resource == MST_RES_NONE))
+    } else if (s->everywhere) {
+        if (!exclusive_cause(a, s))
             obstacle_cause(a, s);
-        else if (!known && s->resource != MST_RES_NONE)
-            capacity_cause(a, s);
-        if (excess)
-            mst_advisor_cause(a, "larger than the cluster", mst_str_of(excess));
-        if (!s->everywhere)
-            side_causes(a, s);
+    } else if (s->eligible) {
+        room_causes(a, base, s);
+    } else {
+        block_causes(a, s);
     }
 }

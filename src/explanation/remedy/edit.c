@@ -475,6 +475,7 @@ static void apply(struct mst_advisor *a, const struct mst_edit *e)
     case MST_FIX_REFERENCE:
     case MST_FIX_TREE:
     case MST_FIX_QUEUE:
+    case MST_FIX_USER:
     case MST_FIX_NOTHING_NEEDED: break;
     }
 }

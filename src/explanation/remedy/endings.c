@@ -4,6 +4,7 @@
 #include "remedy/endings.h"
 
 #include "adapters/inference.h"
+#include "api/launchers.h"
 #include "context/context.h"
 #include "remedy/remedy_internal.h"
 
@@ -106,6 +107,8 @@ static void set_pod(struct mst_endings *e, const struct mst_cluster *c, uint32_t
         return;
     value.ending = value.ending == MST_ENDS ? once_running(c, pod) : value.ending;
     value.job = e->pods.v[pod].job;
+    value.in_turns = e->pods.v[pod].in_turns;
+    value.launched = e->pods.v[pod].launched;
     e->pods.v[pod] = value;
     e->any_stuck |= value.ending >= MST_STAYS_PARTIAL;
 }
@@ -115,6 +118,8 @@ struct starter {
     MST_VEC(uint32_t) pods;
     MST_VEC(struct mst_ref) waiting;
     bool bound;
+    bool needs_rest;   /* The bound pods certainly do not end without the others. */
+    bool has_executor; /* A pod that another one owns is bound. */
 };
 
 static void set_pods(struct mst_endings *e, const struct mst_cluster *c, const struct starter *s,
@@ -124,9 +129,9 @@ static void set_pods(struct mst_endings *e, const struct mst_cluster *c, const s
         set_pod(e, c, s->pods.v[i], value);
 }
 
-/* Those end that fit once the earlier ones have ended. The rest get `otherwise`. It frees all. */
+/* Those end that fit once the earlier ones have ended. Frees all starters. */
 static void complete(struct mst_engine *engine, struct starter *all, uint32_t count,
-                     mst_ending otherwise, struct mst_endings *e)
+                     struct mst_endings *e)
 {
     const struct mst_cluster *c = &engine->cluster;
     MST_VEC(const struct starter *) open = { 0 };
@@ -148,7 +153,9 @@ static void complete(struct mst_engine *engine, struct starter *all, uint32_t co
                 open.v[open.n++] = open.v[i];
     }
     for (uint32_t i = 0; i < open.n && steps > 0; i++)
-        set_pods(e, c, open.v[i], (struct mst_pod_ending){ .ending = otherwise });
+        set_pods(e, c, open.v[i],
+                 (struct mst_pod_ending){ .ending = open.v[i]->needs_rest ? MST_STAYS_PARTIAL
+                                                                          : MST_ENDS_UNKNOWN });
     e->any_stuck |= open.n && steps > 0;
     mst_vec_done(&open);
     for (uint32_t i = 0; i < count; i++) {
@@ -182,9 +189,23 @@ static struct mst_pod_ending identify(const struct mst_catalog *catalog,
         mst_buf_printf(&key, "/%.*s", MST_ARG(owner->name));
     if (!mst_map_get(jobs, mst_buf_span(&key), &number))
         mst_map_set(jobs, mst_buf_span(&key), number);
-    const bool in_turns = entry.plan && mst_gang_declined(entry.plan->owner);
-    return (struct mst_pod_ending){ once_running(c, pod), .job = (uint32_t)number,
-                                    .in_turns = in_turns };
+    const bool array =
+        entry.set && (entry.set->work_queue || entry.set->total > entry.set->parallelism);
+    return (struct mst_pod_ending){
+        once_running(c, pod), .job = (uint32_t)number,
+        .in_turns = array || (entry.plan && mst_gang_declined(entry.plan->owner)),
+        .launched = job.n && mst_launched_job_of(c->syms, &entry.object->u.meta).launcher
+    };
+}
+
+/* A driver works with the executors that it has, so the first is enough. */
+static void judge_driver(const struct mst_cluster *c, struct starter *s)
+{
+    if (!s->waiting.n || mst_ref_is_group(s->waiting.v[0]) ||
+        !c->pods.v[s->waiting.v[0].row].job_id)
+        return;
+    s->waiting.n = s->has_executor ? 0 : 1;
+    s->needs_rest = true;
 }
 
 /* Gangs come first: one is stuck only if it would be so even if all doubtful jobs ended. */
@@ -204,6 +225,8 @@ static void judge_starters(struct mst_engine *engine, bool gangs, struct mst_end
         if (gangs || e->pods.v[pod].ending == MST_ENDS) {
             mst_vec_push(&s->pods, pod);
             s->bound |= mst_pod_is_placed(p) && !p->placeholder;
+            s->has_executor |= mst_pod_is_placed(p) && p->job_id;
+            s->needs_rest |= gangs || e->pods.v[pod].launched;
         }
         if (p->placeholder || !mst_pod_awaits_attempt(p))
             continue;
@@ -217,7 +240,9 @@ static void judge_starters(struct mst_engine *engine, bool gangs, struct mst_end
                 mst_vec_push(&s->waiting, mst_group_ref(c, root));
         }
     }
-    complete(engine, all, count, gangs ? MST_STAYS_PARTIAL : MST_ENDS_UNKNOWN, e);
+    for (uint32_t i = 0; i < count; i++)
+        judge_driver(c, &all[i]);
+    complete(engine, all, count, e);
 }
 
 void mst_endings_find(struct mst_engine *engine, const struct mst_catalog *catalog,
@@ -233,6 +258,11 @@ void mst_endings_find(struct mst_engine *engine, const struct mst_catalog *catal
                                                      : (struct mst_pod_ending){ 0 });
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
+        if (mst_pod_is_placed(p) && p->deleting &&
+            mst_termination_is_stuck(p->runtime.deleted_s, engine->now_ns)) {
+            out->pods.v[pod].ending = MST_STAYS_TERMINATING;
+            out->any_stuck = true;
+        }
         if (!mst_pod_is_placed(p) || p->deleting || p->per_node || p->placeholder ||
             out->pods.v[pod].ending == MST_STAYS_UNSTARTED ||
             !catalog->cannot_start(catalog->ctx, mst_sym_str(c->syms, p->ns), p->name, &arena).n)

@@ -2,6 +2,7 @@
  * endings.h - which bound pods end by themselves. Every layer advises waiting for these only.
  *
  * A gang that is partly bound ends only if its other pods fit once all that can end has ended.
+ * So does a launcher's job, and a driver that has none of its executors yet.
  * Whether any other job ends is unknown while it has a pod that would not fit even then.
  */
 #ifndef MST_ENDINGS_H
@@ -14,16 +15,24 @@ typedef enum {
     MST_ENDS,
     MST_ENDS_UNKNOWN,
     MST_STAYS_SERVICE,
-    MST_STAYS_PARTIAL,   /* No wait completes its gang. */
-    MST_STAYS_UNSTARTED, /* It cannot start, or a pod that its gang needs cannot. */
+    MST_STAYS_PARTIAL,     /* No wait completes its gang. */
+    MST_STAYS_UNSTARTED,   /* It cannot start, or a pod that its gang needs cannot. */
+    MST_STAYS_TERMINATING, /* see mst_termination_is_stuck */
 } mst_ending;
+
+/* Returns whether a pod with this deletionTimestamp should have been gone long ago. */
+static inline bool mst_termination_is_stuck(int64_t deleted_s, int64_t now_ns)
+{
+    return deleted_s > 0 && deleted_s < (now_ns - 3 * MST_OVERDUE_NS) / MST_NS_PER_S;
+}
 
 struct mst_pod_ending {
     mst_ending ending;
     uint32_t round;     /* Its gang is completed after the pods of lower rounds have ended. */
     uint32_t unstarted; /* This is the row of the pod that cannot start. */
     uint32_t job;       /* The pods of one job share this number; 0 means that it is unknown. */
-    bool in_turns;      /* Its job has declared that its pods do not need each other. */
+    bool in_turns; /* Its job is an array, or has declared that its pods need not run together. */
+    bool launched; /* A launcher waits for all pods of its job. */
 };
 struct mst_endings {
     MST_VEC(struct mst_pod_ending) pods;

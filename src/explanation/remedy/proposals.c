@@ -4,6 +4,8 @@
  * A trial sees neither, so the driver judges these by a forecast, and takes the first of each kind
  * that works.
  */
+#include "config/queue_args.h"
+#include "context/context.h"
 #include "remedy/remedy_internal.h"
 #include "share/ledger.h"
 
@@ -18,6 +20,10 @@ struct excess {
 
 static void propose(struct mst_advisor *a, struct mst_edit edit)
 {
+    for (const struct mst_draft *d = a->offers; d < a->offers + a->offer_count; d++)
+        if (edit.pods.n && d->v->kind == edit.kind && d->v->pods.n == edit.pods.n &&
+            memcmp(d->v->pods.v, edit.pods.v, edit.pods.n * sizeof(*edit.pods.v)) == 0)
+            return;
     if (a->offer_count < MST_OFFERS_MAX)
         a->offers[a->offer_count++] = (struct mst_draft){ { edit }, 1 };
 }
@@ -33,15 +39,17 @@ static uint32_t next_to_stop(const int64_t *held, uint32_t count, int64_t amount
     return best;
 }
 
-static void propose_stop(struct mst_advisor *a, struct excess x)
+static void propose_stop(struct mst_advisor *a, struct excess x, bool only_own)
 {
+    const mst_sym user = a->cluster->pods.v[a->pending.v[0]].user;
     const struct mst_cluster *c = a->cluster;
     const mst_charged_pods *charged = &x.ledger->accounts[x.leaf].pods;
     const struct mst_team_counter *counter = &x.ledger->counters.v[x.counter];
     int64_t *held = MST_NEW_N(&a->arena, int64_t, c->pods.n + 1); /* by job */
     struct mst_edit e = { MST_FIX_FREE, .pods = mst_advisor_rows(a, c->pods.n) };
     MST_EACH_ITEM (pod, *charged)
-        if (c->pods.v[*pod].assigned && !mst_advisor_owns(a, *pod))
+        if (c->pods.v[*pod].assigned && !mst_advisor_owns(a, *pod) &&
+            (!only_own || c->pods.v[*pod].user == user))
             held[mst_advisor_ending(a, *pod).job] += mst_ledger_amounts(x.ledger, *pod)[x.counter];
     for (uint32_t n = 0; x.amount > 0; n++) {
         const uint32_t job = next_to_stop(held, c->pods.n + 1, x.amount);
@@ -58,7 +66,7 @@ static void propose_stop(struct mst_advisor *a, struct excess x)
         propose(a, mst_free_edit(a, resource, e.pods));
 }
 
-/* Drops pods of the largest role, and leaves at least one of them. */
+/* Drops pods of the largest role, and leaves at least one. Without a ledger, it counts pods. */
 static void propose_shrink(struct mst_advisor *a, struct excess x)
 {
     const struct mst_cluster *c = a->cluster;
@@ -77,7 +85,7 @@ static void propose_shrink(struct mst_advisor *a, struct excess x)
             c->pods.v[pod].class_id != c->pods.v[role->pod].class_id ||
             mst_advisor_pod(a, pod).set != role->entry.set)
             continue;
-        x.amount -= mst_ledger_amounts(x.ledger, pod)[x.counter];
+        x.amount -= x.ledger ? mst_ledger_amounts(x.ledger, pod)[x.counter] : 1;
         e.pods.v[e.pods.n++] = pod;
     }
     struct mst_field fields[2];
@@ -92,7 +100,8 @@ static void propose_within(struct mst_advisor *a, struct excess x, bool started)
 {
     if (x.amount <= 0)
         return;
-    propose_stop(a, x);
+    propose_stop(a, x, true);
+    propose_stop(a, x, false);
     if (!started)
         propose_shrink(a, x);
 }
@@ -120,7 +129,32 @@ static void propose_for_team(struct mst_advisor *a, const struct mst_ledger *l)
         const int64_t guaranteed = own->guarantee - own->usage;
         if (own->guarantee && guaranteed < room)
             propose_within(a, (struct excess){ l, job.leaf, r, job.next[r] - guaranteed }, started);
+        if (l->counters.v[r].shared || own->user_limit != MST_TEAM_UNLIMITED)
+            propose_stop(a, (struct excess){ l, job.leaf, r, job.next[r] }, true);
     }
+    const struct mst_pod_row *p = &a->cluster->pods.v[a->pending.v[0]];
+    if (p->user == p->ns && !l->args.ignores_users && !p->user_limited &&
+        !a->templates.v->entry.generated)
+        propose(a, (struct mst_edit){ MST_FIX_USER,
+                                      .key = mst_sym_of(a->syms, mst_user_label(&l->args)) });
+}
+
+/* A smaller job fits sooner, and may have a head start. */
+static void propose_half(struct mst_advisor *a)
+{
+    const struct mst_catalog_entry entry = mst_advisor_pod(a, a->pending.v[0]);
+    const struct mst_pod_row *p = &a->cluster->pods.v[a->pending.v[0]];
+    if (a->pending.n > 1) {
+        if (!a->cluster->groups.v[p->group].scheduled_count)
+            propose_shrink(a, (struct excess){ .amount = a->pending.n / 2 });
+        return;
+    }
+    const struct mst_class *class = mst_cluster_class(a->cluster, p->class_id);
+    const bool alone = !entry.set || entry.set->total == 1;
+    if (alone && p->group == MST_ROW_NONE && entry.object && !entry.generated &&
+        class->extended.n == 1 && class->extended.v->count > 1)
+        propose(a, (struct mst_edit){ MST_FIX_REQUEST, .key = class->extended.v->resource,
+                                      .amount = class->extended.v->count / 2 });
 }
 
 /* First one node for each pod that lacks one, and then all that the job could use. */
@@ -152,4 +186,5 @@ void mst_remedy_propose(struct mst_advisor *a)
     if (ledger)
         propose_for_team(a, ledger);
     propose_uncordon(a);
+    propose_half(a);
 }

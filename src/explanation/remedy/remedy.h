@@ -35,6 +35,7 @@ typedef enum {
     MST_FIX_WAIT_RESTART, /* for the stand-ins `pods` of restarting gangs */
     MST_FIX_WAIT_JOBS,    /* for the running `pods`, about `seconds` */
     MST_FIX_RUNTIME,      /* declare at most `amount` seconds, to be backfilled */
+    MST_FIX_USER,         /* name the user in the label `key` */
     /* Repair or rearrange capacity. */
     MST_FIX_UNCORDON,    /* `nodes` */
     MST_FIX_LABEL,       /* give `nodes` the label `key`=`value` */
@@ -105,6 +106,7 @@ struct mst_fix {
     bool tried; /* false: the trial lacked something, such as extenders or missing child groups */
     bool overtaken;            /* The jobs ahead would take the capacity that it adds. */
     bool intrusive;            /* The commands stop or move another team's pods. */
+    bool of_others;            /* They stop or move another user's pods. */
     struct mst_opt_int wait_s; /* until the start after this remedy, if a forecast has tried it */
     MST_LIST(struct mst_change) changes;
     MST_LIST(struct mst_field) fields;
@@ -112,6 +114,10 @@ struct mst_fix {
     mst_strs commands;       /* quoted for a POSIX shell */
     struct mst_str manifest; /* YAML lines */
 };
+
+typedef enum { MST_ACTOR_USER, MST_ACTOR_TEAM, MST_ACTOR_ADMINISTRATOR, MST_ACTORS } mst_actor;
+/* Returns who must act for the hardest of the remedy's changes. */
+mst_actor mst_fix_actor(const struct mst_fix *fix);
 
 enum { MST_FIXES_MAX = 8 };
 typedef MST_LIST(struct mst_fix) mst_fixes;

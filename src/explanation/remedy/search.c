@@ -211,7 +211,7 @@ static void advise(struct mst_advisor *a, const struct mst_draft *base, bool cau
     struct mst_shortfall s;
     mst_draft_diagnose(a, base, &s);
     if (causes)
-        mst_remedy_cause(a, &s);
+        mst_remedy_cause(a, base, &s);
     if (causes && (a->stuck.n || a->doubtful.n) && !deadlocked)
         mst_stuck_cause(a);
     a->omitted = a->brief && remedies && a->node_count;
@@ -247,7 +247,8 @@ static void scan_running(struct mst_advisor *a)
         if (!mst_pod_is_placed(p) || !(p->per_node || p->deleting))
             continue;
         if (!p->per_node) {
-            a->terminating.v[a->terminating.n++] = pod;
+            if (mst_advisor_ending(a, pod).ending != MST_STAYS_TERMINATING)
+                a->terminating.v[a->terminating.n++] = pod;
             continue;
         }
         const struct mst_usage *u = mst_cluster_usage(c, p->usage);
@@ -324,8 +325,9 @@ void mst_advise(const struct mst_advice_request *r, struct mst_advice *out)
     if (!r->proposes)
         mst_sort(a.offers, a.offer_count, sizeof(*a.offers), least_disruptive_first, &a);
     for (uint32_t i = 0; r->remedies && i < a.offer_count && i < MST_FIXES_MAX; i++)
-        out->fixes.v[out->fixes.n++] = r->proposes ? mst_draft_describe(&a, &a.offers[i], r->arena)
-                                                   : mst_offer_describe(&a, &a.offers[i], r->arena);
+        out->fixes.v[out->fixes.n++] = r->proposes
+                                           ? mst_proposal_describe(&a, &a.offers[i], r->arena)
+                                           : mst_offer_describe(&a, &a.offers[i], r->arena);
     out->omitted = a.omitted;
     out->steps = STEPS_MAX - a.steps;
     out->cause = mst_arena_str(r->arena, mst_buf_span(&a.cause));

@@ -1,6 +1,7 @@
 /*
  * stuck.c - the pods that the subject may wait for, and the stuck jobs that keep it from fitting.
  */
+#include "context/context.h"
 #include "remedy/remedy_internal.h"
 
 static bool is_other(const struct mst_advisor *a, uint32_t pod)
@@ -18,6 +19,15 @@ bool mst_advisor_may_await(struct mst_advisor *a, uint32_t pod)
            (a->cluster->pods.v[pod].deleting || !mst_advisor_owns(a, pod));
 }
 
+struct mst_str mst_hung_text(struct mst_advisor *a, uint32_t pod)
+{
+    const struct mst_pod_row *p = &a->cluster->pods.v[pod];
+    const long long late_s = a->preview->engine->now_ns / MST_NS_PER_S - p->runtime.deleted_s;
+    return MST_ADVICE(a, "pod %s/%s should have ended %lld minutes ago, but is stuck on %s",
+                      mst_advisor_text(a, p->ns), p->name.p, late_s / 60,
+                      mst_advisor_text(a, p->node_name));
+}
+
 void mst_stuck_find(struct mst_advisor *a, const struct mst_draft *base)
 {
     enum { ENDING, DOUBTFUL, STUCK, TIERS };
@@ -32,6 +42,9 @@ void mst_stuck_find(struct mst_advisor *a, const struct mst_draft *base)
         if (!is_other(a, pod) || mst_advisor_ending(a, pod).ending == MST_STAYS_SERVICE)
             continue;
         const bool stuck = mst_advisor_ending(a, pod).ending >= MST_STAYS_PARTIAL;
+        if (mst_advisor_ending(a, pod).ending == MST_STAYS_PARTIAL && mst_advisor_owns(a, pod) &&
+            !mst_ref_is_group(a->entity))
+            continue;
         mst_row_list *to = &tiers[stuck                           ? STUCK
                                   : mst_advisor_may_await(a, pod) ? ENDING
                                                                   : DOUBTFUL];
@@ -83,7 +96,9 @@ void mst_stuck_cause(struct mst_advisor *a)
         job = MST_ADVICE(a, "pod/%s", p->name.p);
     if (p->ns != c->pods.v[a->pending.v[0]].ns)
         job = MST_ADVICE(a, "%s of namespace %s", job.p, mst_advisor_text(a, p->ns));
-    if (e.in_turns && mst_advisor_owns(a, pod))
+    if (e.ending == MST_STAYS_TERMINATING)
+        why = mst_hung_text(a, pod);
+    else if (e.in_turns && mst_advisor_owns(a, pod))
         why = MST_ADVICE(a, "the pods of %s run in turns", job.p);
     else if (!a->stuck.n && mst_advisor_owns(a, pod))
         why = MST_ADVICE(a, "it can follow its own pod %s only if they need not run together",
@@ -100,5 +115,8 @@ void mst_stuck_cause(struct mst_advisor *a)
         why = MST_ADVICE(a, "it and %s are each partly bound and block each other", job.p);
     else
         why = MST_ADVICE(a, "%s holds what it needs, and is partly bound and stuck", job.p);
-    MST_CAUSE(a, "behind a stuck job", "%s%s", a->stuck.n ? "waiting will not help: " : "", why.p);
+    if (a->stuck.n)
+        a->short_cause = MST_STR_NONE;
+    MST_CAUSE(a, e.ending == MST_STAYS_TERMINATING ? "behind a stuck pod" : "behind a stuck job",
+              "%s%s", a->stuck.n ? "waiting will not help: " : "", why.p);
 }

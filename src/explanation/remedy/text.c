@@ -212,6 +212,7 @@ static const struct {
     [MST_FIX_DROP_AFFINITY] = { "dropPodAffinity", mst_write_drop, false },
     [MST_FIX_MIN_COUNT] = { "lowerMinCount", mst_write_min_count, true },
     [MST_FIX_NO_GANG] = { "declineGang", mst_write_no_gang, true },
+    [MST_FIX_USER] = { "nameUser", mst_write_user, false },
     [MST_FIX_QUEUE] = { "joinQueue", NULL, false },
     [MST_FIX_SHRINK] = { "shrinkJob", mst_write_shrink, true },
     [MST_FIX_SPLIT] = { "splitPods", mst_write_split, false },

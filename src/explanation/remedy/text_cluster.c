@@ -146,6 +146,10 @@ static void write_holders(struct mst_writing *w, const struct mst_change *c, hol
                          ? c->jobs.v[i]
                          : MST_ADVICE(w->a, "%u pod%s of %s", h->count, mst_plural(h->count),
                                       c->jobs.v[i].p);
+        const mst_sym user = mst_advisor_user(w->a, h->pod);
+        if (c->kind != MST_FIX_WAIT_JOBS && user != h->ns)
+            names.v[i] =
+                MST_ADVICE(w->a, "%s of user %s", names.v[i].p, mst_advisor_text(w->a, user));
     }
     mst_write_names(w, names);
 }
@@ -384,6 +388,14 @@ void mst_write_free(struct mst_writing *w, struct mst_change *c)
     const holders all = find_holders(w, c);
     c->nodes = nodes_of_pods(w);
     c->count = c->nodes.n;
+    if (mst_advisor_ending(w->a, all.v->pod).ending == MST_STAYS_TERMINATING && all.n == 1) {
+        mst_buf_text(&w->text,
+                     "end the stuck pods: check their finalizers and volumes, or restart ");
+        mst_write_names(w, c->nodes);
+        node_command(w, c, "describe");
+        mst_command_end(w, "");
+        return;
+    }
     if (c->amount)
         MST_WRITE(w, "free %s %s on ", mst_advisor_amount(w->a, w->edit->key, c->amount), c->key.p);
     else
@@ -449,6 +461,8 @@ void mst_write_priority(struct mst_writing *w, struct mst_change *c)
         mst_shell_word(&w->command, c->new_value);
         mst_command_end(w, MST_PHRASE(w->a, " --value=%lld", (long long)c->amount));
     }
+    if (w->a->cluster->pods.v[w->a->pending.v[0]].never_preempts)
+        mst_buf_text(&w->text, " without preemptionPolicy: Never");
     mst_buf_text(&w->text, ", which evicts ");
     write_holders(w, c, all);
     (void)mst_write_exceeded_budget(w);

@@ -323,6 +323,14 @@ void mst_write_tolerate(struct mst_writing *w, struct mst_change *c)
     spec_fields(w, "spec.tolerations", 0);
 }
 
+void mst_write_user(struct mst_writing *w, struct mst_change *c)
+{
+    MST_WRITE(w,
+              "give its pods the label %s with your name, if the other jobs of the namespace are "
+              "not yours",
+              c->key.p);
+}
+
 void mst_write_runtime(struct mst_writing *w, struct mst_change *c)
 {
     const long long minutes = c->amount / 60;

@@ -82,7 +82,7 @@ static void drop_repeats(struct mst_explanation *e, struct mst_arena *arena)
         *reported = MST_STR_NONE;
 }
 
-/* The line `start` says more than a wait, and a remedy that others would use is none. */
+/* The line `start` says more than a wait. The user's remedies leave room for another's. */
 static void shorten(struct mst_explanation *e, struct mst_arena *arena)
 {
     enum { REMEDIES_MAX = 3 };
@@ -91,7 +91,10 @@ static void shorten(struct mst_explanation *e, struct mst_arena *arena)
     e->fixes = (mst_fixes){ MST_NEW_N(arena, struct mst_fix, REMEDIES_MAX), 0 };
     for (uint32_t i = 0; i < all.n && e->fixes.n < REMEDIES_MAX; i++) {
         const bool waits = all.v[i].kind == MST_FIX_WAIT_JOBS && all.v[i].changes.n == 1;
-        if (s->start.time.n && (waits || all.v[i].overtaken))
+        const bool crowds = e->fixes.n == REMEDIES_MAX - 1 &&
+                            mst_fix_actor(&all.v[i]) == MST_ACTOR_USER &&
+                            mst_fix_actor(&all.v[all.n - 1]) != MST_ACTOR_USER;
+        if (s->start.time.n && (waits || crowds))
             continue;
         struct mst_fix *fix = &e->fixes.v[e->fixes.n++];
         *fix = all.v[i];

@@ -325,7 +325,9 @@ static void print_standing(const struct mst_team_explanation *t, struct mst_aren
     if (a->limit != MST_TEAM_UNLIMITED)
         mst_buf_printf(out, ", limit %s", mst_share_amount_text(resource, a->limit, arena).p);
     mst_buf_char(out, ')');
-    if (!t->verdict.stop && t->reclaims && t->verdict.claimant.n)
+    if (!t->verdict.stop && t->reclaims && t->verdict.never_preempts)
+        mst_buf_text(out, "; with preemptionPolicy: Never, this job cannot reclaim");
+    else if (!t->verdict.stop && t->reclaims && t->verdict.claimant.n)
         mst_buf_printf(out, "; this job may reclaim what queues outside %.*s borrow",
                        MST_ARG(t->verdict.claimant));
     else if (!t->verdict.stop)

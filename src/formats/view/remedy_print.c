@@ -127,6 +127,8 @@ static void fix_json(const struct mst_fix *fix, struct mst_json_writer *w)
     optional_str(w, "resource", fix->resource);
     optional_int(w, "amount", fix->amount, fix->resource.n > 0);
     optional_str(w, "text", fix->text);
+    static const char *const actors[MST_ACTORS] = { "user", "team", "administrator" };
+    mst_jw_put_text(w, "actor", actors[mst_fix_actor(fix)]);
     mst_jw_put_bool(w, "tried", fix->tried);
     optional_int(w, "startsInSeconds", fix->wait_s.value, fix->wait_s.set);
     optional_list(w, "commands", fix->commands);

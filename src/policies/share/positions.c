@@ -18,7 +18,7 @@ static uint32_t waits_in(const struct mst_engine *engine, struct mst_ref entity)
 }
 
 /* A command or a standby knows only when it has read the job, not when that began to wait. */
-static struct mst_turn turn_of(const struct mst_engine *engine, struct mst_ref entity)
+struct mst_turn mst_position_turn(const struct mst_engine *engine, struct mst_ref entity)
 {
     struct mst_popped job;
     if (engine->begun || !mst_queue_look(engine->queue, &entity, &job))
@@ -43,7 +43,8 @@ static mst_share_positions positions_in(const struct mst_engine *engine, uint32_
         const struct mst_ref job = i < c->pods.n ? mst_pod_ref(i) : mst_group_ref(c, i - c->pods.n);
         const uint32_t leaf = waits_in(engine, job);
         if (leaf != MST_TEAM_NONE && (only == MST_TEAM_NONE || leaf == only))
-            mst_vec_push(&jobs, (struct mst_placing){ job, leaf, .turn = turn_of(engine, job) });
+            mst_vec_push(&jobs,
+                         (struct mst_placing){ job, leaf, .turn = mst_position_turn(engine, job) });
     }
     mst_placings_sort(engine->queue, jobs.v, jobs.n);
     mst_share_positions out = { .v = MST_NEW_N(arena, struct mst_share_position, jobs.n) };

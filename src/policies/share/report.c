@@ -233,6 +233,9 @@ struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst
         return out;
     const uint32_t levels = mst_job_entitled_levels(engine, entity);
     out.entitled = levels > 0;
+    MST_EACH_JOB_POD (pod, s, slot)
+        out.never_preempts |=
+            !engine->cluster.pods.v[pod].placeholder && engine->cluster.pods.v[pod].never_preempts;
     MST_EACH_ANCESTOR (team, s, job->leaf)
         if (levels && levels <= l->accounts[job->leaf].inner_level &&
             l->tree->teams.v[team].depth == levels)

@@ -8,6 +8,7 @@
 #define MST_SHARE_REPORT_H
 
 #include "context/protocol.h"
+#include "queue/turn.h"
 #include "teams/store.h"
 
 bool mst_share_is_on(const struct mst_engine *engine);
@@ -86,6 +87,9 @@ mst_share_positions mst_share_all_positions(struct mst_engine *engine, struct ms
 /* The same, but without team queues all jobs stand in one line, that of MST_TEAM_ROOT. */
 mst_share_positions mst_line_positions(struct mst_engine *engine, struct mst_arena *arena);
 
+/* Returns the key by which those functions sort a waiting job. */
+struct mst_turn mst_position_turn(const struct mst_engine *engine, struct mst_ref entity);
+
 typedef enum {
     MST_STOP_NONE,
     MST_STOP_NO_TREE,
@@ -108,7 +112,7 @@ struct mst_share_borrower {
 struct mst_share_verdict {
     struct mst_str claimant; /* If only a parent's guarantee entitles the job, that parent. */
     struct mst_str leaf;     /* absent: queues do not apply to it, or there is no tree */
-    bool entitled;
+    bool entitled, never_preempts;
     mst_stop_kind stop;
     mst_team_hold hold;
     struct mst_str message; /* as in its condition; absent without a stop */

@@ -1,0 +1,181 @@
+/*
+ * order.c - what the forecast knows about a job's wait: the pods that leave before its start, and
+ * the rule of the order by which other jobs go first.
+ *
+ * Not here: whether those jobs decide the wait (remedy/decisive.c).
+ */
+#include "cluster/tree.h"
+#include "cluster/victims.h"
+#include "config/queue_args.h"
+#include "diagnosis/diagnosis_internal.h"
+#include "placement/need.h"
+
+#define SAME_TIME_NS (MST_REACTION_S * MST_NS_PER_S)
+
+typedef enum {
+    PRIORITY,
+    SPARE,
+    COLLEAGUES,
+    SMALL,
+    AGE,
+    GUARANTEES,
+    QUEUE_PRIORITY,
+    SHARES,
+    PASSING,
+    RULES
+} rule;
+
+static const struct {
+    const char *label, *why;
+} rules[RULES] = {
+    [PRIORITY] = { "behind higher priorities", "a higher priority comes first" },
+    [SPARE] = { "behind unstarted jobs",
+                "the start of a job comes before more pods for one that runs" },
+    [COLLEAGUES] = { "behind colleagues' jobs",
+                     "the users of a team take turns, and the one who runs fewer GPUs is next" },
+    [SMALL] = { "behind small jobs", "jobs smaller than a node have a head start" },
+    [AGE] = { "behind older jobs", "older jobs come first" },
+    [GUARANTEES] = { "behind guaranteed jobs", "jobs within their team's guarantee come first" },
+    [QUEUE_PRIORITY] = { "behind preferred teams",
+                         "a queue of higher priority gets spare capacity first" },
+    [SHARES] = { "behind other teams",
+                 "spare capacity goes to the team that has least of its share" },
+    [PASSING] = { "passed by later jobs",
+                  "a later job that fits may take nodes that are not reserved" },
+};
+
+static rule rule_between(const struct mst_start *first, const struct mst_start *own)
+{
+    const struct mst_start_rank *a = &first->rank, *b = &own->rank;
+    if (!mst_str_eq(first->queue, own->queue)) {
+        if (first->guaranteed && !own->guaranteed)
+            return GUARANTEES;
+        return a->queue_priority > b->queue_priority ? QUEUE_PRIORITY : SHARES;
+    }
+    if (first->priority != own->priority)
+        return first->priority > own->priority ? PRIORITY : PASSING;
+    if (a->spare != b->spare)
+        return b->spare ? SPARE : PASSING;
+    if (a->from_ns < b->from_ns ||
+        (a->from_ns == b->from_ns && a->place < b->place && a->delay_ns >= b->delay_ns))
+        return AGE;
+    if (a->from_ns + a->delay_ns < b->from_ns + b->delay_ns)
+        return SMALL;
+    return a->user != b->user ? COLLEAGUES : PASSING;
+}
+
+static const struct mst_pod_row *waiting_pod(const struct mst_cluster *c, struct mst_ref job)
+{
+    const struct mst_pod_row *found = NULL;
+    if (!mst_ref_is_group(job))
+        return mst_pod_awaits_attempt(&c->pods.v[job.row]) ? &c->pods.v[job.row] : NULL;
+    MST_EACH_TREE_POD (pod, c, job.row) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (mst_pod_awaits_attempt(p) && (!found || mst_cluster_class(c, p->class_id)->scalar_key))
+            found = p;
+    }
+    return found;
+}
+
+/* Returns the verdict of each node, which is unresolvable if the pod can never use the node. */
+static const mst_verdict *usable_nodes(struct mst_diagnosis *d, const struct mst_pod_row *p,
+                                       struct mst_arena *arena)
+{
+    const uint32_t count = d->cluster->nodes.count;
+    uint32_t *rows = MST_NEW_N(arena, uint32_t, count);
+    for (uint32_t row = 0; row < count; row++)
+        rows[row] = row;
+    const struct mst_changed_rows all = { rows, count, MST_NEW_N(arena, mst_verdict, count) };
+    mst_static_filters_run(mst_engine_framework(d->options.run->engine, p->profile),
+                           mst_cluster_class(d->cluster, p->class_id), all, arena);
+    return all.verdict;
+}
+
+/* Each rule weighs what its jobs use until this one starts. */
+static struct mst_named_cause name_order(struct mst_diagnosis *d, const struct mst_start *own,
+                                         const struct mst_pod_row *p, struct mst_arena *arena)
+{
+    const mst_start_list all = mst_starts_so_far(d->starts);
+    const mst_verdict *usable = usable_nodes(d, p, arena);
+    double weights[RULES] = { 0 };
+    uint32_t counts[RULES] = { 0 };
+    for (uint32_t i = 0; i < all.n && all.v[i] != own; i++) {
+        const struct mst_start *other = all.v[i];
+        const uint32_t row = mst_nodes_row(&d->cluster->nodes, other->node);
+        if (other->at_ns > own->at_ns - SAME_TIME_NS || (own->cards && !other->cards) ||
+            row == MST_ROW_NONE || usable[row] & MST_VERDICT_UNRESOLVABLE)
+            continue;
+        if (mst_str_eq(other->job, own->job) && mst_str_eq(other->ns, own->ns))
+            continue;
+        const rule r = rule_between(other, own);
+        const int64_t used_ns = MST_MIN(other->end_ns, own->at_ns) - other->at_ns;
+        weights[r] += (double)used_ns * (double)(own->cards ? other->cards : other->pods);
+        counts[r] += other->begins_job;
+    }
+    rule best = PRIORITY;
+    for (rule r = PRIORITY; r < PASSING; r++)
+        best = weights[r] > weights[best] ? r : best;
+    if (weights[best] <= 0) /* Backfill delays no job, so the later jobs are the last suspects. */
+        best = PASSING;
+    if (weights[best] <= 0)
+        return (struct mst_named_cause){ 0 };
+    const uint32_t count = MST_MAX(counts[best], 1U);
+    return (struct mst_named_cause){
+        rules[best].label, mst_arena_printf(arena, "%u waiting job%s ahead, because %s", count,
+                                            count == 1 ? " goes" : "s go", rules[best].why)
+    };
+}
+
+static struct mst_named_cause name_policy(struct mst_diagnosis *d, struct mst_ref job,
+                                          struct mst_arena *arena)
+{
+    const struct mst_run *run = d->options.run;
+    const struct mst_share_verdict v = mst_share_verdict(run->engine, job, arena);
+    if (!v.entitled || !v.borrowers.n ||
+        mst_config_queues(run->options.config).reclaim == MST_RECLAIM_NEVER)
+        return (struct mst_named_cause){ 0 };
+    return (struct mst_named_cause){ "preemptionPolicy: Never",
+                                     MST_STR("its team's guarantee covers it, but with "
+                                             "preemptionPolicy: Never it evicts no borrower") };
+}
+
+static const int64_t *leaving_times(struct mst_diagnosis *d)
+{
+    const struct mst_cluster *c = d->cluster;
+    const uint64_t stamp = d->options.run->step_count + mst_starts_summary(d->starts).steps + 1;
+    if (d->leaving.stamp == stamp && d->leaving.at_ns.n == c->pods.n)
+        return d->leaving.at_ns.v;
+    d->leaving.stamp = stamp;
+    d->leaving.at_ns.n = 0;
+    MST_EACH_ITEM (p, c->pods) {
+        const bool placed = mst_pod_is_placed(p) && !p->placeholder;
+        mst_vec_push(&d->leaving.at_ns,
+                     placed ? mst_starts_end_of(d->starts, SYM_STR(d, p->ns), p->name) : MST_NEVER);
+    }
+    return d->leaving.at_ns.v;
+}
+
+struct mst_wait_outlook mst_outlook_for(struct mst_diagnosis *d, const struct mst_start *start,
+                                        struct mst_arena *arena)
+{
+    const struct mst_cluster *c = d->cluster;
+    const struct mst_ref job = mst_start_entity(start, c);
+    const struct mst_pod_row *p = job.row == MST_ROW_NONE ? NULL : waiting_pod(c, job);
+    if (!p)
+        return (struct mst_wait_outlook){ 0 };
+    const bool cut_off = mst_starts_summary(d->starts).stopped_s && !start->follows_itself;
+    struct mst_wait_outlook out = { .known = true, .starts = start->at_ns != MST_NEVER };
+    const int64_t *leaves_ns = leaving_times(d);
+    const struct mst_endings *endings = mst_run_endings(d->options.run);
+    const uint32_t own = mst_ending_of(endings, c, (uint32_t)(p - c->pods.v)).job;
+    out.leaving.v = mst_arena_alloc(arena, c->pods.n * sizeof(uint32_t));
+    for (uint32_t pod = 0; pod < c->pods.n; pod++)
+        if (leaves_ns[pod] < start->at_ns - SAME_TIME_NS &&
+            mst_ending_of(endings, c, pod).job != own)
+            out.leaving.v[out.leaving.n++] = pod;
+    if (out.starts || cut_off)
+        out.order = name_order(d, start, p, arena);
+    if (p->never_preempts)
+        out.policy = name_policy(d, job, arena);
+    return out;
+}
