@@ -48,14 +48,25 @@ function nearestParts(view) {
     ...(items.length ? [el("p", "dim", "Jobs on these nodes:"), el("ul", "in-the-way", ...items)] : [])];
 }
 
+/** A scheduler's report on placement would only repeat the cause, so the full explanation has it. @param {Cause} cause */
+function causeBlock({ layer, text, reported, forecast }) {
+  const block = el("div", "cause", el("div", "reason", text));
+  const isQuoted = reported && text.includes(reported.replace(/^.*? reports: /, ""));
+  if (reported && !isQuoted && layer !== "placement") block.append(el("div", "reported", reported));
+  if (forecast) block.append(el("div", "forecast", el("b", "", "Forecast"), " ", forecast));
+  return block;
+}
+
 /** @param {View} view @param {Gang} gang @param {Explanation} explanation */
-function explanationParts(view, gang, { text, cause, data }) {
+function explanationParts(view, gang, { text, cause, rules, data }) {
   const fixes = data.fixes.filter(({ kind }) => kind !== "nothingNeeded");
   const root = view.gangs.find(({ id }) => id === gang.rootId);
   /** @type {Node[]} */
   const parts = [el("h3", "", cause.failure ? "What has failed"
     : gang.depth ? `Why its tree, ${root?.label}, is pending` : cause.deliberate ? "Why it does not run" : "Why it is pending"),
-    el("div", "cause", ...causeParts(cause)), ...nearestParts(view)];
+    causeBlock(cause)];
+  if (rules.length) parts.push(el("h3", "", "Rules that apply"), el("ul", "rules", ...rules.map((rule) => el("li", "", rule))));
+  parts.push(...nearestParts(view));
   const evidence = data.facts?.evidence ?? [];
   if (evidence.length) parts.push(el("h3", "", "Evidence"), el("ul", "", ...evidence.map((line) => el("li", "", line))));
   if (data.advice) parts.push(el("h3", "", fixes.length ? "First" : "What would help"), el("p", "advice", data.advice));
@@ -66,20 +77,13 @@ function explanationParts(view, gang, { text, cause, data }) {
   return [...parts, disclosure("full", "Full explanation", el("pre", "", text))];
 }
 
-/** A group in a tree has the position of its root. @param {View} view @param {Gang} gang */
-function positionText({ model, gangs }, gang) {
-  const root = gangs.find(({ id }) => id === gang.rootId) ?? gang;
-  if (root.bound >= root.members) return undefined;
-  const job = model.status.waiting?.find(({ kind, namespace, name }) => kind === root.kind && namespace === root.namespace && name === root.name);
-  return job && `${job.position} of ${job.waitingJobs} in queue ${job.queue}`;
-}
-
 /** @param {View} view @param {Gang} gang */
 function gangFacts(view, gang) {
   const { model } = view;
   const nodes = [...nodesAt(gang, view)].sort(compareNames);
   const others = nodes.length > NODES_NAMED ? ` and ${nodes.length - NODES_NAMED} more` : "";
   const start = model.end ? gang.spans.find(({ running }) => running) : undefined;
+  const place = view.gangs.find(({ id }) => id === gang.rootId)?.place;
   return factList([
     ["Namespace", gang.namespace],
     [hasTimeline(model) ? "State at the end" : "State", stateLabel(gang)],
@@ -88,7 +92,7 @@ function gangFacts(view, gang) {
     ["minCount", gang.minCount],
     ["minGroupCount", gang.minGroupCount],
     ["Priority", gang.priority],
-    ["Position", positionText(view, gang)],
+    ["Place", place && placeText(place)],
     ["Notes", gang.notes],
     ["Started at", start && formatDuration(start.from)],
     ["Wait", gang.wait ? formatDuration(gang.wait) : undefined],

@@ -1,6 +1,16 @@
-// The table of jobs and its filters.
+// The table of jobs, its filters and its order.
 
-/** @typedef {{title: string, className: string, cell: (gang: Gang) => Node | string | undefined}} Column */
+/**
+ * @typedef {string | number | undefined} SortKey
+ * @typedef {object} Column
+ * @property {string} title
+ * @property {string} [id] for a column whose title can change
+ * @property {string} className
+ * @property {(gang: Gang) => Node | string | undefined} cell
+ * @property {(gang: Gang) => SortKey} [key] by default, the text of the cell
+ *
+ * @typedef {{column: string, descending: boolean}} Order An unknown column stands for the default order.
+ */
 
 /** What a job without pods is called, by the layer that holds it. @type {Map<string | undefined, string>} */
 const EMPTY_BECAUSE = new Map([["suspended", "Suspended"], ["queue", "Queued"], ["quota", "Over quota"], ["creation", "Not created"]]);
@@ -42,7 +52,8 @@ function filterGangs(gangs) {
   /** @param {Gang} gang */
   const matches = (gang) => {
     const text = [`${gang.namespace}/${gang.name}`, gang.label, stateName(gang), gang.health, gang.listed?.team, gang.listed?.user,
-      isPending(gang) ? `pending ${gang.cause?.summary ?? ""} ${gang.cause?.text ?? gang.message ?? ""}` : ""].join(" ").toLowerCase();
+      isPending(gang) ? `pending ${gang.cause?.summary ?? ""} ${gang.cause?.text ?? gang.message ?? ""}` : "",
+      gang.cause?.reported].join(" ").toLowerCase();
     return (!namespace || gang.namespace === namespace) && words.every((word) =>
       text.includes(word) || gang.nodes?.includes(word) || gang.tracks.some(({ phases }) => phases.some(({ nodes }) => nodes.includes(word))));
   };
@@ -57,29 +68,21 @@ function nameButton({ depth, label }) {
   return button;
 }
 
-/** What muster would do, marked so that it is not taken for the state of the cluster. @param {string} text */
-function forecastLine(text) {
-  return Object.assign(el("div", "forecast", el("b", "", "Forecast"), " ", text), { title: text });
-}
-
-/** The short cause comes first, and a scheduler's own long message last. @param {Partial<Cause> & {text: string}} cause */
-function causeParts({ summary, text, forecast, stored }) {
-  const details = [Object.assign(el("div", "reason", text), { title: text }), forecast ? forecastLine(forecast) : ""];
-  const plain = summary && !text.startsWith(summary) ? el("div", "plain", summary) : "";
-  return [plain, ...(stored ? details.reverse() : details)];
-}
-
-/** For stored pods, `text` ends with their scheduler's long message. @param {Cause} cause */
-function clearestWording({ layer, summary, text, forecast, stored }) {
-  if (!stored) return text;
-  return layer === "placement" ? forecast ?? summary : summary;
-}
-
-/** The table has one wording of the cause; selecting the job shows the others. @param {Gang} gang */
+/** The cell has the short cause, and its tooltip the whole sentence. @param {Gang} gang */
 function causeCell(gang) {
   const text = gang.cause?.text ?? (isPending(gang) || isUnhealthy(gang) || gang.state === "Restarting" ? gang.message : undefined);
   if (!text) return undefined;
-  return Object.assign(el("div", "reason", gang.cause ? clearestWording(gang.cause) : text), { title: text });
+  return Object.assign(el("div", "reason", gang.cause?.summary || text), { title: text });
+}
+
+/** @param {Place} place */
+function placeText({ position, waitingJobs, queue }) {
+  return `${position} of ${waitingJobs} in ${queue ? `queue ${queue}` : "line"}`;
+}
+
+/** @param {Gang} gang */
+function placeCell({ place }) {
+  return place && Object.assign(el("span", "", `${place.position}/${place.waitingJobs}`), { title: placeText(place) });
 }
 
 /** @param {Domains} domains */
@@ -104,23 +107,93 @@ function columnsOf(model) {
   const { name: resource } = chosenResource(model);
   const duration = (/** @type {number | undefined} */ ms) => (ms === undefined ? undefined : formatDuration(ms));
   return [
-    { title: "Job", className: "name", cell: nameButton },
+    { title: "Job", className: "name", cell: nameButton, key: ({ label }) => label },
     { title: "Namespace", className: "namespace wide", cell: ({ namespace }) => namespace },
-    { title: "User", className: "wide", cell: ({ listed, namespace }) => (listed?.user === namespace ? undefined : listed?.user) },
+    { title: "User", className: "user wide", cell: ({ listed, namespace }) => (listed?.user === namespace ? undefined : listed?.user) },
     { title: hasTimeline(model) ? "State at the end" : "State", className: "", cell: stateLabel },
     { title: "Health", className: "wide",
       cell: ({ health, state }) => (health === "Running" || health === state ? undefined : health) },
     { title: "Bound", className: "number", cell: ({ bound, members }) => (members ? `${bound}/${members}` : undefined) },
-    { title: unitName(resource), className: "number wide",
+    { title: unitName(resource), id: "Request", className: "number wide", key: (gang) => requestOf(gang, resource) || undefined,
       cell: (gang) => (requestOf(gang, resource) ? formatAmount(resource, requestOf(gang, resource)) : undefined) },
     { title: "Domains", className: "number wide", cell: domainsCell },
     { title: "Models", className: "wide", cell: modelsCell },
-    { title: "Priority", className: "number wide", cell: ({ priority }) => priority?.toString() },
-    { title: "Arrived", className: "number wide", cell: ({ spans }) => duration(hasTimeline(model) ? spans[0]?.from : undefined) },
-    { title: "Wait", className: "number", cell: ({ wait }) => duration(wait || hasTimeline(model) ? wait : undefined) },
-    { title: "Est. start", className: "number wide", cell: (gang) => formatStart(gang, model) },
+    { title: "Priority", className: "number wide", cell: ({ priority }) => priority?.toString(), key: ({ priority }) => priority },
+    { title: "Arrived", className: "number wide", key: ({ spans }) => spans[0]?.from,
+      cell: ({ spans }) => duration(hasTimeline(model) ? spans[0]?.from : undefined) },
+    { title: "Wait", className: "number", key: ({ wait }) => wait,
+      cell: ({ wait }) => duration(wait || hasTimeline(model) ? wait : undefined) },
+    { title: "Place", className: "number wide", cell: placeCell, key: ({ place }) => place && `${place.queue ?? ""} ${place.position}` },
+    { title: "Est. start", className: "number wide", cell: (gang) => formatStart(gang, model),
+      key: (gang) => (isPending(gang) ? expectedStartOf(model, gang) : undefined) },
     { title: "Cause", className: "why wide", cell: causeCell },
   ];
+}
+
+/** @param {Column} column */
+function columnId({ id, title }) {
+  return id ?? title;
+}
+
+/** @param {Column} column @param {Gang} gang @returns {SortKey} */
+function sortKey({ key, cell }, gang) {
+  if (key) return key(gang);
+  const content = cell(gang);
+  return content instanceof Node ? content.textContent ?? undefined : content;
+}
+
+/** Missing values come last in both directions. @param {SortKey} a @param {SortKey} b @param {boolean} descending */
+function compareKeys(a, b, descending) {
+  if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
+  const order = typeof a === "number" && typeof b === "number" ? a - b : compareNames(String(a), String(b));
+  return descending ? -order : order;
+}
+
+/**
+ * A tree moves with its root. Names break ties, so that an update does not shuffle equal rows.
+ * @param {Model} model @param {Gang[]} gangs in tree order @param {Order} order
+ */
+function sortGangs(model, gangs, order) {
+  const column = columnsOf(model).find((each) => columnId(each) === order.column);
+  if (!column) return gangs;
+  return [...groupBy(gangs, ({ rootId }) => rootId).values()]
+    .map((tree) => ({ tree, key: sortKey(column, tree[0]), name: `${tree[0].label} ${tree[0].id}` }))
+    .sort((a, b) => compareKeys(a.key, b.key, order.descending) || compareNames(a.name, b.name))
+    .flatMap(({ tree }) => tree);
+}
+
+/** A heading cycles through ascending, descending and the default order. @param {Order} order @param {string} column */
+function nextOrder(order, column) {
+  if (order.column !== column) return { column, descending: false };
+  return order.descending ? { column: "", descending: false } : { column, descending: true };
+}
+
+function headingButtons() {
+  return [...byId("columns").querySelectorAll("button")];
+}
+
+/** The headings are one tab stop; the arrow keys move between them. @param {Column[]} columns @param {Order} order */
+function renderHeadings(columns, order) {
+  const focused = headingButtons().find((button) => button === document.activeElement);
+  const sorted = columns.find((column) => columnId(column) === order.column);
+  update(byId("columns"), columns.map((column) => {
+    const button = Object.assign(el("button", "", column.title),
+      { value: columnId(column), tabIndex: column === (sorted ?? columns[0]) ? 0 : -1 });
+    const heading = el("th", column.className, button);
+    if (column === sorted) heading.setAttribute("aria-sort", order.descending ? "descending" : "ascending");
+    return heading;
+  }));
+  headingButtons().find(({ value }) => value === focused?.value)?.focus({ preventScroll: true });
+}
+
+/** @param {KeyboardEvent} event */
+function moveInHeadings(event) {
+  const buttons = headingButtons().filter(({ offsetParent }) => offsetParent); // A narrow window hides some.
+  const at = buttons.findIndex((button) => button === event.target);
+  const next = { ArrowRight: buttons[at + 1], ArrowLeft: buttons[at - 1], ArrowDown: rowButtons()[0] }[event.key];
+  if (!next || event.altKey) return;
+  event.preventDefault();
+  next.focus();
 }
 
 /** The id of the gang whose row or lane contains `target`. @param {EventTarget | null} target */
@@ -137,12 +210,12 @@ function rowButton(id) {
   return rowButtons().find((button) => gangIdAt(button) === id);
 }
 
-/** @param {View} view @param {Gang[]} matching @param {number} limit */
-function renderRows({ model, gangs }, matching, limit) {
+/** @param {View} view @param {Gang[]} matching @param {number} limit @param {Order} order */
+function renderRows({ model, gangs }, matching, limit, order) {
   const focused = gangIdAt(document.activeElement);
-  const shown = matching.slice(0, limit);
-  const columns = columnsOf(model).filter(({ cell }, i) => !i || shown.some(cell));
-  update(byId("columns"), columns.map(({ title, className }) => el("th", className, title)));
+  const shown = sortGangs(model, matching, order).slice(0, limit);
+  const columns = columnsOf(model).filter(({ cell }, i) => !i || matching.some(cell));
+  renderHeadings(columns, order);
   byId("rows").replaceChildren(...shown.map((gang) => {
     const row = el("tr", "", ...columns.map(({ className, cell }) => el("td", className, cell(gang) ?? NOTHING)));
     row.dataset.gang = gang.id;

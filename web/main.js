@@ -18,7 +18,16 @@ const SLIDER_STEPS = 1000;
 /** @type {View} */
 let view;
 let rowLimit = PAGE_ROWS;
-let selectedId = new URLSearchParams(location.hash.slice(1)).get("gang") ?? "";
+const fragment = new URLSearchParams(location.hash.slice(1));
+let selectedId = fragment.get("gang") ?? "";
+/** @type {Order} */
+let rowOrder = { column: fragment.get("sort") ?? "", descending: fragment.get("order") === "descending" };
+
+/** The address keeps the selection and the order, so that they survive a reload. */
+function saveAddress() {
+  const state = { gang: selectedId, sort: rowOrder.column, order: rowOrder.descending ? "descending" : "" };
+  history.replaceState(null, "", `#${new URLSearchParams(Object.entries(state).filter(([, value]) => value))}`);
+}
 
 /** @param {string} path @param {Record<string, string>} parameters @returns {Promise<unknown>} */
 async function request(path, parameters) {
@@ -49,7 +58,7 @@ async function explain({ kind, namespace, name, rootId }) {
 
 function renderGangs() {
   const matching = filterGangs(view.gangs);
-  renderRows(view, matching, rowLimit);
+  renderRows(view, matching, rowLimit, rowOrder);
   renderCauses(matching);
   renderStarts(view.model, matching);
   if (hasTimeline(view.model)) {
@@ -114,7 +123,7 @@ async function select(id) {
   if (!id) rowButton(selectedId)?.focus({ preventScroll: true });
   selectedId = id;
   view.explanation = "";
-  history.replaceState(null, "", `#${id ? new URLSearchParams({ gang: id }) : ""}`);
+  saveAddress();
   byId("side").scrollTop = 0;
   await renderSelection();
   revealMembers();
@@ -159,6 +168,16 @@ function filterChanged() {
 }
 
 /** @param {MouseEvent} event */
+function onHeadingClick({ target }) {
+  const button = target instanceof Element && target.closest("th")?.querySelector("button");
+  if (!button) return;
+  rowOrder = nextOrder(rowOrder, button.value);
+  saveAddress();
+  renderGangs();
+  byId("job-table").scrollTop = 0;
+}
+
+/** @param {MouseEvent} event */
 function onMapPointer({ type, target }) {
   if (!(target instanceof HTMLElement) || !target.dataset.node) return;
   const node = Number(target.dataset.node);
@@ -197,6 +216,8 @@ function listen() {
   byId("search").addEventListener("input", filterChanged);
   byId("search").addEventListener("keydown", moveInRows);
   byId("rows").addEventListener("keydown", moveInRows);
+  byId("columns").addEventListener("keydown", moveInHeadings);
+  byId("columns").addEventListener("click", onHeadingClick);
   byId("time").addEventListener("input", () => setTime((Number(control("time").value) / SLIDER_STEPS) * view.model.end));
   byId("utilisation").addEventListener("click", onChartClick);
   window.addEventListener("resize", () => view && fitMap(view.model));

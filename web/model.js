@@ -11,8 +11,9 @@
  * @typedef {{domains?: Domains[], models?: string[]}} Extent
  * @typedef {Named & Extent & {priority: number, requests: Amounts, phases: Phase[]}} Track `requests` are of its most pods.
  * @typedef {{layer: string, text: string, summary: string, deliberate: boolean, stored: boolean, forecast?: string,
- *   failure?: string}} Cause
- *   `text` is what is true now, `forecast` what muster would do; `deliberate`: it is suspended or has failed;
+ *   reported?: string, failure?: string}} Cause
+ *   `text` is the cause of `muster explain`, and `summary` that of `muster jobs`. `reported` quotes the cluster, and
+ *   `forecast` is what muster would do; `deliberate`: it is suspended or has failed;
  *   `stored`: an API server has its pending pods.
  *
  * @typedef {Named & Extent & {
@@ -27,7 +28,7 @@
  *   changes?: Change[],
  * }} Fix
  * @typedef {{key: string, domain: string, queued: number, missing: number}} Nearest
- * @typedef {{text: string, cause: Cause, nearest: Nearest[], data: Named & {
+ * @typedef {{text: string, cause: Cause, rules: string[], nearest: Nearest[], data: Named & {
  *   kind: string, advice?: string, fixes: Fix[], facts?: {evidence?: string[]},
  * }}} Explanation `data` is a line of `muster explain -o json`.
  *
@@ -37,7 +38,8 @@
  *   resources: Record<string, QueueAmounts>,
  * }} Queue
  * @typedef {{error?: string, capacity: Amounts, queues: Queue[]}} Queues `muster top queues -o json`
- * @typedef {Named & {kind: string, queue: string, position: number, waitingJobs: number}} Waiting
+ * @typedef {{queue?: string, position: number, waitingJobs: number}} Place
+ * @typedef {Named & Place & {kind: string}} Waiting
  * @typedef {{namespace: string, job: string, gpus?: number, expectedStart?: string, startsInSeconds?: number,
  *   after?: string[]}} Start
  * @typedef {{basis: "none" | "declared" | "finishedJobs" | "ages", finishedJobs: number, items: Start[]}} Forecast
@@ -63,6 +65,7 @@
  *   forecast?: Forecast}} status
  * @property {Record<string, Record<string, string>>} annotations by gang id
  * @property {Record<string, string>} jobs "job/NAME" by gang id
+ * @property {Record<string, Place>} places by gang id, from the forecast
  * @property {Record<string, Cause>} causes by gang id
  * @property {number} [causesOmitted] the number of pending jobs without one
  * @property {(Status & {kind: string, label: string, requests?: Amounts})[]} ungrouped equal pending pods, and held jobs
@@ -74,7 +77,7 @@
  * @typedef {{from: number, to: number, running: boolean}} Span
  * @typedef {Status & {
  *   id: string, kind: string, label: string, rootId: string, depth: number, tracks: Track[], spans: Span[],
- *   size: number, wait?: number, cause?: Cause, requests?: Amounts, listed?: Job,
+ *   size: number, wait?: number, cause?: Cause, requests?: Amounts, listed?: Job, place?: Place,
  * }} Gang A row of the table: a group, a tree, or an entry of `ungrouped`. `tracks` are those of all PodGroups in it.
  *
  * @typedef {object} View
@@ -207,16 +210,23 @@ function isLeftOver({ label, name, listed, members, cause }) {
   return label !== name && !listed && !members && !cause;
 }
 
+/** A simulation has no forecast, so its places are those in the teams' lines at its end. @param {Model} model */
+function placesOf({ mode, places, status }) {
+  if (mode !== "simulation") return places;
+  return Object.fromEntries((status.waiting ?? []).map((job) => [gangId(job.kind, job), job]));
+}
+
 /** Joins status and tracks. @param {Model} model */
 function collectGangs(model) {
   /** @type {Map<string, Gang>} */
   const gangs = new Map();
+  const places = placesOf(model);
   /** @param {string} kind @param {Named} object */
   const add = (kind, object) => {
     const id = gangId(kind, object);
     const gang = gangs.get(id) ?? {
       state: "", members: 0, bound: 0, label: model.jobs[id] ?? object.name, ...object, id, kind, cause: model.causes[id],
-      rootId: id, depth: 0, tracks: [], spans: [], size: 0,
+      place: places[id], rootId: id, depth: 0, tracks: [], spans: [], size: 0,
     };
     gangs.set(id, gang);
     return gang;

@@ -124,4 +124,5 @@ export const see = (page, selector, hasText) => page.locator(selector, { hasText
 export const texts = (page, selector) => page.locator(selector).allTextContents();
 export const count = (page, selector) => page.locator(selector).count();
 export const pick = (page, name) => page.locator("#rows").getByText(name, { exact: true }).click();
+export const sortBy = (page, title) => page.locator("#columns").getByText(title, { exact: true }).click();
 export const screenshot = (page, name, fullPage = true) => page.screenshot({ path: `build/ui/${name}.png`, fullPage });

@@ -92,10 +92,10 @@ class WatchTest(unittest.TestCase):
         self.assertEqual((model["mode"], model["status"]["pending"], cpu["total"]), ("cluster", 5, [[0, 0, 24000]]))
         self.assertEqual([(team["used"]["cpu"], team["pending"]["cpu"]) for team in model["namespaces"]], [(0, 40000)])
         causes = {row["members"]: model["causes"][f"Pod/default/{row['name']}"] for row in model["ungrouped"]}
-        self.assertEqual({pods: cause["text"] for pods, cause in causes.items()},
+        self.assertEqual({pods: cause["reported"] for pods, cause in causes.items()},
                          {3: "other reports: no licence", 2: "other reports: no licence"})
-        self.assertEqual(causes[3]["forecast"], "muster would schedule it now")
-        self.assertIn("cpu", causes[2]["forecast"])
+        self.assertEqual(causes[3]["text"], "pending: it fits, but its scheduler other has refused it: no licence")
+        self.assertIn("cpu", causes[2]["text"])
 
     def test_an_api_that_is_installed_later_is_found(self):
         self.api.installing["scheduling.k8s.io/v1beta1/podgroups"] = [{

@@ -6,7 +6,7 @@ import { request } from "node:http";
 import { join } from "node:path";
 import { test } from "node:test";
 import {
-  count, directory, gang, job, manifest, muster, node, open, pick, report, screenshot, see, serve, start, texts,
+  count, directory, gang, job, manifest, muster, node, open, pick, report, screenshot, see, serve, sortBy, start, texts,
 } from "./support.js";
 
 const RACKS = ["-f", "examples/rack-gang"];
@@ -99,6 +99,11 @@ test("a tree lists its children and highlights all their nodes", async (t) => {
   assert.equal(await count(page, "#rows .child"), 2);
   assert.ok(sizes[1] > 0 && sizes[2] > 0);
   assert.equal(sizes[0], sizes[1] + sizes[2]);
+  const tree = await texts(page, "#rows button");
+  for (const direction of ["ascending", "descending"]) {
+    await sortBy(page, "GPUs");
+    assert.deepEqual(await texts(page, "#rows button"), tree, direction);
+  }
 });
 
 test("timeline, utilisation and waits match the scenario", async (t) => {
@@ -155,7 +160,9 @@ test("the table of teams shows the tree, who borrows, and an invalid document", 
     [["running", "50%"], ["borrowed", "25%"]]);
   await see(page, "#rows tr:has-text('late')", "limit");
   await page.click("#rows tr:has-text('late')");
-  await see(page, "#detail dl", "1 of 1 in queue speech");
+  const late = JSON.parse(muster("jobs", "-A", "-f", path, "-o", "json").stdout).items.find(({ name }) => name === "late");
+  await see(page, "#detail dl", `${late.position} of ${late.waitingJobs} in queue speech`);
+  await see(await open(t, report("-f", path)), "#rows tr:has-text('late') [title='1 of 1 in queue speech']", "1/1");
   manifest(...objects, queues({ name: "a", "<img src=x onerror=alert(1)>": 1 }));
   await see(page, "#queues-problem", 'unknown field "<img');
   assert.equal(await count(page, "#queue-rows tr"), 0);
@@ -234,7 +241,7 @@ test("a busy cluster at 1440 by 900", async (t) => {
     assert.deepEqual(rows.filter(({ Job }) => /pgt/.test(Job)), []);
   });
   await t.test("cause, GPUs and priority need no click", async () => {
-    assert.match(row("job/train").Cause, /7 of 8 .* one example.com\/rack/);
+    assert.match(await page.locator("#rows tr:has-text('job/train') .reason").getAttribute("title"), /7 of 8 .* one example.com\/rack/);
     assert.deepEqual([row("job/train").GPUs, row("job/wide").GPUs, row("job/wide").Priority], ["64", "18", "50"]);
     assert.equal(await inSight(page, "#rows .reason"), await count(page, "#rows .reason"));
     assert.deepEqual(await page.locator("#rows .reason").evaluateAll((all) => all.filter((e) => e.scrollHeight > e.clientHeight)), []);
@@ -242,14 +249,14 @@ test("a busy cluster at 1440 by 900", async (t) => {
   await t.test("equal pods without a group share a row", () => {
     assert.deepEqual([row("pod/x-0 and 1 equal pod").Bound, row("pod/x-0 and 1 equal pod").GPUs, row("pod/z-0").GPUs], ["0/2", "32", "12"]);
     assert.equal(row("pod/z-0").Wait, "\u2013");
-    assert.match(row("pod/z-0").Cause, /nvidia.com\/gpu/);
+    assert.equal(row("pod/z-0").Cause, "pod larger than any node");
   });
-  await t.test("a stored pod is pending for its scheduler's reason, and what muster would do is marked", async () => {
+  await t.test("a stored pod is pending for its scheduler's reason, although it would fit", async () => {
     assert.deepEqual([row("pod/refused-0").State, row("pod/refused-0").Bound], ["Waiting", "0/1"]);
     assert.equal(row("pod/refused-0").Cause, "fits, but its scheduler has not bound it");
     await pick(page, "pod/refused-0");
-    await see(page, "#detail .forecast", "muster would schedule it now");
-    assert.deepEqual(await texts(page, "#detail .reason"), [`other reports: ${MARKUP}`]);
+    await see(page, "#detail .reason", "fit");
+    assert.deepEqual(await texts(page, "#detail .cause"), [`pending: it fits, but its scheduler other has refused it: ${MARKUP}`]);
     await page.keyboard.press("Escape");
   });
   await t.test("namespaces have totals", async () => {
@@ -270,6 +277,79 @@ test("a busy cluster at 1440 by 900", async (t) => {
     await see(page, "#detail .cause", "nvidia.com/gpu");
     await pick(page, "job/paused");
     await see(page, "#detail .forecast", "both pods would fit");
+  });
+});
+
+/** The stored objects of two teams, which each run one job while 19 wait. The jobs arrived five minutes apart. */
+function longLines() {
+  const teams = ["speech", "vision"];
+  const queues = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "muster-queues", namespace: "kube-system" },
+    data: { "queues.yaml": JSON.stringify(teams.map((name) => ({ name, namespaces: [name], guarantee: { "nvidia.com/gpu": 8 } }))) } };
+  const jobs = Array.from({ length: 40 }, (_, i) => {
+    const object = job(`j${i}`, i % 3 === 2 ? 2 : 1, 8, { namespace: teams[i % 2], annotations: { "simulate.muster/arrive-at": `${5 * i}m` } });
+    object.spec.template.spec.activeDeadlineSeconds = 4 * 3600;
+    if (i % 3 === 1) delete object.spec.scheduling;
+    return object;
+  });
+  const { stdout } = muster("simulate", "-f", manifest(node("a"), node("b"), queues, jobs), "--until", "200m", "-o", "json");
+  return JSON.parse(stdout.replaceAll("simulate.muster/", "past/")).items;
+}
+
+test("the long lines of two teams", async (t) => {
+  const objects = longLines();
+  const input = ["-f", manifest(objects)];
+  const page = await open(t, (await serve(t, ...input)).url, DESKTOP);
+  const waiting = JSON.parse(muster("jobs", "-A", ...input, "-o", "json").stdout).items.filter(({ position }) => position);
+  const names = () => texts(page, "#rows button");
+  const unsorted = await names();
+
+  await t.test("places and causes are those of muster jobs", async () => {
+    const rows = (await rowsOf(page, "#columns", "#rows")).filter(({ Place }) => Place !== "\u2013");
+    assert.equal(rows.length, 38);
+    assert.deepEqual(rows.map(({ Job, Place, Cause }) => [Job, Place, Cause]).sort(),
+      waiting.map((each) => [each.job, `${each.position}/${each.waitingJobs}`, each.cause]).sort());
+  });
+  await t.test("the table fills the window", async () => {
+    await page.locator("#gangs").evaluate((section) => section.scrollIntoView());
+    assert.ok(await inSight(page, "#rows tr") >= 25);
+    assert.equal(await inSight(page, "#search, #count"), 2);
+  });
+  await t.test("a heading sorts by value, then in reverse, and then restores the order", async () => {
+    const keys = { GPUs: (each) => each.gpus, Wait: (each) => each.waitedSeconds, "Est. start": (each) => each.startsInSeconds,
+      Place: (each) => each.position + (each.team === "vision" ? 100 : 0) };
+    for (const [title, key] of Object.entries(keys)) {
+      for (const sign of [1, -1]) {
+        await sortBy(page, title);
+        const sorted = await names();
+        const values = sorted.flatMap((name) => waiting.filter((each) => each.job === name).map(key));
+        assert.deepEqual(values, values.toSorted((a, b) => sign * (a - b)), title);
+        if (title === "Place") assert.deepEqual(sorted.slice(-2), ["job/j0", "job/j1"]);
+      }
+      await sortBy(page, title);
+      assert.deepEqual(await names(), unsorted);
+    }
+  });
+  await t.test("the panel has the cause once, and the rules of muster explain", async () => {
+    const { stdout } = muster("explain", ...input, "-n", "vision", "job/j5", "-o", "wide");
+    await pick(page, "job/j5");
+    await see(page, "#detail .rules li", "guarantee");
+    assert.deepEqual(await texts(page, "#detail .rules li"), [...stdout.matchAll(/^ {2}rule +(.*)/gm)].map(([, rule]) => rule));
+    assert.deepEqual(await texts(page, "#detail .cause"), [stdout.match(/: (.*)/)[1]]);
+    assert.match(await page.locator("#queues th", { hasText: "Borrowed" }).getAttribute("title"), /guarantee/);
+    await screenshot(page, "lines", false);
+    await page.keyboard.press("Escape");
+  });
+  await t.test("the keyboard sorts, and the order survives an update and a reload", async () => {
+    for (const key of ["/", "Tab", "Tab", "ArrowRight", "Enter", "Space"]) await page.keyboard.press(key);
+    const sorted = await names();
+    assert.deepEqual(sorted.slice(0, 2), ["job/j1", "job/j3"]);
+    manifest(objects.toReversed(), node("c"));
+    await see(page, "#summary", "/24");
+    assert.deepEqual(await texts(page, "[aria-sort=descending] :focus"), ["Namespace"]);
+    assert.deepEqual(await names(), sorted);
+    await page.reload();
+    await see(page, "[aria-sort=descending]", "Namespace");
+    assert.deepEqual(await names(), sorted);
   });
 });
 
@@ -357,7 +437,7 @@ test("the map fills its panel, and many namespaces hide nothing", async (t) => {
     if (viewport.height > 1000) assert.equal(await inSight(page, "#queue-rows tr"), 2);
     const parts = page.locator("#rows tr:has-text('big') .why div");
     assert.deepEqual(await parts.evaluateAll((all) => all.map(({ className }) => className)), ["reason"]);
-    assert.match(await parts.textContent(), /^1 of 2 required pods fit/);
+    assert.match(await parts.getAttribute("title"), /^1 of 2 required pods fit/);
   }
 });
 
@@ -403,7 +483,8 @@ test("a report shows health and the wait so far", async (t) => {
   const page = await open(t, report("-f", manifest(node("a"), node("b"), broken, next), "--until", "20m"));
   const [first, second] = await texts(page, "#rows tr");
   assert.match(first, /^broken.*Broken.*1\/1/);
-  assert.match(second, /^next.*2m18m1 of 2 required pods fit/);
+  assert.match(second, /^next.*2m18m/);
+  assert.match(await page.locator("#rows .reason").last().getAttribute("title"), /^1 of 2 required pods fit/);
 });
 
 test("markup in an annotation and a message stays text", async (t) => {
@@ -425,7 +506,7 @@ test("the keyboard reaches search, gangs and the explanation", async (t) => {
   };
   await press("/", "ArrowDown", "End", "Enter");
   await see(page, "#detail h2", "tune");
-  await press("/", ..."pend", "Tab", "Tab", "Enter");
+  await press("/", ..."pend", "Tab", "Tab", "Tab", "Enter");
   assert.deepEqual(await texts(page, "#rows button"), ["train"]);
   await press("Tab", "Tab", "Enter");
   await see(page, "#full pre", "example.com/rack");
@@ -541,6 +622,9 @@ test("5,000 nodes and 2,000 gangs keep the document small", async (t) => {
   assert.equal(await count(page, "#map .member"), 4);
   assert.equal(await count(page, "#rows tr"), 400);
   await screenshot(page, "large");
+  await sortBy(page, "Job");
+  await sortBy(page, "Job");
+  assert.equal((await texts(page, "#rows button"))[0], "job-1999");
 });
 
 test("a real API server: empty, then updated, lost and back", async (t) => {
@@ -559,7 +643,7 @@ test("a real API server: empty, then updated, lost and back", async (t) => {
   await pick(page, "train");
   await see(page, "#detail li", "node");
   create(node("c"));
-  await see(page, ".cause .forecast", "would schedule it now");
+  await see(page, "#rows .reason", "fits, but its scheduler has not bound it");
   await see(page, "#rows tr", /train.*0\/2/);
   await see(page, "#summary", "8/24");
 

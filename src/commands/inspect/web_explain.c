@@ -37,7 +37,7 @@ bool mst_web_subject_find(struct mst_diagnosis *d, struct mst_str kind, struct m
 
 /* ---- causes ---- */
 
-/* `text` is true of the cluster, or of the simulation for a job that is not stored. */
+/* Every text comes from the diagnosis, so that the page agrees with `jobs` and `explain`. */
 struct cause {
     mst_layer layer;
     struct mst_str ns, text, summary, reporter, reported, forecast;
@@ -59,11 +59,10 @@ static struct cause cause_of_hold(const struct mst_hold *hold)
                            .deliberate = hold->deliberate };
 }
 
-static struct cause cause_of(const struct mst_explanation *e, const struct mst_hold *hold,
-                             struct mst_arena *arena)
+static struct cause cause_of(const struct mst_explanation *e, const struct mst_hold *hold)
 {
     const struct mst_situation *s = &e->situation;
-    struct cause cause = { .layer = s->layer,
+    return (struct cause){ .layer = s->layer,
                            .ns = e->ns,
                            .text = e->cause,
                            .summary = e->short_cause,
@@ -73,17 +72,6 @@ static struct cause cause_of(const struct mst_explanation *e, const struct mst_h
                            .check = hold ? hold->check : NULL,
                            .deliberate = hold && hold->deliberate,
                            .stored = s->scheduler.n > 0 };
-    if (hold || !cause.stored)
-        return cause;
-    /* Stored pods that wait for their scheduler: the trial shows only what muster would do. */
-    cause.text = s->reported.n ? MST_STR_NONE
-                               : mst_arena_printf(arena, "%.*s has not reported on it yet",
-                                                  MST_ARG(s->scheduler));
-    cause.forecast = s->layer == MST_LAYER_SCHEDULER && !s->evicts.n &&
-                             !mst_str_is(e->short_cause, MST_CAUSE_VOLUME)
-                         ? MST_STR("muster would schedule it now")
-                         : e->cause;
-    return cause;
 }
 
 static void write_cause(const struct mst_diagnosis *d, const struct cause *cause,
@@ -91,15 +79,14 @@ static void write_cause(const struct mst_diagnosis *d, const struct cause *cause
 {
     const struct mst_scenario *scenario = d->facts.server->scenario;
     MST_AUTO(mst_arena) arena = { 0 };
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_job_words_add(scenario, cause->ns, cause->text, &text);
-    if (cause->reported.n)
-        mst_buf_printf(&text, "%s%.*s reports: %.*s", text.n ? "; " : "", MST_ARG(cause->reporter),
-                       MST_ARG(cause->reported));
     mst_jw_object_begin(w);
     mst_jw_put_str(w, "layer", mst_str_of(mst_layer_name(cause->layer)));
-    mst_jw_put_str(w, "text", mst_buf_span(&text));
+    mst_jw_put_str(w, "text", mst_job_words(scenario, cause->ns, cause->text, &arena));
     mst_jw_put_str(w, "summary", mst_job_words(scenario, cause->ns, cause->summary, &arena));
+    if (cause->reported.n)
+        mst_jw_put_str(w, "reported",
+                       mst_arena_printf(&arena, "%.*s reports: %.*s", MST_ARG(cause->reporter),
+                                        MST_ARG(cause->reported)));
     if (cause->forecast.n)
         mst_jw_put_str(w, "forecast", mst_job_words(scenario, cause->ns, cause->forecast, &arena));
     if (cause->check)
@@ -121,7 +108,7 @@ void mst_web_cause_json(struct mst_diagnosis *d, struct mst_web_subject subject,
     } else {
         mst_diagnosis_explain_cause(d, subject.entity, &arena, &e);
         mst_web_id_key(w, mst_str_of(mst_entity_kind_name(e.kind)), e.ns, e.name);
-        cause = cause_of(&e, mst_hold_of_entity(d, subject.entity), &arena);
+        cause = cause_of(&e, mst_hold_of_entity(d, subject.entity));
     }
     write_cause(d, &cause, w);
 }
@@ -157,7 +144,7 @@ void mst_web_explanation_json(struct mst_diagnosis *d, struct mst_web_subject su
     else
         mst_diagnosis_explain(d, subject.entity, &arena, &e);
     const struct cause cause =
-        cause_of(&e, subject.hold ? subject.hold : mst_hold_of_entity(d, subject.entity), &arena);
+        cause_of(&e, subject.hold ? subject.hold : mst_hold_of_entity(d, subject.entity));
     mst_job_explanation_print(&e, &(struct mst_job_printing){ .scenario = scenario }, &text);
     mst_jw_object_begin(w);
     mst_jw_put_str(w, "text", mst_buf_span(&text));
@@ -172,6 +159,10 @@ void mst_web_explanation_json(struct mst_diagnosis *d, struct mst_web_subject su
     }
     for (uint32_t i = 0; i < e.fixes.n; i++)
         e.fixes.v[i].text = mst_job_words(scenario, e.ns, e.fixes.v[i].text, &arena);
+    mst_jw_put_array(w, "rules");
+    for (uint32_t i = 0; i < e.situation.rules.n; i++)
+        mst_jw_str(w, mst_job_words(scenario, e.ns, e.situation.rules.v[i], &arena));
+    mst_jw_array_end(w);
     mst_jw_key(w, "data");
     mst_explanation_json(&e, w);
     mst_jw_object_end(w);

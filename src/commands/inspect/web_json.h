@@ -16,8 +16,8 @@ static inline void mst_web_id_key(struct mst_json_writer *w, struct mst_str kind
 }
 
 /*
- * web_pending.c: the keys "namespaces", "ungrouped" and "causes", and a report's explanations.
- * Attempts the diagnosis, unless that was done.
+ * web_pending.c: the keys "namespaces", "ungrouped", "places" and "causes", and a report's
+ * explanations. Attempts the diagnosis, unless that was done.
  */
 void mst_web_pending_json(const struct mst_web_model *model, struct mst_diagnosis *diagnosis,
                           struct mst_json_writer *w);

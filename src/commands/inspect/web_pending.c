@@ -1,11 +1,12 @@
 /*
  * web_pending.c - the part of the web view's model that is about what waits: totals per namespace,
- * rows for what has no group, and a cause for each pending row.
+ * rows for what has no group, and a place and a cause for each pending row.
  *
  * Not here: what is pending and why (diagnosis/diagnosis.h).
  */
 #include "cluster/tree.h"
 #include "engine/adapt.h"
+#include "forecast/starts.h"
 #include "inspect/top.h"
 #include "inspect/web_explain.h"
 #include "inspect/web_json.h"
@@ -22,6 +23,7 @@ enum {
 struct entry {
     struct mst_web_subject subject; /* of equal pods, the first */
     uint32_t pods;                  /* equal ones */
+    const struct mst_start *start;  /* the one with the best place; NULL if none has a place */
 };
 
 struct pending {
@@ -57,12 +59,24 @@ static const struct mst_pod *pod_in_fact(const struct pending *p, uint32_t row)
 
 /* ---- what waits ---- */
 
-static void add_entity(struct pending *p, struct mst_ref entity, uint32_t pods)
+/* Returns the entity's start if its place is better than that of `best`, which may be NULL. */
+static const struct mst_start *best_placed(const struct pending *p, struct mst_ref entity,
+                                           const struct mst_start *best)
+{
+    const struct mst_start *start = mst_diagnosis_start(p->diagnosis, entity);
+    if (!start || !start->place)
+        return best;
+    return best && best->place <= start->place ? best : start;
+}
+
+static void add_entity(struct pending *p, struct mst_ref entity, uint32_t pods,
+                       const struct mst_start *start)
 {
     const struct mst_hold *hold = mst_hold_of_entity(p->diagnosis, entity);
     if (hold)
         p->hold_shown[hold - p->diagnosis->holds.v] = true;
-    mst_vec_push(&p->entries, (struct entry){ .subject.entity = entity, .pods = pods });
+    mst_vec_push(&p->entries,
+                 (struct entry){ .subject.entity = entity, .pods = pods, .start = start });
 }
 
 /* A gated member of another system's gang has no group in the engine yet. */
@@ -81,14 +95,18 @@ static void add_equal_pods(struct pending *p, const struct mst_equal_pods *equal
 {
     for (uint32_t head = 0; head < rows; head++) {
         uint32_t first = MST_ROW_NONE, count = 0;
+        const struct mst_start *start = NULL;
         for (uint32_t row = head; equal->count[head] && row != MST_ROW_NONE;
              row = equal->next[row]) {
             const struct mst_pod_row *pod = &p->cluster->pods.v[row];
-            if ((pod->assigned || pod->assumed) == placed && waits_alone(p, row) && !count++)
+            if ((pod->assigned || pod->assumed) != placed || !waits_alone(p, row))
+                continue;
+            if (!count++)
                 first = row;
+            start = best_placed(p, mst_pod_ref(row), start);
         }
         if (count)
-            add_entity(p, mst_pod_ref(first), count);
+            add_entity(p, mst_pod_ref(first), count, start);
     }
 }
 
@@ -102,7 +120,7 @@ static void collect(struct pending *p)
             continue;
         const struct mst_ref group = mst_group_ref(c, row);
         if (mst_diagnosis_is_pending(d, group) || mst_hold_of_entity(d, group))
-            add_entity(p, group, 0);
+            add_entity(p, group, 0, best_placed(p, group, NULL));
     }
     const struct mst_equal_pods equal =
         mst_equal_pods_of(c, p->model->run->server.scenario, &p->arena);
@@ -246,7 +264,26 @@ static void ungrouped_json(struct pending *p, struct mst_json_writer *w)
     mst_jw_array_end(w);
 }
 
-/* ---- causes and explanations ---- */
+/* ---- places, causes and explanations ---- */
+
+static void places_json(const struct pending *p, struct mst_json_writer *w)
+{
+    mst_jw_put_object(w, "places");
+    MST_EACH_ITEM (entry, p->entries) {
+        const struct mst_start *start = entry->start;
+        if (!start)
+            continue;
+        const struct mst_ref entity = entry->subject.entity;
+        mst_web_id_key(w, mst_str_of(mst_entity_kind_name(entity.kind)), start->ns,
+                       mst_ref_meta(p->cluster, entity).name);
+        mst_jw_object_begin(w);
+        mst_jw_put_nonempty(w, "queue", start->queue);
+        mst_jw_put_int(w, "position", start->place);
+        mst_jw_put_int(w, "waitingJobs", start->of);
+        mst_jw_object_end(w);
+    }
+    mst_jw_object_end(w);
+}
 
 static void causes_json(const struct pending *p, struct mst_json_writer *w)
 {
@@ -294,6 +331,7 @@ void mst_web_pending_json(const struct mst_web_model *model, struct mst_diagnosi
     mst_diagnosis_attempt(diagnosis);
     collect(&p);
     ungrouped_json(&p, w);
+    places_json(&p, w);
     causes_json(&p, w);
     if (model->mode == MST_WEB_SIMULATION)
         explanations_json(&p, w);
