@@ -118,13 +118,6 @@ uint32_t mst_share_leaf_of(struct mst_engine *engine, struct mst_ref entity)
     return slot < engine->share->jobs.n ? engine->share->jobs.v[slot].leaf : MST_TEAM_NONE;
 }
 
-struct mst_str mst_share_labelled_user(const struct mst_engine *engine, uint32_t pod)
-{
-    const mst_sym ns = engine->cluster.pods.v[pod].ns;
-    const mst_sym user = engine->share ? engine->cluster.pods.v[pod].user : ns;
-    return mst_sym_str(engine->syms, user == ns ? MST_SYM_EMPTY : user);
-}
-
 struct mst_str mst_share_leaf_name_for(struct mst_engine *engine, mst_sym ns, mst_sym queue)
 {
     const struct mst_ledger *ledger = mst_ledger_of(engine);
