@@ -8,6 +8,7 @@
 
 #include "api/unmodelled.h"
 #include "cli/config_edit.h"
+#include "config/plugin_args.h"
 #include "config/queue_args.h"
 #include "manifest/node_specs.h"
 #include "teams/store.h"
@@ -150,6 +151,20 @@ static const char *plugin_of(const struct mst_config *config, const char *path,
     return found;
 }
 
+static bool is_queue_argument(const char *name)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_diags) diags = { 0 };
+    const struct mst_args_reader reader = { .arena = &arena, .diags = &diags, .own_fields = true };
+    const struct mst_str yaml =
+        mst_arena_printf(&arena, "queues: {source: ConfigMap, '%s': null}", name);
+    const struct mst_doc *args = mst_config_edit_parse(yaml, &arena);
+    if (!args)
+        return false;
+    (void)mst_queue_args_read(&reader, mst_doc_tape(args, &arena));
+    return !diags.error_count;
+}
+
 static mst_rc check_effect(const struct mst_config *config, const char *plugin, const char *path,
                            struct mst_err *err)
 {
@@ -163,6 +178,9 @@ static mst_rc check_effect(const struct mst_config *config, const char *plugin, 
     if (!takes_args)
         return mst_fail(err, MST_EINVAL, "the first profile has no plugin %s with arguments",
                         plugin);
+    if (strcmp(plugin, GANGS) == 0 && is_queue_argument(path))
+        return mst_fail(err, MST_EINVAL, "%s is an argument of the team queues; write queues.%s",
+                        path, path);
     if (mst_str_is(mst_path_next(&path), "queues") &&
         mst_config_queues(config).source == MST_TEAMS_OFF)
         return mst_fail(err, MST_EINVAL, "the arguments of queues need --queues");
