@@ -52,7 +52,7 @@ nav:
   - Gangs: [inferred-gangs.md, operators.md, adapters.md, gang-health.md, restarts.md]
   - Placement: [packing.md, topology.md, devices.md, cel.md, extenders.md]
   - Full clusters: [queues.md, node-pools.md, preemption.md, reservations.md, consolidation.md, autoscalers.md, scale-up.md]
-  - Commands: [jobs.md, explain.md, forecast.md, ui.md, simulate.md, traces.md, workloads.md, input.md]
+  - Commands: [jobs.md, explain.md, forecast.md, history.md, ui.md, simulate.md, traces.md, workloads.md, input.md]
   - Running muster: [repository/deploy/README.md, operations.md, versions.md, compatibility.md, repository/SECURITY.md]
 - benchmarks.md
 - repository/CHANGELOG.md

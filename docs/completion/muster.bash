@@ -4,7 +4,7 @@ _muster() {
     local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD-1]}
     local command=${COMP_WORDS[1]} words
     if [ "$COMP_CWORD" -eq 1 ]; then
-        COMPREPLY=($(compgen -W "scheduler simulate jobs explain forecast doctor status top ui snapshot preflight config version completion help" -- "$cur"))
+        COMPREPLY=($(compgen -W "scheduler simulate jobs explain forecast history doctor status top ui snapshot preflight config version completion help" -- "$cur"))
         return
     fi
     case $command:$prev in
@@ -532,6 +532,58 @@ _muster() {
         COMPREPLY=($(compgen -W "table wide json" -- "$cur"))
         return
         ;;
+    history:--namespace | history:-n)
+        COMPREPLY=()
+        return
+        ;;
+    history:--user | history:-u)
+        COMPREPLY=()
+        return
+        ;;
+    history:--team)
+        COMPREPLY=()
+        return
+        ;;
+    history:--since | history:-S)
+        COMPREPLY=()
+        return
+        ;;
+    history:--until | history:-E)
+        COMPREPLY=()
+        return
+        ;;
+    history:--by)
+        COMPREPLY=($(compgen -W "user team month" -- "$cur"))
+        return
+        ;;
+    history:--output | history:-o)
+        COMPREPLY=($(compgen -W "table wide json csv" -- "$cur"))
+        return
+        ;;
+    history:--trace | history:-f)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    history:--user-label)
+        COMPREPLY=()
+        return
+        ;;
+    history:--trace-column)
+        COMPREPLY=()
+        return
+        ;;
+    history:--trace-format)
+        COMPREPLY=($(compgen -W "day-first month-first decimal-point decimal-comma" -- "$cur"))
+        return
+        ;;
+    history:--kubeconfig)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    history:--context)
+        COMPREPLY=()
+        return
+        ;;
     doctor:--filename | doctor:-f)
         COMPREPLY=($(compgen -f -- "$cur"))
         return
@@ -827,6 +879,7 @@ _muster() {
     jobs) words="--namespace -n --all-namespaces -A --team --user -u --watch -w --interval --output -o --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --help" ;;
     explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --all-remedies --output -o --help" ;;
     forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --publish --watch -w --interval --output -o --help" ;;
+    history) words="--namespace -n --all-namespaces -A --user -u --team --since -S --until -E --by --output -o --trace -f --user-label --trace-column --trace-format --kubeconfig --context --help" ;;
     doctor) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --all-remedies --output -o --help" ;;
     status) words="--namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --watch -w --interval --output -o --help" ;;
     top) words="--by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o nodes groups namespaces queues jobs --help" ;;
@@ -836,7 +889,7 @@ _muster() {
     config) words="--config --profile --feature-gates --output -o check show --help" ;;
     version) words="--help" ;;
     completion) words="bash zsh --help" ;;
-    help) words="scheduler simulate jobs explain forecast doctor status top ui snapshot preflight config version completion help --help" ;;
+    help) words="scheduler simulate jobs explain forecast history doctor status top ui snapshot preflight config version completion help --help" ;;
     esac
     COMPREPLY=($(compgen -W "$words" -- "$cur"))
 }

@@ -1,4 +1,4 @@
-"""A history that muster made gives the same jobs, GPU hours and waits when muster replays it.
+"""A history that muster made gives the same jobs, GPU hours and waits when muster replays or lists it.
 
 The truth comes from a recording of the pods. SEEDS=FIRST:END selects other timelines.
 """
@@ -6,16 +6,20 @@ The truth comes from a recording of the pods. SEEDS=FIRST:END selects other time
 import json
 import os
 import random
+import re
 import subprocess
 import time
 import unittest
 from collections import Counter
+from datetime import datetime, timedelta
 from pathlib import Path
 
 from builders import GPU, MUSTER, make
 from timeline import CLASSES, HOUR, job, main, node, nodes, service, team
 
 MIG = "nvidia.com/mig-1g.10gb"
+USER = "scheduling.muster/user"
+NEW_MONTH = datetime.fromisoformat("2026-06-01T08:00:00Z").timestamp()  # once the clock is set back by eight hours
 SEEDS = range(*map(int, os.environ.get("SEEDS", "0:100").split(":")))
 
 
@@ -36,6 +40,7 @@ def draw_workload(draw, name):
         return service("Deployment", name, 1, at, delete=at + 30 * HOUR, gpus=1, rank="high")
     rank = kind if kind in ("high", "meek") else None
     o = job(name, size, at, crash=trouble if kind == "restarts" else 0, gpus=gpus, run=run, rank=rank)
+    o["spec"]["template"]["metadata"]["labels"] = {USER: f"user{at % 3}"}
     if kind in ("fails", "retries"):
         o["metadata"]["annotations"]["simulate.muster/fail-at"] = f"{trouble}s"
     if kind == "fails":
@@ -49,17 +54,26 @@ def draw_workload(draw, name):
     return with_launcher(o, name, at, run) if kind == "launcher" else o
 
 
+def draw_array(draw, name):
+    o = job(name, at=draw.randrange(1, 12 * HOUR), gpus=draw.choice([1, 2]), run=draw.randrange(HOUR // 2, 2 * HOUR))
+    width = draw.randrange(2, 6)
+    o["spec"] |= {"parallelism": width, "completions": width + draw.randrange(1, 5), "completionMode": "Indexed"}
+    return o
+
+
 def write_timeline(seed):
     """Returns the flags that describe the cluster. Every second one has team queues."""
     draw = random.Random(seed)
     parted = node("m", gpus=0)
     parted["status"]["allocatable"][MIG] = 7
     workloads = [draw_workload(draw, f"{draw.choice('ab')}/j{i}") for i in range(20)]
+    workloads.append(draw_array(draw, "a/sweep"))
     cron = [job(f"a/cron{i}", at=i * 3 * HOUR, gpus=0, run=60) for i in range(4)]
     Path("nodes.json").write_text("\n".join(map(json.dumps, [*CLASSES, *nodes(4), parted])))
     Path("jobs.json").write_text("\n".join(map(json.dumps, workloads + cron)))
     Path("queues.json").write_text(json.dumps([team("a", 16), team("b", 16)]))
-    return ["-f", "nodes.json", *(["--queues", "queues.json"] if seed % 2 else [])]
+    queues = ["--queues", "queues.json"] if seed % 2 else []
+    return ["-f", "nodes.json", "--feature-gates", "WorkloadWithJob=false", *queues]
 
 
 def simulate(*flags, text=None):
@@ -75,6 +89,9 @@ class Pod:
         self.whole = int(limits.get(GPU, 0))
         self.cards = self.whole + int(limits.get(MIG, 0)) / 8
         self.job = o["metadata"]["name"].partition("-")[0]
+        if self.job == "sweep":
+            self.job = o["metadata"]["name"].rpartition("-")[0]
+        self.user = o["metadata"].get("labels", {}).get(USER, o["metadata"]["namespace"])
 
     def as_exported(self):
         """Adds the time of the end, as a kubelet would."""
@@ -104,7 +121,26 @@ def gpu_groups(waits):
     return [group for size, group in waits["byGPUs"].items() if size != "0"]
 
 
+def set_back(match):
+    return (datetime.fromisoformat(match[0]) - timedelta(hours=8)).isoformat()
+
+
 class RoundTrip(unittest.TestCase):
+    def account(self, source, text, pods):
+        """Compares each user's GPU hours with `pods`, in all and before the new month."""
+        command = [MUSTER, "history", "--trace", "-", "--by", "user", "--by", "month", "-o", "json"]
+        text = re.sub(r"\d{4}-\d\d-\d\dT[\d:]{8}", set_back, text)
+        report = json.loads(subprocess.check_output(command, input=text, text=True))
+        self.assertAlmostEqual(sum(row["gpuHours"] for row in report["totals"]), report["total"]["gpuHours"], places=4)
+        for user in {pod.user for pod in pods if pod.cards}:
+            own = [pod for pod in pods if pod.user == user]
+            hours = sum(pod.cards * (pod.ended - pod.bound) for pod in own) / HOUR
+            may = sum(pod.cards * max(min(pod.ended, NEW_MONTH) - pod.bound, 0) for pod in own) / HOUR
+            got = {row["month"]: row["gpuHours"] for row in report["totals"] if row["user"] == user}
+            for key, gap in ("user", sum(got.values()) - hours), ("month", got.get("2026-05", 0) - may):
+                self.sums[source][key] = max(self.sums[source][key], abs(gap) / hours)
+                self.assertLess(abs(gap) / hours, 0.01, (source, key, user))
+
     def replay(self, source, text, cluster, pods):
         """Compares the jobs and GPU hours with `pods`, and adds up the waits."""
         report = json.loads(simulate("--trace", "-", "-o", "json", *cluster, text=text).stdout)
@@ -132,12 +168,15 @@ class RoundTrip(unittest.TestCase):
                 Path("recording").unlink()
                 reasons.update(word for word in log.split() if word.startswith("reason="))
                 self.replay("log", log, cluster, [pod for pod in pods if pod.cards])
+                self.account("log", log, pods)
                 for source, kept in ("all pods", pods), ("remaining pods", [pod for pod in pods if not pod.deleted]):
                     text = "\n".join(pod.as_exported() for pod in kept)
                     self.replay(source, text, cluster, [pod for pod in kept if pod.whole])
+                    self.account(source, text, kept)
         for source, sums in self.sums.items():
             print(
                 f"{source}: {sums['jobs']} jobs, {sums['hours']:.0f} GPU hours, error up to {sums['worst']:.3%}; "
+                f"for a user {sums['user']:.3%}, and in a month {sums['month']:.3%}; "
                 f"mean wait {sums['recorded'] / sums['jobs']:.0f} s, replayed {sums['replayed'] / sums['jobs']:.0f} s"
             )
         for reason in "Failed", "Deleted", "Priority", "Reclaim", "HeldNodes":

@@ -110,6 +110,15 @@ class Models(unittest.TestCase):
             for value in want:
                 self.assertEqual(self.nodes_with(model, value), 1)
 
+    def test_slurms_mig_partitions_are_parts_of_a_card(self) -> None:
+        for kind in "1g.10gb", "nvidia_h100_1g.10gb":
+            text = "JobID|Submit|Elapsed|AllocTRES\n" + "".join(
+                f"1_{i}|{T}|08:00:00|gres/gpu:{kind}=1,gres/gpu=1,node=1\n" for i in range(14))
+            got = report(text, "--nodes", "1:name=m,nvidia.com/mig-1g.10gb=14")
+            run, = got["runs"]
+            self.assertEqual((run["waits"]["all"]["gpuHours"], mean_waits(got), run["nodesByGPUModel"]), (14, [0], {}))
+            self.assertIn("MIG partitions", muster(text).stdout)
+
     def nodes_with(self, model: str, label: str) -> int:
         got = report(f"submit,duration,gpus,gpu_model\n0,1h,1,{model}\n",
                      "--nodes", f"1:name=m,{NODE},label:nvidia.com/gpu.product={label}")
@@ -146,9 +155,22 @@ class Verdict(unittest.TestCase):
         got = report(text, "--compare=seed=1", "--compare=nodes=8", "--reruns=3", nodes=4)
         chance, real = (comparison["all"] for comparison in got["comparisons"])
         self.assertEqual((chance["verdict"], real["verdict"]), ("same", "less"))
-        self.assertAlmostEqual(chance["chanceSeconds"], sum(max(m) - min(m) for m in (means[:4], means[1:])), places=2)
-        self.assertRegex(verdict(text, "--compare=seed=1", nodes=4)[2], "no clear difference.*tie-breaks can explain")
+        self.assertEqual([chance["fromRangeSeconds"], chance["toRangeSeconds"]],
+                         [[min(m), max(m)] for m in (means[:4], means[1:])])
+        self.assertGreaterEqual(chance["chanceSeconds"], abs(means[1] - means[0]))
+        self.assertRegex(verdict(text, "--compare=seed=1", nodes=4)[2], r"no clear difference.* to \w+-\w+ in 4 runs")
         self.assertRegex(verdict(text, "--compare=seed=1", "--reruns=0", nodes=4)[2], "(falls|rises).*not tested")
+
+    def test_a_team_that_loses_in_every_run_is_named(self) -> None:
+        def history(wait: float) -> str:
+            rng = random.Random(9)
+            rows = (f"{i * 900},{wait:.0f},{rng.randint(1, 300)}m,{rng.choice([1, 2, 4, 4, 4, 8])},a\n"
+                    for i in range(50))
+            return RECORDED + "".join(rows) + "900h,0,1m,1,b\n"
+        least, most = report(history(0), "--reruns=3", nodes=4)["comparisons"][0]["byTeam"]["a"]["toRangeSeconds"]
+        self.assertGreater(most - least, 600)
+        self.assertRegex("\n".join(verdict(history(least - 120), nodes=4)), r"Wait longer: .*team a \(\w+ to \w+-")
+        self.assertNotIn("team a", "\n".join(verdict(history(least + 120), nodes=4)))
 
     def test_json_has_no_reruns_by_default(self) -> None:
         comparison, = report(RECORDED + "0,5h,2h,8,llm\n")["comparisons"]
@@ -159,7 +181,8 @@ class Verdict(unittest.TestCase):
         self.assertEqual(muster(RECORDED + "0,5h,2h,8,llm\n", "-v", "2").stderr.count('"Job started"'), 1)
 
     def test_lost_work_is_not_useful(self) -> None:
-        self.assertEqual(verdict(EVICTING)[1], "  Lost work: 8.0 GPU hours (25.0%) in 1 eviction")
+        self.assertEqual(verdict(EVICTING)[1],
+                         "  Lost work: 8.0 GPU hours (25.0%) in 1 eviction, assuming no checkpoints")
         for last, flags, want in (("", [], (0, 0.75, 24)), ("3h,1h,8,0,c\n", [], (0.67, 0.8, 32)),
                                   ("3h,1h,8,0,c\n", ["--until=2h"], (0.5, 0.5, 8))):
             run, = report(EVICTING + last, "--deletions=instant", *flags)["runs"]
@@ -213,11 +236,18 @@ class Arguments(unittest.TestCase):
                      "--compare", "queues.reclaim=Never")
         self.assertEqual([run["evictions"] for run in got["runs"]], [1, 0])
 
+    def test_users_take_turns_without_a_column_for_both_team_and_user(self) -> None:
+        for title in "user", "namespace", "account":
+            text = f"submit,duration,gpus,{title}\n" + "0,2h,8,a\n" * 20 + "10m,10m,8,b\n"
+            run, = report(text, "--queues", self.file("[{name: default}]"), nodes=2)["runs"]
+            self.assertEqual(round(run["waits"]["byTeam"]["b"]["meanSeconds"] / 60), 110, title)
+
     def test_mistakes(self) -> None:
         for setting, message in (("smallJobFirst=1h", "unknown field"), ("smallJobsFirst=soon", "soon"),
                                  ("keepAge=", "needs a value"), ("gangKinds=[Job", "needs a value"),
                                  ("Gangs.keepAge=true", "no plugin Gangs"), ("a." * 200 + "b=1", "too complex"),
                                  ("queues.withinTeam=ByAge", "need --queues"),
+                                 ("usageHalfLife=168h", "write queues.usageHalfLife"),
                                  ("profile=upstream,keepAge=false", "upstream has no argument keepAge")):
             done = muster(EVICTING, "--compare", setting)
             self.assertEqual((done.returncode, done.stdout), (2, ""), setting)

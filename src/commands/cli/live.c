@@ -259,7 +259,8 @@ static int list_all(struct mst_live *live, const struct mst_args *args)
                     err.text);
     if (denied)
         mst_print_error("The chart's ClusterRole muster-reader has all such rules. Without it, use "
-                        "muster jobs -n NAMESPACE or kubectl describe job NAME.\n");
+                        "muster %s -n NAMESPACE or kubectl describe job NAME.\n",
+                        live->wants_history ? "history" : "jobs");
     return MST_EXIT_FAILED;
 }
 

@@ -102,12 +102,6 @@ static int check_flags(const struct mst_args *args)
     if (has_value(args, "output", "effects"))
         return mst_usage_error(args->command,
                                "flag --trace: needs -o table, wide, json, yaml or html");
-    if ((has_value(args, "trace-format", "day-first") &&
-         has_value(args, "trace-format", "month-first")) ||
-        (has_value(args, "trace-format", "decimal-point") &&
-         has_value(args, "trace-format", "decimal-comma")))
-        return mst_usage_error(args->command,
-                               "flag --trace-format: its values contradict each other");
     for (uint32_t i = 0; i < args->given.n; i++)
         if (reads_pipe_again(args, &args->given.v[i]))
             return mst_usage_error(args->command,
@@ -136,62 +130,26 @@ static int read_cluster(struct replay *r, struct mst_buf *text)
     r->cluster = (struct mst_live){ .read = true,
                                     .read_s = live.read_s,
                                     .snapshot = mst_snapshot_new_empty() };
+    mst_trace_input_collect(live.snapshot, text);
     for (const struct mst_snapshot_document *page = pages; page < pages + count; page++) {
-        const char *name = page->label.p + strlen("cluster/");
-        const struct mst_str plural = { name, strcspn(name, "#") };
-        if (mst_trace_word_in(plural, "pods|jobs|jobsets|workloads"))
-            mst_buf_str(text, page->text);
-        else if (mst_trace_word_in(plural, "priorityclasses|configmaps|queues|deviceclasses") ||
-                 (mst_trace_word_in(plural, "nodes|resourceslices") &&
-                  !mst_args_has(r->args, "nodes")))
+        if (mst_trace_page_lists(page, "priorityclasses|configmaps|queues|deviceclasses") ||
+            (mst_trace_page_lists(page, "nodes|resourceslices") && !mst_args_has(r->args, "nodes")))
             mst_snapshot_add(r->cluster.snapshot, *page);
     }
     return MST_EXIT_OK;
 }
 
-struct trace_file {
-    struct mst_file_reader reader;
-    struct mst_diags *diags;
-};
-
-static bool read_piece(void *ctx, struct mst_buf *out)
-{
-    struct trace_file *file = ctx;
-    return mst_file_reader_next(&file->reader, out, file->diags) > 0;
-}
-
 static int read_trace(struct replay *r)
 {
-    const struct mst_args *args = r->args;
     MST_AUTO(mst_buf) text = { 0 };
-    MST_AUTO(mst_diags) diags = { .file = mst_str_of(r->path) };
-    struct mst_str *renames = MST_NEW_N(&r->arena, struct mst_str, args->given.n);
-    struct mst_trace_options options = {
-        .order = has_value(args, "trace-format", "day-first")     ? MST_ORDER_DAY_FIRST
-                 : has_value(args, "trace-format", "month-first") ? MST_ORDER_MONTH_FIRST
-                                                                  : MST_ORDER_UNKNOWN,
-        .decimal = has_value(args, "trace-format", "decimal-point")   ? '.'
-                   : has_value(args, "trace-format", "decimal-comma") ? ','
-                                                                      : '\0',
-        .renames = renames,
-    };
-    struct mst_file source = { .path = diags.file };
-    for (uint32_t i = 0; i < args->given.n; i++)
-        if (is_flag(&args->given.v[i], "trace-column"))
-            renames[options.rename_count++] = mst_str_of(args->given.v[i].value);
+    struct mst_file source = { .path = mst_str_of(r->path) };
     if (strcmp(r->path, "cluster") == 0) {
         const int code = read_cluster(r, &text);
         if (code)
             return code;
         source.text = mst_buf_span(&text);
     }
-    struct trace_file file = { .diags = &diags };
-    MST_AUTO(mst_trace_stream) stream = mst_trace_stream_of(read_piece, &file);
-    const bool ok = mst_file_reader_init(&file.reader, &source, &diags) &&
-                    mst_trace_read_stream(&r->trace, &stream, &options, &diags);
-    mst_file_reader_done(&file.reader);
-    mst_diags_show(&diags);
-    return ok ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
+    return mst_trace_input_read(r->args, &source, (struct mst_trace_options){ 0 }, &r->trace);
 }
 
 static void choose_jobs(struct replay *r)

@@ -4,7 +4,7 @@
 #ifndef MST_TRACE_RUN_H
 #define MST_TRACE_RUN_H
 
-#include "cli/command.h"
+#include "cli/trace_input.h"
 
 #define MST_TRACE_FLAGS                                                                            \
     { .name = "trace",                                                                             \
@@ -44,18 +44,7 @@
           .arg = "DURATION",                                                                       \
           .help = "the work that a job of the trace loses when it is moved or expires (default "   \
                   "10m)" },                                                                        \
-        { .name = "trace-column",                                                                  \
-          .arg = "NAME=TITLE",                                                                     \
-          .repeats = true,                                                                         \
-          .help = "read the trace's column TITLE as NAME, as in duration_min=Length or\n"          \
-                  "ignore=priority; gpus=1001 names the TRES id of GPUs in Slurm's job table;\n"   \
-                  "may be given more than once" },                                                 \
-    {                                                                                              \
-        .name = "trace-format", .arg = "HOW", .repeats = true,                                     \
-        .values = "day-first|month-first|decimal-point|decimal-comma",                             \
-        .help = "how to read 03/04/2026 (day-first, month-first) or 1,234 (decimal-point,\n"       \
-                "decimal-comma), if no row of the trace decides"                                   \
-    }
+        MST_TRACE_NOTATION_FLAGS
 
 /* Whether one of these flags is given. */
 bool mst_trace_wanted(const struct mst_args *args);

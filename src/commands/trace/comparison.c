@@ -18,15 +18,18 @@ static const struct mst_waits *waits_of(const struct mst_wait_summary *summary, 
     return group ? &summary->sizes[group - FIRST_SIZE] : &summary->all;
 }
 
-/* The range of the group's mean wait over a run and its reruns. */
-static int64_t range_ms(const struct mst_outcome *run, uint32_t group)
+/* Reruns cover all jobs, so their distances from the run are added to `mean_ms`. */
+static struct mst_wait_range range_of(const struct mst_outcome *run, uint32_t group,
+                                      int64_t mean_ms)
 {
-    int64_t least = waits_of(&run->waits, group)->mean_ms, most = least;
+    struct mst_wait_range range = { mean_ms, mean_ms };
+    const int64_t shift_ms = mean_ms - waits_of(&run->waits, group)->mean_ms;
     MST_EACH_ITEM (rerun, run->reruns) {
-        least = MST_MIN(least, waits_of(rerun, group)->mean_ms);
-        most = MST_MAX(most, waits_of(rerun, group)->mean_ms);
+        const int64_t ms = MST_MAX(waits_of(rerun, group)->mean_ms + shift_ms, (int64_t)0);
+        range.least_ms = MST_MIN(range.least_ms, ms);
+        range.most_ms = MST_MAX(range.most_ms, ms);
     }
-    return most - least;
+    return range;
 }
 
 /* The waits in `run` of the jobs that also started in `other`. */
@@ -47,18 +50,21 @@ static struct mst_wait_summary shared_waits(const struct mst_trace *trace,
 static struct mst_wait_change change_of(const struct mst_comparison *c,
                                         const struct mst_wait_summary shared[2], uint32_t group)
 {
-    /* A history cannot be run again, so it is taken to vary as much as its replay. */
-    const struct mst_outcome *like_before = c->before->reruns.n ? c->before : c->after;
     struct mst_wait_change change = {
         .jobs = waits_of(&shared[0], group)->started,
         .before_ms = waits_of(&shared[0], group)->mean_ms,
         .after_ms = waits_of(&shared[1], group)->mean_ms,
-        .chance_ms = range_ms(like_before, group) + range_ms(c->after, group),
     };
+    change.before_range = range_of(c->before, group, change.before_ms);
+    change.after_range = range_of(c->after, group, change.after_ms);
+    const bool falls = change.after_ms < change.before_ms;
+    const int64_t clearance_ms = falls ? change.before_range.least_ms - change.after_range.most_ms
+                                       : change.after_range.least_ms - change.before_range.most_ms;
     const int64_t gap_ms = llabs(change.after_ms - change.before_ms);
     const bool trivial = gap_ms < TRIVIAL_MS || gap_ms < change.before_ms / 100 * TRIVIAL_PERCENT;
-    if (!trivial && gap_ms > change.chance_ms)
-        change.trend = change.after_ms < change.before_ms ? MST_WAITS_LESS : MST_WAITS_LONGER;
+    change.chance_ms = gap_ms - clearance_ms;
+    if (!trivial && clearance_ms > 0)
+        change.trend = falls ? MST_WAITS_LESS : MST_WAITS_LONGER;
     return change;
 }
 

@@ -11,11 +11,17 @@
 
 typedef enum { MST_WAITS_SAME, MST_WAITS_LESS, MST_WAITS_LONGER } mst_wait_trend;
 
+/* Of a mean wait, over a run and its reruns. */
+struct mst_wait_range {
+    int64_t least_ms, most_ms;
+};
+
 /* The mean wait of a group of jobs. */
 struct mst_wait_change {
     uint32_t jobs; /* that started on both sides */
     int64_t before_ms, after_ms;
-    int64_t chance_ms; /* the difference that tie-breaks can explain; 0 without reruns */
+    struct mst_wait_range before_range, after_range;
+    int64_t chance_ms; /* how far the ranges reach towards each other; 0 without reruns */
     mst_wait_trend trend;
 };
 

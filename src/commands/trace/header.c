@@ -57,6 +57,7 @@ static const struct {
     [F_ALLOC_TRES] = { "resources per job", MST_UNITS_NONE, "alloctres tresalloc|tresallocated" },
     [F_REQ_TRES] = { "requested resources per job", MST_UNITS_NONE,
                      "reqtres tresreq|tresrequested" },
+    [F_RESULT] = { "result", MST_UNITS_NONE, "result state jobstate status statecurrent" },
 };
 
 static bool is_resource(uint32_t field)
@@ -173,7 +174,8 @@ static uint32_t renamed_field_of(struct mst_str title, const struct mst_trace_op
             return field;
         }
     }
-    return field_of(title, out);
+    const uint32_t field = field_of(title, out);
+    return field == F_RESULT && !options->accounting ? FIELDS : field;
 }
 
 /* ---- the header ---- */
@@ -355,11 +357,12 @@ static void settle(struct mst_trace_reader *r)
         s[F_ID].present = has_title(r, "jobid|jobidraw|id|job|idjob");
     s[F_WAIT].present &= !s[F_START].present;
     /* Slurm's priority orders its queue. As a pod's priority it would make every job preempt. */
-    if (r->notation.slurm && s[F_PRIORITY].rank)
+    if ((r->notation.slurm && s[F_PRIORITY].rank) || r->accounting)
         s[F_PRIORITY].present = false;
     if (!r->other_team.present)
         r->other_team = s[F_USER];
-    if (!s[F_TEAM].present && s[F_USER].rank) { /* Without teams, each user is one. */
+    /* In a replay without teams, each user is one. */
+    if (!s[F_TEAM].present && s[F_USER].rank && !r->accounting) {
         s[F_TEAM] = s[F_USER];
         s[F_USER].present = false;
     }

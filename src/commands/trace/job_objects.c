@@ -372,8 +372,11 @@ static void make_pod(struct mst_job_maker *maker, const struct mst_submission *s
 static void add_user(struct mst_job_maker *maker, const struct mst_submission *submission,
                      struct mst_meta *meta)
 {
-    const struct mst_str user =
-        mst_arena_printf(submission->arena, "user-%u", submission->job->user);
+    const struct mst_trace_job *job = submission->job;
+    /* Teams without a queue share a namespace, and would otherwise count as one user. */
+    const struct mst_str user = job->user
+                                    ? mst_arena_printf(submission->arena, "user-%u", job->user)
+                                    : mst_arena_printf(submission->arena, "team-%u", job->team);
     mst_assert(!meta->labels.n);
     meta->labels.v = MST_NEW(submission->arena, struct mst_label);
     meta->labels.v[meta->labels.n++] =
@@ -395,7 +398,7 @@ void mst_job_pod(struct mst_job_maker *maker, const struct mst_submission *submi
                  uint32_t index, struct mst_object *out)
 {
     make_pod(maker, submission, index, out);
-    if (submission->job->user && submission->user_key != MST_SYM_NONE)
+    if (submission->user_key != MST_SYM_NONE)
         add_user(maker, submission, &out->u.meta);
     if (submission->first_s)
         add_age(submission, &out->u.pod.status.conditions);

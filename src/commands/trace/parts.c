@@ -5,6 +5,7 @@
 
 #include <ctype.h>
 
+#include "api/launchers.h"
 #include "base/sort.h"
 #include "teams/tree.h"
 #include "trace/gpu_models.h"
@@ -78,18 +79,58 @@ static bool key_in(struct mst_str key, const char *names)
     return false;
 }
 
+/* Returns 1 for the key that names a user before all others, and 0 for one that names none. */
+static uint16_t user_rank_of(const struct mst_parts *all, struct mst_str key)
+{
+    if (all->user_label)
+        return mst_str_is(key, all->user_label) || key_in(key, all->user_label);
+    uint32_t count;
+    const struct mst_launcher *launchers = mst_launchers(&count);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct mst_launcher *l = &launchers[i];
+        if (key_in(key, l->user_label ? l->user_label : l->user_annotation))
+            return (uint16_t)(2 + i);
+    }
+    return key_in(key, MST_LABEL_USER);
+}
+
+void mst_parts_user(struct mst_parts *all, struct mst_part *part, const struct mst_value *map)
+{
+    if (!map || map->type != MST_OBJECT)
+        return;
+    MST_EACH_MEMBER (member, map) {
+        const uint16_t rank = user_rank_of(all, mst_value_str(member));
+        const struct mst_str value = mst_value_text(member + 1, "");
+        if (!rank || !value.n || (part->user.n && rank > part->user_rank))
+            continue;
+        part->user = mst_parts_text(all, value);
+        part->user_rank = rank;
+    }
+}
+
+static void take_launched_job(struct mst_parts *all, struct mst_part *part, struct mst_str key,
+                              struct mst_str value)
+{
+    uint32_t count;
+    const struct mst_launcher *launchers = mst_launchers(&count);
+    for (const struct mst_launcher *l = launchers; l < launchers + count; l++)
+        if (value.n && l->job_label && key_in(key, l->job_label))
+            part->launched_as =
+                mst_parts_text(all, MST_SCRATCH(all, "%s/%.*s", l->job_kind, MST_ARG(value)));
+}
+
 void mst_parts_labels(struct mst_parts *all, struct mst_part *part, const struct mst_value *map)
 {
     if (!map || map->type != MST_OBJECT)
         return;
+    mst_parts_user(all, part, map);
     MST_EACH_MEMBER (member, map) {
         const struct mst_str key = mst_value_str(member), value = mst_value_text(member + 1, "");
         if (key_in(key, GROUP_KEYS))
             part->group = mst_parts_text(all, value);
         if (key_in(key, MST_LABEL_QUEUE "|kueue.x-k8s.io/queue-name"))
             part->queue = mst_parts_text(all, value);
-        if (key_in(key, MST_LABEL_USER))
-            part->user = mst_parts_text(all, value);
+        take_launched_job(all, part, key, value);
         if (key_in(key, mst_model_labels))
             part->model = mst_parts_text(all, value);
         if (key_in(key, "jobset.sigs.k8s.io/jobset-name")) {
@@ -122,6 +163,14 @@ static const struct mst_part *below_admitted(struct mst_parts *all, const struct
     return NULL;
 }
 
+/* A group comes first, because Kueue's Workload is known only by that. */
+static bool is_launched(const struct mst_part *part)
+{
+    if (!part->launched_as.n || !mst_str_contains(part->launched_as, "/") || part->group.n)
+        return false;
+    return !part->owner.n || mst_trace_word_in(part->owner_kind, "pod|<none>");
+}
+
 static struct mst_str workload_of(struct mst_parts *all, const struct mst_part *part)
 {
     const struct mst_part *owner = owner_of(all, part);
@@ -139,14 +188,18 @@ static struct mst_str workload_of(struct mst_parts *all, const struct mst_part *
         !mst_trace_word_in(kind, "jobset|mpijob|rayjob")) {
         kind = MST_STR("job");
         name = part->name;
+    } else if (is_launched(part)) {
+        kind = (struct mst_str){ part->launched_as.p, strcspn(part->launched_as.p, "/") };
+        name = mst_str_of(kind.p + kind.n + 1);
     } else if (!name.n || mst_trace_word_in(kind, SERVICES)) {
         kind = mst_str_of(part->group.n ? "podgroup" : "pod");
         name = part->group.n ? part->group : part->name;
     } else if (mst_trace_word_in(kind, "trainjob")) { /* A TrainJob's JobSet has its name. */
         kind = MST_STR("jobset");
     }
-    char *text =
-        (char *)(uintptr_t)mst_arena_printf(&all->arena, "%s/%s/%s", part->ns.p, kind.p, name.p).p;
+    char *text = (char *)(uintptr_t)mst_arena_printf(&all->arena, "%s/%.*s/%s", part->ns.p,
+                                                     MST_ARG(kind), name.p)
+                     .p;
     for (char *at = text; *at; at++)
         *at = (char)tolower((unsigned char)*at);
     mst_arena_reset(&all->scratch);
@@ -171,9 +224,11 @@ static int by_workload_and_start(const void *a, const void *b, void *ctx)
 void mst_parts_read(struct mst_trace_reader *r, mst_trace_format format,
                     struct mst_trace_stream *stream, const struct mst_trace_options *options)
 {
-    if (!mst_trace_header_set(r, format, mst_parts_titles, options))
+    if (!mst_trace_header_set(r, format, mst_parts_titles(r->accounting), options))
         return;
-    struct mst_parts all = { .rows = r, .stream = stream, .syms = mst_syms_new() };
+    struct mst_parts all = {
+        .rows = r, .stream = stream, .user_label = options->user_label, .syms = mst_syms_new()
+    };
     const uint32_t errors_before = r->diags->error_count;
     if (format == MST_TRACE_OBJECTS)
         mst_objects_read(&all);

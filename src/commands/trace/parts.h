@@ -32,6 +32,7 @@ struct mst_part {
     mst_part_kind kind;
     struct mst_str ns, name, owner_kind, owner, group, queue, user, model, priority;
     struct mst_str cluster, partition;
+    struct mst_str launched_as;            /* a launcher's job, as in "SkyPilot/NAME" */
     uint64_t owner_uid;                    /* a hash; 0: unknown */
     int64_t created_s, started_s, ended_s; /* Unix times; 0: unknown */
     double amounts[MST_TRACE_RESOURCES];   /* of all its pods, as in mst_trace_job */
@@ -41,10 +42,14 @@ struct mst_part {
     uint32_t ended_pods; /* as a Job's status counts them */
     uint32_t past_s;     /* how long a Workload ran before its last admission */
     uint16_t partitions_per_pod;
+    uint16_t user_rank; /* of the key that gave the user; the lowest wins */
     mst_part_end end;
+    mst_trace_result result;
     const char *remark; /* counted for the job, unless NULL */
     struct mst_sightings seen;
     bool created_is_first_seen, ended_unseen, never_preempts, other_devices;
+    bool has_launcher; /* Its times include pods without GPUs, which may have run for longer. */
+    bool is_array;     /* a Job with more completions than pods at once, and no gang */
 };
 
 /* Changes the number of pods, and the amounts with it. A part without pods stays as it is. */
@@ -55,6 +60,7 @@ struct mst_parts {
     struct mst_syms *syms;
     MST_VEC(struct mst_part *) list;
     struct mst_trace_stream *stream;
+    const char *user_label;          /* as in the options */
     const char *remark;              /* counted for every job, unless NULL */
     struct mst_map by_key;           /* Pods and Jobs that may own others have an mst_parts_key. */
     struct mst_map owners;           /* likewise, for objects of other kinds */
@@ -73,8 +79,10 @@ struct mst_str mst_parts_key(struct mst_parts *all, const struct mst_part *part,
                              struct mst_str kind, struct mst_str name);
 /* Returns false, after an error, if a source keeps more records than the stream allows. */
 bool mst_parts_have_room(struct mst_parts *all, uint32_t records);
-/* Takes from labels, annotations or a node selector what names a group, queue or GPU model. */
+/* Takes from labels, annotations or a node selector what names a job, queue, user or GPU model. */
 void mst_parts_labels(struct mst_parts *all, struct mst_part *part, const struct mst_value *map);
+/* Takes only the user. */
+void mst_parts_user(struct mst_parts *all, struct mst_part *part, const struct mst_value *map);
 
 /* The sources. */
 void mst_objects_read(struct mst_parts *all);
@@ -86,7 +94,26 @@ struct mst_workload_part {
     const struct mst_part *part;
 };
 
-extern const char mst_parts_titles[];
+enum { MST_TERMINATION_MAX_S = 120 }; /* A replacement may overlap a terminating pod for so long. */
+
+/* Returns whether each pod of the workload is a job of its own (parts_tasks.c). */
+bool mst_parts_are_tasks(const struct mst_parts *all, const struct mst_workload_part *first,
+                         const struct mst_workload_part *end);
+
+/* One pod of such a workload. */
+struct mst_task_pod {
+    const struct mst_part *part;
+    const struct mst_task_pod *retry; /* the pod that replaced this one; may be NULL */
+    bool is_retry;
+};
+
+/* Judges by the owner and the index, or without an index by the times. */
+bool mst_task_may_replace(const struct mst_part *pod, const struct mst_part *lost);
+/* Links the pods, which are in the order of their starts, to their replacements. */
+void mst_task_pods_link(struct mst_task_pod *pods, uint32_t count);
+
+/* Returns the titles of the cells in which a job goes to the row reader. */
+const char *mst_parts_titles(bool accounting);
 /* Adds the jobs of one workload to the trace. The parts are in the order of their starts. */
 void mst_parts_add_jobs(struct mst_parts *all, const struct mst_workload_part *first,
                         const struct mst_workload_part *end);

@@ -2,31 +2,37 @@
  * parts_jobs.c - makes jobs of the parts of one workload.
  *
  * An attempt is the pods that all ran at some moment. The attempt after an interrupted one belongs
- * to the same job, and any other begins a new job, as each wave of a Job with more completions than
- * pods does. A job has the size of its largest attempt, and the waits and GPU hours of them all.
+ * to the same job, and any other begins a new job. A job has the size of its largest attempt, and
+ * the waits and GPU hours of them all. Among independent tasks, an attempt is a single pod.
  */
 #include <math.h>
 
 #include "trace/parts.h"
 
-const char mst_parts_titles[] =
-    "job,namespace,queue,submit_s,recorded_wait,duration,pods,total_gpus,total_cpu_m,"
-    "total_memory_b,gpu_model,priority,time_limit,user";
+#define TITLES                                                                                     \
+    "job,namespace,queue,submit_s,recorded_wait,duration,pods,total_gpus,total_cpu_m,"             \
+    "total_memory_b,gpu_model,priority,time_limit,user"
+
+/* A replay finds the queue of a namespace by itself. Accounting has only the recorded one. */
+const char *mst_parts_titles(bool accounting)
+{
+    return accounting ? TITLES ",team" : TITLES;
+}
 
 enum {
-    CREATION_MAX_S = 60,     /* A controller creates the first pod this soon after a job starts. */
-    TERMINATION_MAX_S = 120, /* A replacement may overlap a terminating pod for so long. */
-    RETRY_MAX_S = 900, /* A Job's longest back-off, and the error of an end that was sampled. */
+    CREATION_MAX_S = 60, /* A controller creates the first pod this soon after a job starts. */
+    RETRY_MAX_S = 900,   /* A Job's longest back-off, and the error of an end that was sampled. */
 };
 
 struct attempt {
     struct mst_part sum; /* with the last creation and start, and the first end */
     double work;         /* see weight_of */
     int64_t last_end_s;
+    uint32_t first_stint, stint_count; /* in the workload's */
 };
 
 struct job {
-    uint32_t attempts;
+    uint32_t attempts, first_stint;
     struct mst_part first, largest;
     struct attempt last;
     double work;
@@ -43,6 +49,9 @@ struct workload {
     int64_t declared_pods, deleted_pods; /* by its Jobs' spec and status */
     int64_t began_s;                     /* when an owner of such pods first started; 0: unknown */
     bool has_admission;                  /* a Workload of Kueue */
+    bool has_tasks;                      /* Each pod is a job. */
+    const struct mst_part *unfinished;   /* the youngest such pods; may be NULL */
+    MST_VEC(struct mst_trace_stint) stints; /* of the parts that have joined an attempt */
     uint32_t jobs;
     struct job job;
 };
@@ -73,6 +82,48 @@ static double weight_of(const struct mst_part *part)
     return has_gpus(part) ? part->amounts[MST_TRACE_GPUS] : part->pods;
 }
 
+/* People submit a failed job again under its name, and that is a new job. */
+static bool is_retry(const struct workload *w, const struct mst_part *next)
+{
+    const struct attempt *last = &w->job.last;
+    if (last->sum.end == MST_END_FINISHED)
+        return false;
+    if (last->sum.owner_uid && next->owner_uid)
+        return last->sum.owner_uid == next->owner_uid;
+    if (w->owner && w->owner->created_s && w->owner->created_s <= last->sum.created_s)
+        return true;
+    const int64_t created_s = next->created_s ? next->created_s : next->started_s;
+    return created_s <= last->last_end_s + RETRY_MAX_S;
+}
+
+/* Returns whether a peer or a replacement of the last attempt has not ended yet. */
+static bool goes_on(const struct workload *w)
+{
+    const struct mst_part *open = w->unfinished;
+    const struct attempt *last = &w->job.last;
+    if (!open || (w->has_tasks && !mst_task_may_replace(open, &last->sum)))
+        return false;
+    if (open->created_s > last->sum.started_s && is_retry(w, open))
+        return true;
+    return !w->has_tasks && open->started_s + CREATION_MAX_S >= last->sum.started_s &&
+           open->started_s < last->last_end_s;
+}
+
+/* The pods that decided the result may be gone, so an owner that has ended knows better. */
+static mst_trace_result result_of(const struct workload *w)
+{
+    const struct mst_part *owner = w->owner, *last = &w->job.last.sum;
+    if (goes_on(w))
+        return MST_TRACE_UNFINISHED;
+    if (!owner || w->has_tasks || last->started_s < owner->created_s ||
+        last->started_s > owner->ended_s)
+        return last->result;
+    const bool is_one_role = owner->kind == MST_PART_JOB && mst_str_is(owner->owner_kind, "JobSet");
+    if (owner->result == MST_TRACE_COMPLETED && !is_one_role)
+        return MST_TRACE_COMPLETED;
+    return MST_MAX(owner->result, last->result);
+}
+
 /* ---- a job as a row of the trace ---- */
 
 struct times {
@@ -86,7 +137,8 @@ static struct times times_of(const struct workload *w)
     const struct mst_part *first = &w->job.first, *owner = w->owner;
     struct times t = { .submit_s = first->created_s };
     const bool owned = owner && owner->created_s && owner->created_s <= first->created_s;
-    if (owned && !w->jobs && first->created_s <= owner->started_s + CREATION_MAX_S) {
+    if (owned && (!w->jobs || w->has_tasks) &&
+        first->created_s <= owner->started_s + CREATION_MAX_S) {
         t.submit_s = owner->created_s;
         if (w->deleted_pods > 0) /* Those pods ran in between. */
             t.submit_s += MST_MAX(first->created_s - owner->started_s, (int64_t)0);
@@ -103,6 +155,7 @@ static void add_remarks(const struct workload *w, const struct times *t)
 {
     const struct job *job = &w->job;
     const struct mst_part *size = &job->largest;
+    const struct mst_trace_reader *r = w->all->rows;
     const bool begins_late = w->began_s && job->first.created_s > w->began_s + CREATION_MAX_S;
     const bool lacks_pods = (begins_late && !w->jobs) || (w->deleted_pods > 0 && !t->past_s);
     const bool suspended =
@@ -114,14 +167,18 @@ static void add_remarks(const struct workload *w, const struct times *t)
         { w->all->remark != NULL, w->all->remark },
         { size->remark != NULL, size->remark },
         { size->other_devices && !has_gpus(size),
-          "claims or devices other than whole GPUs, replayed without them" },
-        { size->partition.n > 0,
-          "MIG partitions, rounded up to whole GPUs if no node offers them" },
+          mst_trace_wording(r, "claims or devices other than whole GPUs, replayed without them",
+                            "claims or devices other than GPUs, which are not counted") },
+        { size->partition.n > 0, mst_trace_wording(r, MST_MIG_REMARK, NULL) },
         { job->first.created_is_first_seen,
           "no time of creation, so the pod waits from when it was first seen" },
         { !t->submit_s, "no time of creation, so no recorded wait" },
         { job->attempts > 1 || t->past_s,
-          "several attempts, replayed as one run with the time of them all" },
+          mst_trace_wording(r, "several attempts, replayed as one run with the time of them all",
+                            NULL) },
+        { t->past_s > 0,
+          mst_trace_wording(r, NULL,
+                            "earlier runs have no dates, and count just before the last one") },
         { job->completed, "some pods were deleted, and count like those that remain" },
         { suspended && !w->has_admission,
           "suspended, and without a Workload of Kueue any earlier run counts as waiting" },
@@ -130,17 +187,6 @@ static void add_remarks(const struct workload *w, const struct times *t)
     for (size_t i = 0; i < MST_COUNT(remarks); i++)
         if (remarks[i].applies)
             mst_trace_remark(w->all->rows->trace, remarks[i].text, false, job->first.line);
-}
-
-static uint32_t partition_number(struct mst_trace *trace, struct mst_str name)
-{
-    uint64_t number = 0;
-    if (!name.n || mst_map_get(&trace->partitions.index, name, &number))
-        return (uint32_t)number;
-    mst_vec_push(&trace->partitions.list,
-                 (struct mst_trace_name){ .text = mst_arena_str(&trace->arena, name) });
-    mst_map_set(&trace->partitions.index, name, trace->partitions.list.n);
-    return trace->partitions.list.n;
 }
 
 /* Sets what a table has no column for. */
@@ -158,8 +204,30 @@ static void add_details(const struct job *job, struct mst_trace *trace, struct m
     if (unused < 0 || unused >= 1) /* --trace-column has taken the GPUs from elsewhere. */
         return;
     out->unused_milli_gpus = (uint16_t)lround(unused * 1000);
-    out->partition = partition_number(trace, size->partition);
+    out->partition = mst_trace_partition(trace, size->partition);
     out->partitions_per_pod = size->partitions_per_pod;
+}
+
+/* Replaces the one stint that the row has got by those of the pods. */
+static void complete_record(const struct workload *w, int64_t past_s)
+{
+    const struct job *job = &w->job;
+    struct mst_trace *trace = w->all->rows->trace;
+    struct mst_trace_record *record = &trace->records.v[trace->records.n - 1];
+    trace->stints.n = record->first_stint;
+    if (past_s) {
+        const int64_t until_ms = job->first.started_s * 1000;
+        const double work = (double)past_s * weight_of(&job->largest);
+        mst_vec_push(&trace->stints,
+                     (struct mst_trace_stint){ until_ms - past_s * 1000, until_ms, work, true });
+    }
+    for (uint32_t i = job->first_stint; i < job->last.first_stint + job->last.stint_count; i++)
+        mst_vec_push(&trace->stints, w->stints.v[i]);
+    record->stint_count = trace->stints.n - record->first_stint;
+    record->result = result_of(w);
+    if (w->has_tasks)
+        record->pod =
+            mst_arena_str(&trace->arena, mst_trace_text(w->all->rows, job->last.sum.name));
 }
 
 static void finish_job(struct workload *w)
@@ -170,21 +238,23 @@ static void finish_job(struct workload *w)
     const struct mst_part *size = &job->largest;
     const struct times t = times_of(w);
     const double gpus = size->amounts[MST_TRACE_GPUS];
+    const struct mst_str queue = w->owner && w->owner->queue.n ? w->owner->queue : size->queue;
     const struct mst_str cells[] = {
         w->name,
         size->ns,
-        w->owner && w->owner->queue.n ? w->owner->queue : size->queue,
+        queue,
         MST_SCRATCH(all, "%lld", (long long)(t.submit_s ? t.submit_s : job->first.started_s)),
         t.submit_s ? MST_SCRATCH(all, "%lld", (long long)t.wait_s) : MST_STR_NONE,
         MST_SCRATCH(all, "%.3f", job->work / weight_of(size) + (double)t.past_s),
         MST_SCRATCH(all, "%u", size->pods),
-        MST_SCRATCH(all, "%.3f", size->partition.n ? ceil(gpus) : gpus),
+        MST_SCRATCH(all, "%.3f", size->partition.n && !r->accounting ? ceil(gpus) : gpus),
         MST_SCRATCH(all, "%.0f", size->amounts[MST_TRACE_CPU]),
         MST_SCRATCH(all, "%.0f", size->amounts[MST_TRACE_MEMORY]),
         size->model,
         mst_str_has_prefix(size->priority, "system-") ? MST_STR("1000000000") : size->priority,
         MST_SCRATCH(all, "%u", size->limit_s),
         size->user.n ? size->user : size->ns,
+        queue.n ? queue : size->ns,
     };
     r->csv.cells.n = 0;
     for (const struct mst_str *cell = cells; cell < cells + MST_COUNT(cells); cell++)
@@ -193,7 +263,9 @@ static void finish_job(struct workload *w)
     add_remarks(w, &t);
     const uint32_t index = r->trace->jobs.n;
     mst_trace_row_read(r);
-    if (r->trace->jobs.n > index)
+    if (r->trace->jobs.n > index && r->accounting)
+        complete_record(w, t.past_s);
+    else if (r->trace->jobs.n > index)
         add_details(job, r->trace, &r->trace->jobs.v[index]);
     mst_arena_reset(&all->scratch);
     w->job = (struct job){ 0 };
@@ -201,20 +273,6 @@ static void finish_job(struct workload *w)
 }
 
 /* ---- attempts ---- */
-
-/* People submit a failed job again under its name, and that is a new job. */
-static bool is_retry(const struct workload *w, const struct mst_part *next)
-{
-    const struct attempt *last = &w->job.last;
-    if (last->sum.end == MST_END_FINISHED)
-        return false;
-    if (last->sum.owner_uid && next->owner_uid)
-        return last->sum.owner_uid == next->owner_uid;
-    if (w->owner && w->owner->created_s && w->owner->created_s <= last->sum.created_s)
-        return true;
-    const int64_t created_s = next->created_s ? next->created_s : next->started_s;
-    return created_s <= last->last_end_s + RETRY_MAX_S;
-}
 
 /* A Job that fails deletes its active pods, and finished pods go with their node. */
 static void add_deleted_pods(struct workload *w, struct attempt *attempt)
@@ -226,6 +284,8 @@ static void add_deleted_pods(struct workload *w, struct attempt *attempt)
         return;
     mst_part_resize(&attempt->sum, pods + (uint32_t)more);
     attempt->work = attempt->work * attempt->sum.pods / pods;
+    for (uint32_t i = 0; i < attempt->stint_count; i++)
+        w->stints.v[attempt->first_stint + i].work *= (double)attempt->sum.pods / pods;
     w->deleted_pods -= more;
     w->job.completed = true;
 }
@@ -236,9 +296,12 @@ static void add_attempt(struct workload *w, struct attempt *attempt)
     const struct mst_part *sum = &attempt->sum;
     if (job->attempts && !is_retry(w, sum))
         finish_job(w);
-    add_deleted_pods(w, attempt);
+    if (!w->has_tasks)
+        add_deleted_pods(w, attempt);
+    w->stints.v[w->stints.n - 1].evicted = sum->result == MST_TRACE_EVICTED;
     if (!job->attempts) {
         job->first = *sum;
+        job->first_stint = attempt->first_stint;
     } else if (sum->created_s) {
         const int64_t since_s = MST_MAX(sum->created_s, job->last.sum.ended_s);
         job->later_waits_s += MST_MAX(sum->started_s - since_s, (int64_t)0);
@@ -256,14 +319,40 @@ static bool begins_next_attempt(const struct mst_part *sum, const struct mst_par
     if (!sum->pods || part->started_s == sum->started_s)
         return false;
     const bool may_replace = sum->end != MST_END_FINISHED && part->created_s > sum->started_s &&
-                             part->ended_s > sum->ended_s + TERMINATION_MAX_S;
-    return part->started_s + (may_replace ? TERMINATION_MAX_S : 0) >= sum->ended_s;
+                             part->ended_s > sum->ended_s + MST_TERMINATION_MAX_S;
+    return part->started_s + (may_replace ? MST_TERMINATION_MAX_S : 0) >= sum->ended_s;
 }
 
-static void join(struct attempt *attempt, const struct mst_part *part)
+static void add_stint(struct workload *w, int64_t from_s, double length_s, double work)
+{
+    const int64_t from_ms = from_s * 1000;
+    mst_vec_push(&w->stints, (struct mst_trace_stint){ from_ms, from_ms + llround(length_s * 1000),
+                                                       work, false });
+}
+
+/* A launcher stays while its workers wait for a restart, and after they have finished. */
+static void add_stints(struct workload *w, const struct mst_part *part, double ran_s)
+{
+    const double length_s = (double)(part->ended_s - part->started_s);
+    if (!part->has_launcher || ran_s >= length_s) {
+        add_stint(w, part->started_s, length_s, weight_of(part) * ran_s);
+        return;
+    }
+    const double last_s =
+        part->restarted_s ? MST_MIN(ran_s, (double)(part->ended_s - part->restarted_s)) : 0;
+    add_stint(w, part->started_s, ran_s - last_s, weight_of(part) * (ran_s - last_s));
+    if (last_s > 0)
+        add_stint(w, part->restarted_s, last_s, weight_of(part) * last_s);
+}
+
+static void join(struct workload *w, struct attempt *attempt, const struct mst_part *part)
 {
     struct mst_part *sum = &attempt->sum;
     const double ran_s = part->ran_s > 0 ? part->ran_s : (double)(part->ended_s - part->started_s);
+    if (!sum->pods)
+        attempt->first_stint = w->stints.n;
+    add_stints(w, part, ran_s);
+    attempt->stint_count = w->stints.n - attempt->first_stint;
     attempt->work += weight_of(part) * ran_s;
     attempt->last_end_s = MST_MAX(attempt->last_end_s, part->ended_s);
     if (!sum->pods) {
@@ -275,6 +364,7 @@ static void join(struct attempt *attempt, const struct mst_part *part)
     sum->started_s = part->started_s;
     sum->ended_s = MST_MIN(sum->ended_s, part->ended_s);
     sum->end = MST_MAX(sum->end, part->end);
+    sum->result = MST_MAX(sum->result, part->result);
     if (!mst_str_eq(sum->partition, part->partition))
         sum->partition = MST_STR_NONE;
     for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++)
@@ -289,6 +379,14 @@ static int rank_of(const struct mst_part *part)
     if (why_unusable(part))
         return 8 + (int)part->kind;
     return (has_gpus(part) ? 0 : 4) + (int)part->kind;
+}
+
+static void note_unfinished(struct workload *w, const struct mst_part *part)
+{
+    if (part->ended_s || part->ended_unseen)
+        return;
+    if (!w->unfinished || part->created_s > w->unfinished->created_s)
+        w->unfinished = part;
 }
 
 static void survey(struct workload *w, const struct mst_workload_part *first,
@@ -313,6 +411,7 @@ static void survey(struct workload *w, const struct mst_workload_part *first,
             w->began_s = m->part->started_s;
         if (m->part->kind == MST_PART_PODS) {
             w->deleted_pods -= m->part->pods;
+            note_unfinished(w, m->part);
         } else if (m->part->kind == MST_PART_JOB) {
             w->deleted_pods += m->part->ended_pods;
             w->declared_pods += m->part->pods;
@@ -320,27 +419,65 @@ static void survey(struct workload *w, const struct mst_workload_part *first,
     }
 }
 
+/* Counts a remark if the part is left out although nothing else describes its pods. */
+static bool take_part(const struct workload *w, const struct mst_part *part)
+{
+    const char *why = why_unusable(part);
+    if (!why && rank_of(part) == rank_of(w->best))
+        return true;
+    if (part->kind <= w->best->kind)
+        mst_trace_remark(w->all->rows->trace, why ? why : "launcher or other pod without GPUs",
+                         true, part->line);
+    return false;
+}
+
+static void add_gangs(struct workload *w, const struct mst_workload_part *first,
+                      const struct mst_workload_part *end)
+{
+    struct attempt attempt = { 0 };
+    for (const struct mst_workload_part *m = first; m < end; m++) {
+        if (!take_part(w, m->part))
+            continue;
+        if (begins_next_attempt(&attempt.sum, m->part))
+            add_attempt(w, &attempt);
+        join(w, &attempt, m->part);
+    }
+    if (!attempt.sum.pods)
+        return;
+    add_attempt(w, &attempt);
+    finish_job(w);
+}
+
+static void add_tasks(struct workload *w, const struct mst_workload_part *first,
+                      const struct mst_workload_part *end)
+{
+    MST_VEC(struct mst_task_pod) pods = { 0 };
+    for (const struct mst_workload_part *m = first; m < end; m++)
+        if (take_part(w, m->part))
+            mst_vec_push(&pods, (struct mst_task_pod){ .part = m->part });
+    mst_task_pods_link(pods.v, pods.n);
+    MST_EACH_ITEM (task, pods) {
+        if (task->is_retry)
+            continue;
+        for (const struct mst_task_pod *pod = task; pod; pod = pod->retry) {
+            struct attempt attempt = { 0 };
+            join(w, &attempt, pod->part);
+            add_attempt(w, &attempt);
+        }
+        finish_job(w);
+    }
+    mst_vec_done(&pods);
+}
+
 void mst_parts_add_jobs(struct mst_parts *all, const struct mst_workload_part *first,
                         const struct mst_workload_part *end)
 {
     struct workload w = { .all = all, .name = first->workload, .best = first->part };
-    struct attempt attempt = { 0 };
     survey(&w, first, end);
-    for (const struct mst_workload_part *m = first; m < end; m++) {
-        const struct mst_part *part = m->part;
-        const char *why = why_unusable(part);
-        if (why || rank_of(part) != rank_of(w.best)) {
-            if (part->kind <= w.best->kind)
-                mst_trace_remark(all->rows->trace, why ? why : "launcher or other pod without GPUs",
-                                 true, part->line);
-            continue;
-        }
-        if (begins_next_attempt(&attempt.sum, part))
-            add_attempt(&w, &attempt);
-        join(&attempt, part);
-    }
-    if (!attempt.sum.pods)
-        return;
-    add_attempt(&w, &attempt);
-    finish_job(&w);
+    w.has_tasks = w.best->kind == MST_PART_PODS && mst_parts_are_tasks(all, first, end);
+    if (w.has_tasks)
+        add_tasks(&w, first, end);
+    else
+        add_gangs(&w, first, end);
+    mst_vec_done(&w.stints);
 }

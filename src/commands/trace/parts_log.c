@@ -10,6 +10,7 @@
 #include "dra/gpus.h"
 #include "trace/log_lines.h"
 #include "trace/parts.h"
+#include "trace/results.h"
 
 enum { SLACK_S = 3600 }; /* A new leader takes a job's start from its kubelets. */
 
@@ -91,6 +92,7 @@ static bool read_event(struct mst_parts *all, const struct mst_log_entry *entry,
     part->owner_uid = uid.n ? mst_hash(uid.p, uid.n) : 0;
     part->queue = text_of(all, entry, "team");
     part->user = text_of(all, entry, "user");
+    part->launched_as = text_of(all, entry, "launchedAs");
     part->priority = number_of(entry, "priority", 0) > MST_USER_PRIORITY_MAX
                          ? MST_STR("1000000000")
                          : text_of(all, entry, "priority");
@@ -98,11 +100,15 @@ static bool read_event(struct mst_parts *all, const struct mst_log_entry *entry,
     part->created_s = ended ? 0 : at.unix_s - (int64_t)since;
     part->started_s = at.unix_s - (ended ? (int64_t)since : 0);
     part->end = ended ? end_of(mst_log_entry_get(entry, "reason")) : MST_END_FINISHED;
+    part->result = part->end == MST_END_EVICTED
+                       ? MST_TRACE_EVICTED
+                       : mst_trace_result_of(mst_log_entry_get(entry, "reason"), MST_TRACE_LOG);
     part->pods = (uint32_t)counted;
     part->amounts[MST_TRACE_GPUS] = gpus;
     part->amounts[MST_TRACE_CPU] = number_of(entry, "milliCPU", 0) * counted / pods;
     part->amounts[MST_TRACE_MEMORY] = number_of(entry, "memoryBytes", 0) * counted / pods;
     read_partitions(all, text_of(all, entry, "partitions"), part);
+    part->has_launcher = counted < pods;
     e->at_s = at.unix_s;
     e->all_pods = (uint32_t)pods;
     e->gpu_seconds = number_of(entry, "gpuSeconds", -1);
@@ -215,6 +221,9 @@ static void add_run(struct mst_parts *all, const struct event *events, size_t co
         struct mst_part *part = all->list.v[i];
         part->ended_s = end->at_s;
         part->end = end->part->end;
+        part->result = end->part->result;
+        if (!part->user.n)
+            part->user = end->part->user;
         part->owner_uid = end->part->owner_uid;
         if (all->list.n - first_part < count)
             part->restarted_s = events[count - 1].at_s;

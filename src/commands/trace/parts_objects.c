@@ -1,10 +1,13 @@
 /*
  * parts_objects.c - Pods, Jobs, JobSets and Kueue's Workloads as the parts of a history.
  */
+#include "adapters/inference.h"
 #include "api/api.h"
 #include "codec/documents.h"
+#include "dra/gpus.h"
 #include "trace/gpu_models.h"
 #include "trace/parts.h"
+#include "trace/results.h"
 
 enum { PIECE_BYTES = 1 << 16 };
 
@@ -55,6 +58,33 @@ static int64_t since(const struct source *s, const char *types, const char *stat
     return otherwise;
 }
 
+/* A `reason` such as DeadlineExceeded says more than that the object has failed. */
+static void refine_failure(struct mst_part *part, struct mst_str reason)
+{
+    if (part->result == MST_TRACE_FAILED)
+        part->result = MST_MAX(part->result, mst_trace_result_of(reason, MST_TRACE_OBJECTS));
+}
+
+/* Of a Job, a JobSet or a Workload. */
+static void read_result(const struct source *s, struct mst_part *part)
+{
+    MST_EACH_ELEMENT (c, list_at(s->object, "status.conditions")) {
+        const struct mst_str type = mst_value_text(c, "type"), reason = mst_value_text(c, "reason");
+        if (!mst_trace_word_in(type, "complete|completed|failed|finished") ||
+            !mst_trace_word_in(mst_value_text(c, "status"), "true"))
+            continue;
+        part->result =
+            mst_trace_result_of(mst_str_is(type, "Finished") ? reason : type, MST_TRACE_OBJECTS);
+        refine_failure(part, reason);
+    }
+}
+
+static bool asks_for_gang(const struct mst_value *object)
+{
+    const struct mst_value *notes = mst_value_at(object, "metadata.annotations");
+    return mst_str_is(mst_value_text(mst_value_get(notes, MST_ANN_GANG), ""), "true");
+}
+
 static void take_spec(struct mst_parts *all, struct mst_part *part, const struct mst_pod *pod)
 {
     MST_AUTO(mst_buf) models = { 0 };
@@ -66,6 +96,8 @@ static void take_spec(struct mst_parts *all, struct mst_part *part, const struct
         const double amount = (double)request->amount * part->pods;
         if (mst_trace_is_gpu_resource(name))
             part->amounts[MST_TRACE_GPUS] += amount;
+        else if (all->rows->accounting && mst_gpu_of_resource(name))
+            part->amounts[MST_TRACE_GPUS] += amount * (double)mst_gpu_of_resource(name) / MST_GPU;
         else if (mst_trace_word_in(name, "cpu|memory"))
             part->amounts[name.p[0] == 'c' ? MST_TRACE_CPU : MST_TRACE_MEMORY] = amount;
         devices |= mst_resource_classify(name) == MST_RESOURCE_EXTENDED;
@@ -137,6 +169,10 @@ static void add_pods(struct source *s, const struct mst_value *template, int64_t
     mst_api_default(&api, pod);
     take_spec(all, part, &pod->u.pod);
     mst_parts_labels(all, part, mst_value_at(template, "spec.nodeSelector"));
+    if (template != s->object) {
+        mst_parts_user(all, part, mst_value_at(template, "metadata.labels"));
+        mst_parts_user(all, part, mst_value_at(template, "metadata.annotations"));
+    }
     const struct mst_value *number = mst_value_at(s->object, "spec.priority");
     int64_t priority;
     if (number && mst_value_int(number, &priority) && priority <= MST_USER_PRIORITY_MAX)
@@ -146,8 +182,9 @@ static void add_pods(struct source *s, const struct mst_value *template, int64_t
 static void add_job(struct source *s, const struct mst_value *job, int64_t jobs)
 {
     const int64_t at_once = count_at(s, job, "spec.parallelism", 1);
-    add_pods(s, mst_value_at(job, "spec.template"),
-             jobs * MST_MIN(at_once, count_at(s, job, "spec.completions", at_once)));
+    const int64_t completions = count_at(s, job, "spec.completions", at_once);
+    s->common.is_array = completions > at_once && !asks_for_gang(s->object);
+    add_pods(s, mst_value_at(job, "spec.template"), jobs * MST_MIN(at_once, completions));
 }
 
 static void read_pod(struct source *s, struct mst_part *part)
@@ -169,6 +206,12 @@ static void read_pod(struct source *s, struct mst_part *part)
         part->end = MST_END_EVICTED;
     else if (failed)
         part->end = MST_END_INTERRUPTED;
+    part->result = mst_trace_result_of(phase, MST_TRACE_OBJECTS);
+    refine_failure(part, mst_value_text(s->object, "status.reason"));
+    MST_EACH_ELEMENT (c, list_at(s->object, "status.containerStatuses"))
+        refine_failure(part, mst_value_text(c, "state.terminated.reason"));
+    if (part->end == MST_END_EVICTED)
+        part->result = MST_TRACE_EVICTED;
     add_pods(s, s->object, 1);
 }
 
@@ -218,6 +261,7 @@ static void note_owner(struct source *s, struct mst_str kind)
 
 static void read_kind(struct source *s, struct mst_part *part, struct mst_str kind)
 {
+    read_result(s, part);
     if (mst_str_is(kind, "/Pod")) {
         read_pod(s, part);
     } else if (mst_str_is(kind, "batch/Job")) {

@@ -5,6 +5,7 @@
  * Source: kube-state-metrics v2.20, pod-metrics.md and job-metrics.md.
  */
 #include "trace/parts.h"
+#include "trace/results.h"
 #include "trace/series_requests.h"
 
 /* The guide's queries sample a phase every five minutes, and a scrape may be as old again. */
@@ -46,6 +47,8 @@ static bool take_sighting(struct reader *r, struct mst_part *part, struct mst_st
         const struct mst_str phase = value == 1 ? label(r->all, labels, "phase") : MST_STR("");
         seen->finished |= mst_trace_word_in(phase, "succeeded|failed");
         seen->active |= mst_trace_word_in(phase, "pending|running|unknown");
+        if (mst_trace_word_in(phase, "succeeded|failed"))
+            part->result = mst_trace_result_of(phase, MST_TRACE_PROMETHEUS);
         if (mst_trace_word_in(phase, "failed"))
             part->end = MST_END_INTERRUPTED;
     } else if (mst_str_is(name, "last_Pending") || mst_str_is(name, "last_Running")) {
@@ -327,9 +330,10 @@ static void note_clusters(struct mst_parts *all)
         return;
     struct mst_trace *trace = all->rows->trace;
     all->remark = mst_arena_printf(&trace->arena,
-                                   "%u clusters (%.*s) are replayed as one; select one in the "
+                                   "%u clusters (%.*s) are %s as one; select one in the "
                                    "queries by the label cluster",
-                                   mst_map_count(&seen), MST_ARG(mst_buf_span(&names)))
+                                   mst_map_count(&seen), MST_ARG(mst_buf_span(&names)),
+                                   mst_trace_wording(all->rows, "replayed", "counted"))
                       .p;
 }
 

@@ -12,6 +12,7 @@
 #define MST_SACCT_COMMAND                                                                          \
     "sacct -a -D -X -P -o JobID,Account,User,Submit,Eligible,Start,Elapsed,Timelimit,AllocTRES"
 
+#define MST_MIG_REMARK "MIG partitions, rounded up to whole GPUs if no node offers them"
 #define MST_DAMAGED_JSON "the JSON is damaged or cut off: %s; export it again"
 
 /* Times come first, and the resources are in the order of mst_trace_resource. */
@@ -35,6 +36,7 @@ typedef enum {
     F_ID,
     F_ALLOC_TRES,
     F_REQ_TRES,
+    F_RESULT,
     FIELDS
 } mst_trace_field;
 
@@ -67,6 +69,7 @@ struct mst_trace_reader {
     struct mst_csv csv;
     struct mst_notation notation;
     struct mst_trace_source sources[FIELDS];
+    bool accounting; /* as in the options */
     bool has_moment;
     bool cells_have_units;       /* a time is written like 11h */
     mst_moment_kind moment_kind; /* of the first time in the file */
@@ -90,6 +93,13 @@ struct mst_trace_reader {
 static inline bool mst_trace_is_raw_slurm(const struct mst_trace *trace)
 {
     return trace->format == MST_TRACE_SACCT_JSON || trace->format == MST_TRACE_SLURM_TABLE;
+}
+
+/* Selects the wording of a remark. Either may be NULL. */
+static inline const char *mst_trace_wording(const struct mst_trace_reader *r,
+                                            const char *for_replay, const char *for_accounting)
+{
+    return r->accounting ? for_accounting : for_replay;
 }
 
 /* Finds the header, fills `sources` and the trace's columns, and leaves `csv` after it. */
@@ -121,8 +131,10 @@ void mst_trace_doubt_queue(struct mst_trace_reader *r);
 /* Adds remarks on whole columns. It runs before the jobs are sorted. */
 void mst_trace_doubt_jobs(struct mst_trace_reader *r);
 
-/* Counts a row for the remark `text`, which must live as long as the trace. */
+/* Counts a row for the remark `text`, which must live as long as the trace, or be NULL. */
 void mst_trace_remark(struct mst_trace *trace, const char *text, bool skipped, uint32_t line);
+/* Returns the `partition` of a job that uses this MIG resource, or 0 for an empty name. */
+uint32_t mst_trace_partition(struct mst_trace *trace, struct mst_str name);
 /* `text` as UTF-8 without NULs, in `scratch`. Bytes that are not UTF-8 are taken as Latin-1. */
 struct mst_str mst_trace_text(struct mst_trace_reader *r, struct mst_str text);
 

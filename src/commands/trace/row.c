@@ -6,8 +6,11 @@
 #include <math.h>
 
 #include "api/api.h"
+#include "api/names.h"
 #include "base/time_text.h"
+#include "dra/gpus.h"
 #include "trace/reader_internal.h"
+#include "trace/results.h"
 
 #define TYPED_GPU "gres/gpu:"
 
@@ -70,6 +73,11 @@ static bool check(struct row *row, mst_trace_field field, const char *problem)
 static void assume(struct row *row, const char *text)
 {
     mst_trace_remark(row->r->trace, text, false, row->job.line);
+}
+
+static void assume_either(struct row *row, const char *for_replay, const char *for_accounting)
+{
+    assume(row, mst_trace_wording(row->r, for_replay, for_accounting));
 }
 
 /* ---- rows that are no jobs ---- */
@@ -175,6 +183,11 @@ static int64_t read_duration(struct row *row, mst_trace_field field)
     return ms;
 }
 
+static bool still_runs(const struct row *row)
+{
+    return row->r->sources[F_END].present && !has(row, F_END);
+}
+
 static void read_times(struct row *row)
 {
     struct mst_trace_job *job = &row->job;
@@ -193,9 +206,10 @@ static void read_times(struct row *row)
         check(row, F_END, "is before the start; correct it, or add a column duration");
     else if (job->duration_ms > MST_DURATION_MAX_NS / MST_NS_PER_MS)
         check(row, F_END, "is over 100 years after the start; check the unit");
-    if (row->r->sources[F_END].present && !has(row, F_END))
-        assume(row, "still running, replayed with the run time so far");
-    if (!has(row, F_LIMIT) ||
+    if (still_runs(row))
+        assume_either(row, "still running, replayed with the run time so far",
+                      "still running, counted with the run time so far");
+    if (row->r->accounting || !has(row, F_LIMIT) ||
         mst_trace_word_in(cell(row, F_LIMIT),
                           "unlimited|infinite|infinity|partition_limit|invalid"))
         return;
@@ -288,7 +302,8 @@ static void read_tres(struct row *row, mst_trace_field field)
         else if (mst_trace_word_in(name, "node|4"))
             row->job.pods = read_count(row, field, value);
         else if (mst_trace_word_in(name, "gres/shard|gres/mps"))
-            assume(row, "shares of a GPU (shard or mps), replayed without them");
+            assume_either(row, "shares of a GPU (shard or mps), replayed without them",
+                          "shares of a GPU (shard or mps), which are not counted");
         if (amount && !by_id) {
             row->several_models = row->model.n > 0;
             row->model = (struct mst_str){ name.p + strlen(TYPED_GPU), name.n - strlen(TYPED_GPU) };
@@ -321,7 +336,7 @@ static void read_amount(struct row *row, mst_trace_resource resource)
     check(row, field,
           mst_trace_amount(text, &row->r->notation, resource_units[resource], source->unit,
                            &amount));
-    if (field == F_GPUS && amount != ceil(amount)) {
+    if (field == F_GPUS && amount != ceil(amount) && !row->r->accounting) {
         assume(row, "fraction of a GPU, rounded up");
         amount = ceil(amount);
     }
@@ -397,10 +412,41 @@ static void read_priority(struct row *row)
         row->job.priority = (int32_t)value;
 }
 
+/* Slurm's types of MIG partitions end in the profile: "1g.10gb", "nvidia_a100_3g.20gb". */
+static bool read_partitions(struct row *row, struct mst_str model)
+{
+    struct mst_trace_job *job = &row->job;
+    MST_AUTO(mst_buf) name = { 0 };
+    const char *mark = memrchr(model.p, '_', model.n), *profile = mark ? mark + 1 : model.p;
+    mst_buf_text(&name, MST_MIG_PREFIX);
+    mst_buf_add(&name, profile, (size_t)(model.p + model.n - profile));
+    const struct mst_str resource = mst_buf_span(&name);
+    const int64_t count = job->amounts[MST_TRACE_GPUS],
+                  milli = count * mst_gpu_of_resource(resource);
+    if (!milli || !mst_str_contains(model, "g.") || !mst_name_ok(MST_NAME_LABEL_KEY, resource))
+        return false;
+    const uint32_t pods = MST_MAX(job->pods, 1U);
+    const bool uniform = !row->several_models && count % pods == 0 && count / pods <= UINT16_MAX;
+    if (row->r->accounting || !uniform) {
+        assume(row, "MIG partitions, each counted as one GPU, as Slurm does");
+        return true;
+    }
+    assume(row, MST_MIG_REMARK);
+    job->pods = pods;
+    job->partition = mst_trace_partition(row->r->trace, resource);
+    job->partitions_per_pod = (uint16_t)(count / pods);
+    job->amounts[MST_TRACE_GPUS] = (milli + MST_GPU - 1) / MST_GPU;
+    job->unused_milli_gpus = (uint16_t)(job->amounts[MST_TRACE_GPUS] * MST_GPU - milli);
+    return true;
+}
+
 static void read_model(struct row *row)
 {
     const struct mst_str model = has(row, F_MODEL) ? cell(row, F_MODEL) : row->model;
-    if (!model.n || !row->job.amounts[MST_TRACE_GPUS] || row->r->ignores_models)
+    if (row->model.n && read_partitions(row, row->model))
+        return;
+    if (!model.n || !row->job.amounts[MST_TRACE_GPUS] || row->r->ignores_models ||
+        row->r->accounting)
         return;
     if (row->several_models)
         assume(row, "GPUs of several models, replayed on any");
@@ -408,6 +454,28 @@ static void read_model(struct row *row)
         assume(row, "over 100 GPU models, so replayed on any");
     else
         row->job.model = 1 + intern(row, &row->r->trace->models, F_MODEL, model);
+}
+
+static void add_record(struct row *row)
+{
+    struct mst_trace *trace = row->r->trace;
+    const struct mst_trace_job *job = &row->job;
+    const bool has_start = has(row, F_START) && !start_is_placeholder(row);
+    const int64_t start_ms = has_start ? read_moment(row, F_START)
+                                       : job->submit_ms + MST_MAX(job->waited_ms, (int64_t)0);
+    const mst_trace_result result = still_runs(row)
+                                        ? MST_TRACE_UNFINISHED
+                                        : mst_trace_result_of(cell(row, F_RESULT), trace->format);
+    if (!has_start && job->waited_ms < 0 && trace->format < MST_TRACE_OBJECTS)
+        assume(row, "no start time, so the job counts from its submission");
+    row->job.record = trace->records.n;
+    mst_vec_push(&trace->records,
+                 (struct mst_trace_record){ .gpus = MST_MAX(row->amounts[MST_TRACE_GPUS], 0.0),
+                                            .first_stint = trace->stints.n,
+                                            .stint_count = 1,
+                                            .result = result });
+    mst_vec_push(&trace->stints, (struct mst_trace_stint){ start_ms, start_ms + job->duration_ms, 1,
+                                                           result == MST_TRACE_EVICTED });
 }
 
 void mst_trace_row_read(struct mst_trace_reader *r)
@@ -426,16 +494,20 @@ void mst_trace_row_read(struct mst_trace_reader *r)
         return;
     const struct mst_str id = cell(&row, F_ID);
     if (r->notation.slurm && memchr(id.p, '+', id.n))
-        assume(&row, "part of a heterogeneous job, replayed as a job of its own");
+        assume_either(&row, "part of a heterogeneous job, replayed as a job of its own", NULL);
     if (!row.job.amounts[MST_TRACE_GPUS] && !row.job.amounts[MST_TRACE_CPU] &&
         !row.job.amounts[MST_TRACE_MEMORY])
-        assume(&row, "the job requests nothing");
+        assume_either(&row, "the job requests nothing", NULL);
     if (total_column(&row) != UINT32_MAX)
-        assume(&row, "named like a row of totals, but replayed as a job; remove it if it is none");
+        assume_either(&row,
+                      "named like a row of totals, but replayed as a job; remove it if it is none",
+                      "named like a row of totals, but counted as a job; remove it if it is none");
     row.job.team = intern(&row, &trace->teams, F_TEAM, cell(&row, F_TEAM));
     if (cell(&row, F_USER).n)
         row.job.user = 1 + intern(&row, &trace->users, F_USER, cell(&row, F_USER));
     read_model(&row);
+    if (r->accounting)
+        add_record(&row);
     row.job.id = (uint32_t)trace->ids.n;
     mst_buf_str(&trace->ids, mst_trace_text(r, id));
     mst_buf_char(&trace->ids, '\0');

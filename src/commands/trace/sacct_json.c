@@ -13,7 +13,7 @@ enum { JOB_ID, START };
 /* Each title is the path of a member. The first ones are in the order of the constants above. */
 const char mst_sacct_json_titles[] =
     "job_id,time.start,time.submission,time.eligible,time.end,time.elapsed,time.limit,"
-    "tres.allocated,tres.requested,account,user,group,partition,qos,priority";
+    "tres.allocated,tres.requested,account,user,group,partition,qos,priority,state.current";
 
 /* Returns NULL for no value. Since 23.02, a number may be {"set", "infinite", "number"}. */
 static const struct mst_value *member(const struct mst_value *v, struct mst_str path)
@@ -85,6 +85,8 @@ static void read_job(struct mst_trace_reader *r, const struct mst_value *job)
         const struct mst_str path = r->trace->columns.v[i].title;
         const struct mst_value *v = member(job, path), *at = v ? v : job;
         const bool tres = v && v->type == MST_ARRAY && mst_str_has_prefix(path, "tres.");
+        if (v && v->type == MST_ARRAY && v->n && mst_str_is(path, "state.current"))
+            v = mst_value_first(v); /* Flags follow the state. */
         const struct mst_csv_cell cell = { tres ? tres_text(r, v) : text_of(v), at->line, at->col };
         mst_vec_push(&r->csv.cells, cell);
     }

@@ -32,13 +32,43 @@ struct mst_trace_job {
     uint32_t user;           /* index into `users` + 1; 0: none */
     uint32_t model;          /* index into `models` + 1; 0: any GPU */
     uint32_t line;
-    uint32_t id; /* see mst_trace_job_id */
+    uint32_t id;     /* see mst_trace_job_id */
+    uint32_t record; /* index into `records`, if the trace has any */
 
     int64_t earlier_ms; /* the part of the run time that interrupted attempts took */
     uint32_t partition; /* index into `partitions` + 1; 0: whole GPUs */
     uint16_t partitions_per_pod;
     uint16_t unused_milli_gpus; /* what rounding has added to the GPUs */
     bool never_preempts;
+};
+
+/* Of the results of a job's pods, the greatest is the job's. */
+typedef enum {
+    MST_TRACE_UNKNOWN,
+    MST_TRACE_COMPLETED,
+    MST_TRACE_CANCELLED,
+    MST_TRACE_FAILED,
+    MST_TRACE_TIMEOUT,
+    MST_TRACE_OUT_OF_MEMORY,
+    MST_TRACE_NODE_LOST,
+    MST_TRACE_REQUEUED,
+    MST_TRACE_EVICTED,
+    MST_TRACE_UNFINISHED,
+} mst_trace_result;
+
+/* A time in which pods of a job ran, on the file's own clock. */
+struct mst_trace_stint {
+    int64_t from_ms, to_ms;
+    double work; /* Only its ratio to the job's other stints matters. */
+    bool evicted;
+};
+
+/* What accounting needs of a job, and a replay does not. */
+struct mst_trace_record {
+    double gpus; /* not rounded */
+    uint32_t first_stint, stint_count;
+    mst_trace_result result;
+    struct mst_str pod; /* of a job that is one independent pod of its workload; else absent */
 };
 
 /* A text, and where it first occurs. */
@@ -80,6 +110,8 @@ struct mst_trace {
     MST_VEC(struct mst_trace_job) jobs;
     struct mst_trace_names teams, users, classes, models; /* jobs without a team have the team "" */
     struct mst_trace_names partitions;                    /* MIG resources */
+    MST_VEC(struct mst_trace_record) records;             /* only for accounting */
+    MST_VEC(struct mst_trace_stint) stints;               /* likewise */
     MST_VEC(struct mst_trace_remark) remarks;
     MST_VEC(struct mst_trace_column) columns;
     struct mst_str gpu_resource; /* if a column is titled like "amd.com/gpu" */
@@ -98,6 +130,8 @@ struct mst_trace_options {
     char decimal;                  /* '.', ',' or 0 */
     const struct mst_str *renames; /* "NAME=TITLE": the column TITLE is read as if titled NAME */
     uint32_t rename_count;
+    const char *user_label; /* NULL: muster's own, and those of launchers */
+    bool accounting;        /* Each job gets a record, and there may be no job at all. */
 };
 
 /*

@@ -25,6 +25,14 @@ static void put_real(struct mst_json_writer *w, const char *key, double value)
         mst_jw_double(w, round(value * 1e4) / 1e4);
 }
 
+static void put_range(struct mst_json_writer *w, const char *key, struct mst_wait_range range)
+{
+    mst_jw_put_array(w, key);
+    mst_jw_double(w, (double)range.least_ms / 1e3);
+    mst_jw_double(w, (double)range.most_ms / 1e3);
+    mst_jw_array_end(w);
+}
+
 static void put_waits(struct mst_json_writer *w, const struct mst_waits *waits)
 {
     const double per_second = waits->started ? 1e3 : NAN;
@@ -186,6 +194,10 @@ static void put_change(struct mst_json_writer *w, struct mst_str key,
     mst_jw_put_int(w, "jobs", change->jobs);
     put_real(w, "fromSeconds", (double)change->before_ms / 1e3);
     put_real(w, "toSeconds", (double)change->after_ms / 1e3);
+    if (tested) {
+        put_range(w, "fromRangeSeconds", change->before_range);
+        put_range(w, "toRangeSeconds", change->after_range);
+    }
     put_real(w, "chanceSeconds", tested ? (double)change->chance_ms / 1e3 : NAN);
     put_text(w, "verdict", tested ? mst_str_of(trends[change->trend]) : MST_STR_NONE);
     mst_jw_object_end(w);

@@ -27,6 +27,16 @@ struct mst_str mst_trace_time_text(struct mst_arena *arena, int64_t ms)
     return mst_arena_str(arena, mst_buf_span(&text));
 }
 
+struct mst_str mst_trace_remark_text(const struct mst_trace *trace,
+                                     const struct mst_trace_remark *remark, struct mst_arena *arena)
+{
+    const char *unit = remark->skipped ? "record" : "job";
+    return mst_arena_printf(arena, "%s %u %s%s (%sline %u): %s", remark->skipped ? "Skipped" : "In",
+                            remark->rows, trace->format < MST_TRACE_OBJECTS ? "row" : unit,
+                            mst_trace_plural(remark->rows),
+                            remark->rows == 1 ? "" : "first: ", remark->first_line, remark->text);
+}
+
 #define NOTE(view, ...) mst_vec_push(&(view)->notes, mst_arena_printf(&(view)->arena, __VA_ARGS__))
 
 /* ---- notes ---- */
@@ -123,15 +133,8 @@ static void add_notes(struct mst_trace_view *view, const struct mst_trace_report
         note_columns(view, trace, true);
         note_columns(view, trace, false);
     }
-    for (uint32_t i = 0; i < trace->remarks.n; i++) {
-        const struct mst_trace_remark *remark = &trace->remarks.v[i];
-        NOTE(view, "%s %u %s%s (%sline %u): %s", remark->skipped ? "Skipped" : "In", remark->rows,
-             table             ? "row"
-             : remark->skipped ? "record"
-                               : "job",
-             mst_trace_plural(remark->rows), remark->rows == 1 ? "" : "first: ", remark->first_line,
-             remark->text);
-    }
+    MST_EACH_ITEM (remark, trace->remarks)
+        mst_vec_push(&view->notes, mst_trace_remark_text(trace, remark, &view->arena));
     add_labels(view, report);
     for (uint32_t i = 0; i < report->run_count; i++) {
         const struct mst_outcome *run = &report->runs[i];

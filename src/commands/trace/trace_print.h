@@ -51,6 +51,11 @@ void mst_trace_view_done(struct mst_trace_view *view);
 /* A duration for people, in whole seconds. */
 struct mst_str mst_trace_time_text(struct mst_arena *arena, int64_t ms);
 
+/* As in "Skipped 2 rows (first: line 7): never started". */
+struct mst_str mst_trace_remark_text(const struct mst_trace *trace,
+                                     const struct mst_trace_remark *remark,
+                                     struct mst_arena *arena);
+
 static inline const char *mst_trace_plural(uint64_t count)
 {
     return count == 1 ? "" : "s";

@@ -54,6 +54,14 @@ static void add_goal(struct mst_trace_view *view, const struct mst_trace_report 
 
 /* ---- who gains and who loses ---- */
 
+/* "45m", or "38m-59m" if other tie-breaks give other waits. */
+static const char *range_text(struct mst_trace_view *view, struct mst_wait_range range)
+{
+    const char *least = duration(view, range.least_ms), *most = duration(view, range.most_ms);
+    return strcmp(least, most) == 0 ? least
+                                    : mst_arena_printf(&view->arena, "%s-%s", least, most).p;
+}
+
 static double total_ms(const struct mst_wait_change *change)
 {
     return fabs((double)(change->after_ms - change->before_ms)) * change->jobs;
@@ -89,8 +97,8 @@ static void list_groups(struct mst_trace_view *view, const struct mst_wait_chang
             mst_buf_printf(out, "team %s", teams->list.v[k].text.p);
         else
             mst_buf_text(out, "jobs without a team");
-        mst_buf_printf(out, " (%s to %s)", duration(view, changes[k].before_ms),
-                       duration(view, changes[k].after_ms));
+        mst_buf_printf(out, " (%s to %s)", range_text(view, changes[k].before_range),
+                       range_text(view, changes[k].after_range));
     }
     if (found > GROUPS_SHOWN)
         mst_buf_printf(out, " and %u more", found - GROUPS_SHOWN);
@@ -118,16 +126,16 @@ static void add_comparison(struct mst_trace_view *view, const struct mst_trace_r
                                           [MST_WAITS_LESS] = "the mean wait falls",
                                           [MST_WAITS_LONGER] = "the mean wait rises" };
     const struct mst_comparison *c = &report->comparisons[i];
+    const char *before = range_text(view, c->all.before_range);
+    const char *after = range_text(view, c->all.after_range);
     const char *chance = "";
     if (!c->after->reruns.n)
         chance = "; not tested against chance";
-    else if (c->all.chance_ms >= 1000)
-        chance = mst_arena_printf(&view->arena, "; tie-breaks can explain %s",
-                                  duration(view, c->all.chance_ms))
-                     .p;
+    else if (strchr(before, '-') || strchr(after, '-'))
+        chance = mst_arena_printf(&view->arena, " in %u runs", c->after->reruns.n + 1).p;
     LINE(view, MST_STYLE_BOLD, "From %s to %s: %s (%s to %s%s)",
-         view->labels[i ? 0 : report->run_count].p, view->labels[i].p, trends[c->all.trend],
-         duration(view, c->all.before_ms), duration(view, c->all.after_ms), chance);
+         view->labels[i ? 0 : report->run_count].p, view->labels[i].p, trends[c->all.trend], before,
+         after, chance);
     if (c->all.jobs < report->trace->jobs.n)
         LINE(view, MST_STYLE_PLAIN, "Compared: the %u of %u jobs with a start in both", c->all.jobs,
              report->trace->jobs.n);
@@ -164,8 +172,9 @@ static void add_losses(struct mst_trace_view *view, const struct mst_outcome *ru
         hours = mst_arena_printf(&view->arena, "%.1f GPU hours (%.1f%%) in ", run->lost_gpu_hours,
                                  100 * run->lost_gpu_hours / run->gpu_hours)
                     .p;
-    LINE(view, MST_STYLE_BAD, "Lost work: %s%llu %s%s", hours, stops,
-         run->moves ? "interruption" : "eviction", mst_trace_plural(stops));
+    LINE(view, MST_STYLE_BAD, "Lost work: %s%llu %s%s%s", hours, stops,
+         run->moves ? "interruption" : "eviction", mst_trace_plural(stops),
+         run->evictions ? ", assuming no checkpoints" : "");
 }
 
 void mst_verdict_add(struct mst_trace_view *view, const struct mst_trace_report *report)

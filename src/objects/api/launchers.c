@@ -16,6 +16,12 @@ static const struct mst_launcher launchers[] = {
     { .user_annotation = MST_ANN_METAFLOW_USER },
 };
 
+const struct mst_launcher *mst_launchers(uint32_t *ret_count)
+{
+    *ret_count = MST_COUNT(launchers);
+    return launchers;
+}
+
 static struct mst_str label_of(const struct mst_syms *syms, const struct mst_meta *pod,
                                const char *key)
 {

@@ -16,6 +16,9 @@ struct mst_launcher {
     const char *gang_advice;
 };
 
+/* The first launcher that has recorded a user counts. */
+const struct mst_launcher *mst_launchers(uint32_t *ret_count);
+
 /* Returns the user that a launcher has recorded on the pod, or an empty span. */
 struct mst_str mst_launched_by(const struct mst_syms *syms, const struct mst_meta *pod);
 

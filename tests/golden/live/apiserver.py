@@ -11,6 +11,7 @@ What is odd is chosen by the prefix of the server's address, so that one server 
     /plain      no groups at all
     /denied     nodes are forbidden
     /guest      groups, priority classes, Queues and ConfigMaps are forbidden
+    /tenant     all but the namespace a is forbidden
     /narrow     Events and other objects that only the diagnosis reads are forbidden
     /busy       every first question is answered with 503
     /generic    lists of kind List, whose items carry their type
@@ -53,6 +54,10 @@ def answer(objects, prefix, path, query):
     global expired
     name = path.rsplit("/", 1)[1]
     groups = path.startswith(GROUPS) and name != "priorityclasses"
+    if prefix == "tenant":
+        if "/namespaces/a/" not in path:
+            return status(403, "Forbidden", name + ' is forbidden: User "bob" cannot list it')
+        path = path.replace("/namespaces/a/", "/")
     if prefix == "old":
         if groups and "/v1alpha3/podgroups" not in path:
             return status(404, "NotFound", "the server could not find the requested resource")

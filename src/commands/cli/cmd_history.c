@@ -1,0 +1,212 @@
+/*
+ * cmd_history.c - muster history: the jobs that have finished, and what they have used.
+ */
+#include "api/names.h"
+#include "cli/live.h"
+#include "cli/trace_input.h"
+#include "client/clock.h"
+#include "trace/accounting_print.h"
+#include "trace/values.h"
+
+/* Takes a month, a date with or without a time, "now", or an age such as "30d" or "now-30days". */
+static bool parse_time(const char *value, int64_t *ret_ms)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_notation notation = { .decimal = '.' };
+    struct mst_str text = mst_str_of(value);
+    if (strspn(value, "0123456789") == 4 && value[4] == '-') {
+        struct mst_moment moment;
+        if (text.n == strlen("2026-03"))
+            text = mst_arena_printf(&arena, "%s-01", value);
+        const char *problem = mst_trace_moment(text, &notation, 0, &moment);
+        *ret_ms = moment.ms;
+        return !problem;
+    }
+    int64_t age_ms = 0;
+    if (mst_str_has_prefix(text, "now-"))
+        text = mst_str_of(value + strlen("now-"));
+    const bool has_unit = text.n && text.p[text.n - 1] > '9';
+    if (strcmp(value, "now") != 0 && (!has_unit || mst_trace_duration(text, &notation, 0, &age_ms)))
+        return false;
+    *ret_ms = mst_wall_now() / MST_NS_PER_MS - age_ms;
+    return true;
+}
+
+static bool read_time(const struct mst_args *args, const char *flag, int64_t *ret_ms)
+{
+    const char *value = mst_args_text(args, flag, NULL);
+    if (!value || parse_time(value, ret_ms))
+        return true;
+    mst_usage_error(args->command,
+                    "flag --%s %s: expected a date such as 2026-03, 2026-03-04 or "
+                    "2026-03-04T09:30, or an age such as 30d",
+                    flag, value);
+    return false;
+}
+
+static int read_query(const struct mst_args *args, struct mst_accounting_query *out)
+{
+    *out = (struct mst_accounting_query){ .ns = mst_args_text(args, "namespace", NULL),
+                                          .job = args->words.n ? args->words.v[0] : NULL,
+                                          .users = mst_args_text(args, "user", NULL),
+                                          .teams = mst_args_text(args, "team", NULL),
+                                          .period = { INT64_MIN, INT64_MAX } };
+    MST_EACH_ITEM (given, args->given) {
+        if (strcmp(given->flag->name, "by") != 0)
+            continue;
+        out->by_month |= strcmp(given->value, "month") == 0;
+        out->by_team |= strcmp(given->value, "team") == 0;
+        out->by_user |= strcmp(given->value, "user") == 0;
+    }
+    if (!mst_scope_check(args) || !read_time(args, "since", &out->period.from_ms) ||
+        !read_time(args, "until", &out->period.until_ms))
+        return MST_EXIT_BAD_INPUT;
+    if (out->period.from_ms >= out->period.until_ms)
+        return mst_usage_error(args->command,
+                               "flag --until: must be after --since; a date stands for its first "
+                               "moment, so March is --since 2026-03 --until 2026-04");
+    return MST_EXIT_OK;
+}
+
+/* Reading a cluster narrows the query to the context's namespace, whose name `trace` keeps. */
+static int read_history(const struct mst_args *args, struct mst_accounting_query *query,
+                        struct mst_trace *trace)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    const char *label = mst_args_text(args, "user-label", NULL);
+    struct mst_file source = { .path = mst_str_of(mst_args_text(args, "trace", "cluster")) };
+    if (label && !mst_name_ok(MST_NAME_LABEL_KEY, mst_str_of(label)))
+        return mst_usage_error(
+            args->command,
+            "flag --user-label %s: expected the key of a pod label, such as example.com/owner",
+            label);
+    if (mst_str_is(source.path, "cluster")) {
+        MST_AUTO(mst_live) live = { .wants_history = true, .confined = true };
+        const int code = mst_live_read(&live, args, NULL);
+        if (code)
+            return code;
+        const struct mst_ns_scope scope = mst_scope_of(&live, args);
+        query->ns = scope.all ? NULL : mst_arena_str(&trace->arena, scope.ns).p;
+        mst_trace_input_collect(live.snapshot, &text);
+        if (!text.n) {
+            trace->format = MST_TRACE_OBJECTS;
+            return MST_EXIT_OK;
+        }
+        source.text = mst_buf_span(&text);
+    }
+    const struct mst_trace_options options = { .accounting = true, .user_label = label };
+    return mst_trace_input_read(args, &source, options, trace);
+}
+
+static int check_query(const struct mst_args *args, const struct mst_accounting_query *query,
+                       const struct mst_trace *trace)
+{
+    const char *path = mst_args_text(args, "trace", "cluster");
+    const bool needs_dates =
+        query->by_month || mst_args_has(args, "since") || mst_args_has(args, "until");
+    if (needs_dates && !mst_trace_has_dates(trace))
+        return mst_usage_error(args->command,
+                               "%s: the submit times are no dates, which --since, --until and --by "
+                               "month need; write them as 2026-03-04 09:30:00 or as Unix times",
+                               path);
+    if (query->ns && trace->format < MST_TRACE_OBJECTS)
+        return mst_usage_error(
+            args->command, "flag --namespace: %s is no history of Kubernetes; use --team or --user",
+            path);
+    return MST_EXIT_OK;
+}
+
+static int answer(const struct mst_args *args, const struct mst_accounting_query *query,
+                  const struct mst_trace *trace)
+{
+    MST_AUTO(mst_accounting) accounting = mst_accounting_of(trace, query);
+    MST_AUTO(mst_buf) out = { 0 };
+    MST_AUTO(mst_buf) notes = { 0 };
+    const char *output = mst_args_text(args, "output", "table");
+    mst_sheet_format format = MST_SHEET_TABLE;
+    if (strcmp(output, "json") == 0)
+        format = MST_SHEET_JSON;
+    else if (strcmp(output, "csv") == 0)
+        format = MST_SHEET_CSV;
+    mst_accounting_print(&accounting, format, strcmp(output, "wide") == 0, &out, &notes);
+    const int code = mst_print(&out);
+    if (notes.n)
+        mst_print_error("%.*s", MST_ARG(notes));
+    return code;
+}
+
+static int run(const struct mst_args *args)
+{
+    MST_AUTO(mst_trace) trace = { 0 };
+    struct mst_accounting_query query;
+    int code = read_query(args, &query);
+    if (!code)
+        code = read_history(args, &query, &trace);
+    if (!code)
+        code = check_query(args, &query, &trace);
+    return code ? code : answer(args, &query, &trace);
+}
+
+static const struct mst_flag flags[] = {
+    MST_NAMESPACE_FLAGS,
+    { .name = "user", .letter = 'u', .arg = "NAME,...", .help = "only the jobs of these users" },
+    { .name = "team", .arg = "NAME,...", .help = "only the jobs of these teams or Slurm accounts" },
+    { .name = "since",
+      .letter = 'S',
+      .arg = "TIME",
+      .help = "only what ran from this time on: 2026-03, 2026-03-04, 2026-03-04T09:30 (UTC),\n"
+              "or an age such as 30d" },
+    { .name = "until",
+      .letter = 'E',
+      .arg = "TIME",
+      .help = "only what ran before this time; a date stands for its first moment" },
+    { .name = "by",
+      .arg = "KEY",
+      .values = "user|team|month",
+      .repeats = true,
+      .help = "print totals instead of jobs; may be given more than once" },
+    { .name = "output",
+      .letter = 'o',
+      .arg = "FORMAT",
+      .values = "table|wide|json|csv",
+      .help = "output format (default table); wide adds the submission, the end and a task's pod" },
+    { .name = "trace",
+      .letter = 'f',
+      .arg = "FILE|-",
+      .file = true,
+      .help = "read this history instead of the cluster: the scheduler's log, an export of\n"
+              "Prometheus, kubectl or sacct, or any other file of muster simulate --trace" },
+    { .name = "user-label",
+      .arg = "KEY",
+      .help = "the pod label that names the user, if you have set queues.userLabel" },
+    MST_TRACE_NOTATION_FLAGS,
+    MST_LIVE_FLAGS,
+};
+
+const struct mst_command mst_command_history = {
+    .name = "history",
+    .summary = "list finished jobs, and add up GPU hours by user, team or month",
+    .usage = "[JOB] [-n NAMESPACE|-A] [flags]",
+    .about =
+        "Prints one row for each finished job, like Slurm's sacct, or with --by totals, like\n"
+        "sreport. JOB selects jobs by name: train, job/train, or Slurm's JobID.\n"
+        "\n"
+        "WAIT and RUN cover all attempts of a job. With dates, RUN, GPU-HOURS and EVICTIONS count\n"
+        "only what lies between them. A dash is a value that the source lacks.\n"
+        "\n"
+        "By default it reads the cluster's objects, for which one namespace's rights suffice.\n"
+        "Deleted jobs and evicted pods are missing there; the scheduler's log has them.\n"
+        "\n"
+        "Exit code 0: success, also without jobs. 2: invalid input. 1: the cluster is unreachable\n"
+        "or denies access.",
+    .flags = flags,
+    .flag_count = MST_COUNT(flags),
+    .positional_max = 1,
+    .names_job = true,
+    .examples = "  muster history --since 7d\n"
+                "  muster history -A --by user --since 2026-03 --until 2026-04\n"
+                "  muster history --trace muster.log --by month --by team -o csv\n"
+                "  muster history --trace examples/trace/sacct.txt\n",
+    .plugin = true,
+    .run = run,
+};

@@ -1,0 +1,198 @@
+/*
+ * accounting.c - see accounting.h.
+ */
+#include "trace/accounting.h"
+
+#include <strings.h>
+
+#include "base/sort.h"
+#include "base/time_text.h"
+
+#define DAY_MS INT64_C(86400000)
+
+bool mst_trace_has_dates(const struct mst_trace *trace)
+{
+    const int64_t year_1990_ms = 7305 * DAY_MS;
+    return !trace->jobs.n || trace->format >= MST_TRACE_OBJECTS || trace->origin_ms >= year_1990_ms;
+}
+
+/* ---- one job ---- */
+
+static struct mst_accounted_use use_in(const struct mst_trace *trace,
+                                       const struct mst_accounted_job *row,
+                                       struct mst_accounting_period period)
+{
+    const struct mst_trace_stint *first = &trace->stints.v[row->record->first_stint];
+    struct mst_accounted_use use = { 0 };
+    double work = 0, work_inside = 0;
+    for (const struct mst_trace_stint *s = first; s < first + row->record->stint_count; s++) {
+        const int64_t end_ms = MST_MAX(s->to_ms, s->from_ms + 1); /* An instant has a date too. */
+        const int64_t from_ms = MST_MAX(s->from_ms, period.from_ms);
+        const int64_t to_ms = MST_MIN(end_ms, period.until_ms);
+        work += s->work;
+        if (from_ms >= to_ms)
+            continue;
+        use.ran = true;
+        use.evictions += s->evicted && to_ms == end_ms;
+        work_inside += s->work * ((double)(to_ms - from_ms) / (double)(end_ms - s->from_ms));
+    }
+    if (work > 0)
+        use.run_s = (double)row->job->duration_ms / 1000 * (work_inside / work);
+    use.gpu_seconds = use.run_s * row->record->gpus;
+    return use;
+}
+
+static struct mst_accounted_job describe(const struct mst_trace *trace,
+                                         const struct mst_trace_job *job)
+{
+    struct mst_accounted_job row = { .job = job,
+                                     .record = &trace->records.v[job->record],
+                                     .name = mst_trace_job_id(trace, job),
+                                     .team = trace->teams.list.v[job->team].text,
+                                     .start_ms = INT64_MAX,
+                                     .end_ms = INT64_MIN };
+    const char *slash = strchr(row.name.p, '/');
+    if (slash && trace->format >= MST_TRACE_OBJECTS) {
+        row.ns = (struct mst_str){ row.name.p, (size_t)(slash - row.name.p) };
+        row.name = mst_str_of(slash + 1);
+    }
+    if (job->user)
+        row.user = trace->users.list.v[job->user - 1].text;
+    row.shows_evictions = row.record->result != MST_TRACE_UNKNOWN &&
+                          trace->format != MST_TRACE_PROMETHEUS && trace->format != MST_TRACE_SWF;
+    for (uint32_t i = 0; i < row.record->stint_count; i++) {
+        const struct mst_trace_stint *stint = &trace->stints.v[row.record->first_stint + i];
+        row.start_ms = MST_MIN(row.start_ms, stint->from_ms);
+        row.end_ms = MST_MAX(row.end_ms, stint->to_ms);
+        row.shows_evictions |= stint->evicted;
+    }
+    return row;
+}
+
+/* ---- filters ---- */
+
+/* The readers join names that differ only in case. */
+static bool is_listed(struct mst_str name, const char *list)
+{
+    if (!list)
+        return true;
+    if (!name.n)
+        return false;
+    for (const char *at = list; *at; at += *at == ',') {
+        if (strncasecmp(at, name.p, name.n) == 0 && (!at[name.n] || at[name.n] == ','))
+            return true;
+        at += strcspn(at, ",");
+    }
+    return false;
+}
+
+/* "train" finds "job/train", and "12" finds Slurm's "12_3" and "12+0". */
+static bool is_named(const struct mst_accounted_job *row, const char *wanted)
+{
+    const char *name = row->name.p, *slash = strchr(name, '/');
+    if (strcasecmp(name, wanted) == 0 || (slash && strcasecmp(slash + 1, wanted) == 0))
+        return true;
+    const struct mst_str number = { name, strspn(name, "0123456789") };
+    return (name[number.n] == '_' || name[number.n] == '+') && mst_str_is(number, wanted);
+}
+
+static bool is_wanted(const struct mst_accounted_job *row, const struct mst_accounting_query *query)
+{
+    if (query->job && !is_named(row, query->job))
+        return false;
+    return is_listed(row->ns, query->ns) && is_listed(row->user, query->users) &&
+           is_listed(row->team, query->teams);
+}
+
+/* ---- totals ---- */
+
+static void add_use(struct mst_accounted_total *total, const struct mst_accounted_job *row,
+                    struct mst_accounted_use use)
+{
+    total->jobs++;
+    total->gpu_seconds += use.gpu_seconds;
+    total->evictions += use.evictions;
+    total->shows_evictions |= row->shows_evictions;
+    if (row->job->waited_ms < 0)
+        return;
+    total->jobs_with_wait++;
+    total->waits_s += (double)row->job->waited_ms / 1000;
+}
+
+static struct mst_accounted_total *total_of(struct mst_accounting *a, struct mst_map *places,
+                                            const struct mst_accounted_job *row, int64_t month_ms)
+{
+    const bool by_user = a->query.by_user, by_team = a->query.by_team;
+    const int64_t key[] = { month_ms, by_user ? row->job->user : 0, by_team ? row->job->team : 0 };
+    uint64_t place = a->totals.n;
+    if (!mst_map_get(places, MST_KEY(key), &place)) {
+        mst_map_set(places, MST_KEY(key), place);
+        mst_vec_push(&a->totals,
+                     (struct mst_accounted_total){ .month_ms = month_ms,
+                                                   .user = by_user ? row->user : MST_STR_NONE,
+                                                   .team = by_team ? row->team : MST_STR_NONE });
+    }
+    return &a->totals.v[place];
+}
+
+static int64_t month_start_ms(int64_t ms)
+{
+    const int64_t day_ms = ms - (ms % DAY_MS + DAY_MS) % DAY_MS;
+    return day_ms - (mst_date_of(day_ms / 1000).day - 1) * DAY_MS;
+}
+
+static void add_months(struct mst_accounting *a, struct mst_map *places,
+                       const struct mst_accounted_job *row)
+{
+    const struct mst_accounting_period period = a->query.period;
+    int64_t month_ms = month_start_ms(MST_MAX(row->start_ms, period.from_ms));
+    while (month_ms <= MST_MIN(row->end_ms, period.until_ms)) {
+        const int64_t next_ms = month_start_ms(month_ms + 31 * DAY_MS);
+        const struct mst_accounting_period part = { MST_MAX(month_ms, period.from_ms),
+                                                    MST_MIN(next_ms, period.until_ms) };
+        const struct mst_accounted_use use = use_in(a->trace, row, part);
+        if (use.ran)
+            add_use(total_of(a, places, row, month_ms), row, use);
+        month_ms = next_ms;
+    }
+}
+
+static int by_month_and_use(const void *a, const void *b, void *ctx)
+{
+    const struct mst_accounted_total *x = a, *y = b;
+    (void)ctx;
+    if (x->month_ms != y->month_ms)
+        return x->month_ms < y->month_ms ? -1 : 1;
+    if (x->gpu_seconds != y->gpu_seconds)
+        return x->gpu_seconds > y->gpu_seconds ? -1 : 1;
+    const int order = mst_str_cmp(x->team, y->team);
+    return order ? order : mst_str_cmp(x->user, y->user);
+}
+
+struct mst_accounting mst_accounting_of(const struct mst_trace *trace,
+                                        const struct mst_accounting_query *query)
+{
+    MST_AUTO(mst_map) places = { 0 }; /* in `totals` */
+    struct mst_accounting a = { .trace = trace, .query = *query };
+    MST_EACH_ITEM (job, trace->jobs) {
+        struct mst_accounted_job row = describe(trace, job);
+        row.use = use_in(trace, &row, query->period);
+        if (!row.use.ran || !is_wanted(&row, query))
+            continue;
+        add_use(&a.total, &row, row.use);
+        if (query->by_month)
+            add_months(&a, &places, &row);
+        else if (mst_accounting_wants_totals(query))
+            add_use(total_of(&a, &places, &row, 0), &row, row.use);
+        else
+            mst_vec_push(&a.jobs, row);
+    }
+    mst_sort(a.totals.v, a.totals.n, sizeof(*a.totals.v), by_month_and_use, NULL);
+    return a;
+}
+
+void mst_accounting_done(struct mst_accounting *accounting)
+{
+    mst_vec_done(&accounting->jobs);
+    mst_vec_done(&accounting->totals);
+}

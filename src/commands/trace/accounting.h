@@ -1,0 +1,69 @@
+/*
+ * accounting.h - what the jobs of a history have used within a period, singly and in totals.
+ *
+ * Invariants: the GPU hours and evictions of adjacent periods add up to those of their union.
+ * Not here:   printing (accounting_print.h).
+ */
+#ifndef MST_TRACE_ACCOUNTING_H
+#define MST_TRACE_ACCOUNTING_H
+
+#include "trace/trace.h"
+
+/* The end is not part of it. INT64_MIN and INT64_MAX leave a side open. */
+struct mst_accounting_period {
+    int64_t from_ms, until_ms;
+};
+
+struct mst_accounting_query {
+    const char *ns, *job;      /* NULL: all */
+    const char *users, *teams; /* separated by commas; NULL: all */
+    struct mst_accounting_period period;
+    bool by_month, by_team, by_user;
+};
+
+/* The part of a job that lies in a period. */
+struct mst_accounted_use {
+    bool ran;
+    double run_s, gpu_seconds;
+    uint32_t evictions;
+};
+
+struct mst_accounted_job {
+    const struct mst_trace_job *job;
+    const struct mst_trace_record *record;
+    struct mst_str ns, name, user, team; /* may be empty */
+    int64_t start_ms, end_ms;            /* of the whole job */
+    bool shows_evictions;
+    struct mst_accounted_use use;
+};
+
+struct mst_accounted_total {
+    int64_t month_ms;          /* when the month begins */
+    struct mst_str user, team; /* Like the month, these are set only if the query is by them. */
+    uint32_t jobs, jobs_with_wait, evictions;
+    bool shows_evictions;
+    double gpu_seconds, waits_s;
+};
+
+struct mst_accounting {
+    const struct mst_trace *trace;
+    struct mst_accounting_query query;
+    MST_VEC(struct mst_accounted_job) jobs;     /* by submit time; none if totals are wanted */
+    MST_VEC(struct mst_accounted_total) totals; /* by month, then the largest first */
+    struct mst_accounted_total total;
+};
+
+/* Returns false if the trace's times count from an unknown origin. */
+bool mst_trace_has_dates(const struct mst_trace *trace);
+
+static inline bool mst_accounting_wants_totals(const struct mst_accounting_query *query)
+{
+    return query->by_month || query->by_team || query->by_user;
+}
+
+/* The trace was read for accounting, and must outlive the result. */
+struct mst_accounting mst_accounting_of(const struct mst_trace *trace,
+                                        const struct mst_accounting_query *query);
+void mst_accounting_done(struct mst_accounting *accounting);
+
+#endif

@@ -1,0 +1,190 @@
+/*
+ * accounting_print.c - see accounting_print.h.
+ */
+#include "trace/accounting_print.h"
+
+#include <math.h>
+
+#include "base/time_text.h"
+#include "trace/results.h"
+#include "trace/trace_print.h"
+
+struct printer {
+    const struct mst_accounting *a;
+    struct mst_sheet *sheet;
+    bool table, narrow;
+    struct mst_buf *notes;
+};
+
+typedef void row_writer(struct mst_sheet *sheet, const struct mst_sheet_cell *cells, size_t count);
+
+static double if_known(bool known, double value)
+{
+    return known ? value : (double)NAN;
+}
+
+static void put_job(const struct printer *p, const struct mst_accounted_job *row, row_writer *put)
+{
+    const struct mst_trace *trace = p->a->trace;
+    const struct mst_trace_job *job = row->job;
+    const mst_sheet_type moment = mst_trace_has_dates(trace) ? MST_SHEET_DATE : MST_SHEET_NUMBER;
+    const bool without_pods = p->table && trace->format < MST_TRACE_OBJECTS;
+    const bool ended = row->record->result != MST_TRACE_UNFINISHED;
+    const struct mst_sheet_cell cells[] = {
+        { "NAMESPACE", "namespace", .text = row->ns,
+          .hidden = without_pods || (p->table && p->a->query.ns) },
+        { "JOB", "job", .text = row->name },
+        { "POD", "pod", .text = row->record->pod, .hidden = without_pods || p->narrow },
+        { "USER", "user", .text = row->user },
+        { "TEAM", "team", .text = row->team },
+        { "GPUS", "gpus", MST_SHEET_NUMBER, .number = row->record->gpus },
+        { "SUBMIT", "submit", moment, .number = (double)(trace->origin_ms + job->submit_ms) / 1000,
+          .hidden = p->narrow },
+        { "START", "start", moment, .number = (double)row->start_ms / 1000 },
+        { "END", "end", moment, .number = if_known(ended, (double)row->end_ms / 1000),
+          .hidden = p->narrow },
+        { "WAIT", "waitSeconds", MST_SHEET_SECONDS,
+          .number = if_known(job->waited_ms >= 0, (double)job->waited_ms / 1000) },
+        { "RUN", "runSeconds", MST_SHEET_SECONDS, .number = row->use.run_s },
+        { "GPU-HOURS", "gpuHours", MST_SHEET_HOURS, .number = row->use.gpu_seconds / 3600 },
+        { "EVICTIONS", "evictions", MST_SHEET_NUMBER,
+          .number = if_known(row->shows_evictions, row->use.evictions) },
+        { "RESULT", "result", .text = mst_str_of(mst_trace_result_name(row->record->result)) },
+    };
+    put(p->sheet, cells, MST_COUNT(cells));
+}
+
+static double ratio(double part, double whole)
+{
+    return whole > 0 ? part / whole : (double)NAN;
+}
+
+static void put_total(const struct printer *p, const struct mst_accounted_total *total,
+                      row_writer *put)
+{
+    const struct mst_accounting_query *query = &p->a->query;
+    const bool overall = total == &p->a->total;
+    const struct mst_date date = mst_date_of(total->month_ms / 1000);
+    const struct mst_str month =
+        mst_arena_printf(&p->sheet->scratch, "%04d-%02d", (int)date.year, (int)date.month);
+    const struct mst_sheet_cell cells[] = {
+        { "MONTH", "month", .text = month, .hidden = overall || !query->by_month },
+        { "TEAM", "team", .text = total->team, .hidden = overall || !query->by_team },
+        { "USER", "user", .text = total->user, .hidden = overall || !query->by_user },
+        { "JOBS", "jobs", MST_SHEET_NUMBER, .number = total->jobs },
+        { "GPU-HOURS", "gpuHours", MST_SHEET_HOURS, .number = total->gpu_seconds / 3600 },
+        { "SHARE", "share", MST_SHEET_SHARE,
+          .number = ratio(total->gpu_seconds, p->a->total.gpu_seconds), .hidden = overall },
+        { "MEAN-WAIT", "meanWaitSeconds", MST_SHEET_SECONDS,
+          .number = ratio(total->waits_s, total->jobs_with_wait) },
+        { "EVICTIONS", "evictions", MST_SHEET_NUMBER,
+          .number = if_known(total->shows_evictions, total->evictions) },
+    };
+    put(p->sheet, cells, MST_COUNT(cells));
+}
+
+static void put_rows(const struct printer *p)
+{
+    const struct mst_accounted_job blank = { .job = &(struct mst_trace_job){ 0 },
+                                             .record = &(struct mst_trace_record){ 0 } };
+    if (mst_accounting_wants_totals(&p->a->query))
+        put_total(p, &(struct mst_accounted_total){ 0 }, mst_sheet_head);
+    else
+        put_job(p, &blank, mst_sheet_head);
+    MST_EACH_ITEM (total, p->a->totals)
+        put_total(p, total, mst_sheet_add);
+    MST_EACH_ITEM (row, p->a->jobs)
+        put_job(p, row, mst_sheet_add);
+}
+
+/* ---- notes ---- */
+
+static void note(const struct printer *p, const char *text)
+{
+    if (p->sheet->format == MST_SHEET_JSON)
+        mst_jw_text(&p->sheet->writer, text);
+    else
+        mst_buf_printf(p->notes, "%s\n", text);
+}
+
+static void note_missing_columns(const struct printer *p)
+{
+    const struct mst_trace *trace = p->a->trace;
+    const struct mst_accounting_query *query = &p->a->query;
+    const bool has_teams = trace->teams.list.n > 1 || trace->teams.list.v[0].text.n;
+    if (!trace->users.list.n && (query->by_user || query->users))
+        note(p, "No column names the users; export User too, or add --trace-column user=TITLE");
+    if (!has_teams && (query->by_team || query->teams))
+        note(p, "No column names the teams; export Account too, or add --trace-column team=TITLE");
+    if (trace->format == MST_TRACE_SACCT && p->a->total.jobs && !p->a->total.shows_evictions)
+        note(p, "For results and evictions, export State too");
+    if (trace->lacks_eligible)
+        note(p, "The waits include dependencies and holds; export Eligible too");
+    if (trace->lacks_gres)
+        note(p, "No job has GPUs; Slurm records them only if AccountingStorageTRES has gres/gpu");
+}
+
+static void put_notes(const struct printer *p)
+{
+    const struct mst_trace *trace = p->a->trace;
+    if (trace->format == MST_TRACE_OBJECTS) {
+        note(p, "Objects lack the jobs and pods that were deleted, and so most evictions. A job "
+                "without a queue label has its namespace as its team.");
+        note(p, "For full figures, give muster's log to --trace.");
+    }
+    if (trace->jobs.n)
+        note_missing_columns(p);
+    MST_EACH_ITEM (remark, trace->remarks)
+        note(p, mst_trace_remark_text(trace, remark, &p->sheet->scratch).p);
+}
+
+/* ---- the whole ---- */
+
+static void put_json(const struct printer *p)
+{
+    struct mst_json_writer *w = &p->sheet->writer;
+    mst_jw_object_begin(w);
+    mst_jw_put_array(w, mst_accounting_wants_totals(&p->a->query) ? "totals" : "jobs");
+    put_rows(p);
+    mst_jw_array_end(w);
+    mst_jw_key(w, "total");
+    put_total(p, &p->a->total, mst_sheet_add);
+    mst_jw_put_array(w, "notes");
+    put_notes(p);
+    mst_jw_array_end(w);
+    mst_jw_object_end(w);
+    mst_buf_char(w->out, '\n');
+}
+
+static void put_table(const struct printer *p, struct mst_buf *out)
+{
+    const struct mst_accounting *a = p->a;
+    if (a->total.jobs) {
+        mst_table_print(&p->sheet->table, mst_colours_wanted(), out);
+        mst_buf_printf(out, "\n%u job%s, %.2f GPU hours\n", a->total.jobs,
+                       mst_trace_plural(a->total.jobs), a->total.gpu_seconds / 3600);
+        return;
+    }
+    mst_buf_text(out, "no finished jobs found");
+    if (a->query.ns)
+        mst_buf_printf(out, " in namespace %s", a->query.ns);
+    if (a->trace->jobs.n)
+        mst_buf_printf(out, "; the filters leave out %u", a->trace->jobs.n);
+    mst_buf_char(out, '\n');
+}
+
+void mst_accounting_print(const struct mst_accounting *accounting, mst_sheet_format format,
+                          bool wide, struct mst_buf *out, struct mst_buf *ret_notes)
+{
+    MST_AUTO(mst_sheet) sheet = { .format = format, .writer = { .out = out, .indent = 2 } };
+    const bool table = format == MST_SHEET_TABLE;
+    const struct printer p = { accounting, &sheet, table, table && !wide, ret_notes };
+    if (format == MST_SHEET_JSON) {
+        put_json(&p);
+        return;
+    }
+    put_rows(&p);
+    put_notes(&p);
+    if (table)
+        put_table(&p, out);
+}

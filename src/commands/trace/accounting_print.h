@@ -1,0 +1,14 @@
+/*
+ * accounting_print.h - the columns and the notes of muster history.
+ */
+#ifndef MST_TRACE_ACCOUNTING_PRINT_H
+#define MST_TRACE_ACCOUNTING_PRINT_H
+
+#include "trace/accounting.h"
+#include "trace/sheet.h"
+
+/* `ret_notes` gets a line for each thing that the source lacks. JSON has those lines itself. */
+void mst_accounting_print(const struct mst_accounting *accounting, mst_sheet_format format,
+                          bool wide, struct mst_buf *out, struct mst_buf *ret_notes);
+
+#endif

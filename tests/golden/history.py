@@ -1,0 +1,194 @@
+"""muster history: its rows, dates and totals for each source. trace_round_trip.py has seeded timelines."""
+
+import csv
+import io
+import json
+import subprocess
+import sys
+import time
+import unittest
+from pathlib import Path
+
+import timeline
+from builders import MUSTER
+from trace_sources import ROOT, H, job, line, listed, pod, pod_series, response, series, stamp
+
+USER = "scheduling.muster/user"
+SACCT = """JobID|Account|User|Eligible|Start|Elapsed|State|AllocTRES
+1|vision|user1|2026-01-31T20:00:00|2026-01-31T22:00:00|05:00:00|PREEMPTED|gres/gpu:h100=8,gres/gpu=8,node=1
+1.batch|vision||2026-01-31T20:00:00|2026-01-31T22:00:00|05:00:00|CANCELLED|gres/gpu=8,node=1
+1|vision|user1|2026-02-01T03:00:00|2026-02-01T04:00:00|01:00:00|COMPLETED|gres/gpu=8,node=1
+2_1|speech|user2|2026-02-28T23:00:00|2026-02-28T23:00:00|01:00:00|TIMEOUT|gres/gpu:1g.10gb=1,gres/gpu=1,node=1
+3|speech|user3|2026-03-01T00:00:00|2026-03-01T00:00:00|00:00:00|CANCELLED by 1000|cpu=1,node=1
+4|speech|user3|2026-03-01T00:00:00|None|00:00:00|CANCELLED by 1000|
+"""
+
+
+def muster(text, *flags):
+    return subprocess.run([MUSTER, *flags], input=text, capture_output=True, text=True, check=False)
+
+
+def history(text, *flags):
+    return muster(text, "history", "--trace", "-", *flags)
+
+
+def rows(text, keys, *flags):
+    done = history(text, "-o", "json", *flags)
+    assert (done.returncode, done.stderr) == (0, ""), done
+    report = json.loads(done.stdout)
+    return [" ".join(str(row[key]) for key in keys.split()) for row in report.get("totals", report.get("jobs"))]
+
+
+def log_of(*objects):
+    flags = "--nodes", "1:cpu=64,nvidia.com/gpu=8", "-v", "2", "--feature-gates", "WorkloadWithJob=false"
+    return muster("\n".join(map(json.dumps, objects)), "simulate", "-f", "-", *flags).stderr
+
+
+def failed(o, **status):
+    o["status"] |= {"phase": "Failed"} | status
+    return o
+
+
+class Tables(unittest.TestCase):
+    def test_rows(self):
+        self.assertEqual(rows(SACCT, "job user team gpus waitSeconds runSeconds gpuHours evictions result"), [
+            "1 user1 vision 8 7200 18000 40 1 Evicted", "1 user1 vision 8 3600 3600 8 0 Completed",
+            "2_1 user2 speech 1 0 3600 1 0 Timeout", "3 user3 speech 0 0 0 0 0 Cancelled"])
+        done = history(SACCT, "2")
+        self.assertEqual(done.stdout.splitlines(), [
+            "JOB  USER   TEAM    GPUS  START             WAIT  RUN  GPU-HOURS  EVICTIONS  RESULT",
+            "2_1  user2  speech     1  2026-02-28T23:00    0s   1h       1.00          0  Timeout",
+            "", "1 job, 1.00 GPU hours"])
+        self.assertIn("MIG partitions, each counted as one GPU", done.stderr)
+
+    def test_totals(self):
+        self.assertEqual(rows(SACCT, "month jobs gpuHours evictions", "--by", "month"),
+                         ["2026-01 1 16 0", "2026-02 3 33 1", "2026-03 1 0 0"])
+        self.assertEqual(rows(SACCT, "team gpuHours meanWaitSeconds", "--by", "team"), ["vision 48 5400", "speech 1 0"])
+        self.assertEqual(rows(SACCT, "month user gpuHours", "--by=user", "--by=month", "-E", "2026-02-01T01:00"),
+                         ["2026-01 user1 16", "2026-02 user1 8"])
+
+    def test_filters(self):
+        for flags, want in (("-u USER2,user3", ["1", "0"]), ("-u user", []), ("--team vision", ["40", "8"]),
+                            ("-S 2026-02 -E 2026-03", ["24", "8", "1"]), ("-E 2026-02-01T00:00+01:00", ["8"])):
+            self.assertEqual(rows(SACCT, "gpuHours", *flags.split()), want, flags)
+        text = f"submit,duration,gpus\n{time.time() - 72 * H:.0f},1h,1\n{time.time() - 24 * H:.0f},1h,2\n"
+        for age in "2d", "now-2days":
+            self.assertEqual(rows(text, "gpus", "--since", age, "--until", "now"), ["2"])
+
+    def test_what_a_table_lacks_is_unknown(self):
+        text = "submit,duration,gpus,user\n5,2h,0.25,u\n"
+        self.assertEqual(rows(text, "user team start waitSeconds gpuHours result"), ["u None 5 None 0.5 None"])
+        self.assertIn("user=TITLE", history("submit,duration,gpus\n5,2h,1\n", "--by", "user").stderr)
+
+    def test_results_of_other_formats(self):
+        times = {"submission": 9, "start": 9, "end": 19, "elapsed": 10}
+        entry = {"job_id": 1, "time": times, "tres": {"allocated": [{"type": "cpu", "count": 1}]}}
+        for text in (*(json.dumps({"jobs": [entry | {"state": {"current": s}}]}) for s in ("FAILED", ["FAILED"])),
+                     "id_job,time_submit,time_start,time_end,tres_alloc,state\n1,9,9,19,1=1,5\n",
+                     "1 0 0 10 1 -1 -1 1 -1 -1 0 1 1 1 1 1 -1 -1\n"):
+            self.assertEqual(rows(text, "result"), ["Failed"], text)
+
+    def test_names_stay_text(self):
+        names = {"=1+1": "'=1+1", "@x": "'@x", "-2": "'-2", "+2": "'+2", 'a,"b': 'a,"b', "a;=b": "a;'=b", "a-b": "a-b"}
+        text = io.StringIO()
+        csv.writer(text).writerows([["submit", "duration", "gpus", "user"], *([0, 1, 1, name] for name in names)])
+        got = csv.DictReader(io.StringIO(history(text.getvalue(), "-o", "csv").stdout))
+        self.assertEqual([row["user"] for row in got], list(names.values()))
+        self.assertEqual(rows(text.getvalue(), "user"), list(names))
+        for output in "table", "csv", "json":
+            self.assertNotIn("\x1b", history(SACCT.replace("user1", "\x1b[2J"), "-o", output).stdout)
+
+    def test_an_empty_history(self):
+        for text in SACCT.splitlines()[0], listed(), response(), line("started", 0, pods=1, gpus=1, waitedSeconds=0):
+            self.assertEqual(rows(text, "month", "--by", "month"), [])
+            self.assertEqual(history(text).stdout, "no finished jobs found\n")
+            self.assertRegex(history(text, "-o", "csv").stdout, r"^namespace,job,.*,result\n$")
+
+    def test_mistakes(self):
+        for flags, message in (("-S 2026", "expected a date"), ("-E 2026-02-30", "expected a date"),
+                               ("-S 2026-03 -E 2026-03", "must be after"), ("--by month", "are no dates"),
+                               ("-n a", "use --team"), ("--user-label a|b", "key of a pod label")):
+            done = history("submit,duration,gpus\n0,1h,1\n", *flags.split())
+            self.assertEqual((done.returncode, done.stdout), (2, ""), flags)
+            self.assertIn(message, done.stderr)
+
+
+class Kubernetes(unittest.TestCase):
+    def test_attempts_count_when_they_ran(self):
+        keys, may = {"pods": 1, "gpus": 8, "team": "q", "jobUID": "u"}, 1500 * H
+        text = line("started", 0, waitedSeconds=0, **keys) + line("ended", H, ranSeconds=H, reason="Reclaim", **keys)
+        text += line("started", may, waitedSeconds=may - H, **keys)
+        self.assertEqual(rows(text, "gpuHours result end"), ["8 Unfinished None"])
+        text += line("ended", may + 2 * H, ranSeconds=2 * H, reason="Finished", **keys)
+        self.assertEqual(rows(text, "user team gpuHours evictions result", "x"), ["a q 24 1 Completed"])
+        self.assertEqual(rows(text, "month gpuHours evictions", "--by", "month"), ["2026-03 8 1", "2026-05 16 0"])
+        self.assertEqual(rows(text, "job", "-S", stamp(H), "-E", stamp(may)), [])
+        self.assertEqual(rows(text, "job", "-n", "b"), [])
+
+    def test_results(self):
+        late = failed(pod("a", 0, 0, H), reason="DeadlineExceeded")
+        text = listed(late, job("b", 1, 1, H, 2), pod("b-0", 1, 1, H, owner="Job/b"), failed(pod("c", 2, 2, H)))
+        self.assertEqual(rows(text, "job result"), ["pod/a Timeout", "job/b Failed", "pod/c Failed"])
+
+    def test_each_task_of_an_array_is_a_job(self):
+        times = {"0-a": (0, H), "1-a": (0, H), "2-a": (0, 9 * H), "3-a": (H, 9 * H), "1-b": (H, 3 * H)}
+        pods = [pod(f"s-{name}", at, at, end, gpus=1, owner="Job/s") for name, (at, end) in times.items()]
+        failed(pods[1])
+        for text in listed(*pods), listed(job("s", 0, 0, 9 * H, 3, gpus=1, completions=4), *pods):
+            self.assertEqual(rows(text, "pod gpus gpuHours"), ["s-0-a 1 1", "s-1-b 1 3", "s-2-a 1 9", "s-3-a 1 8"])
+            replay = muster(text, "simulate", "--trace", "-", "--nodes", "1:cpu=9,nvidia.com/gpu=3").stdout
+            self.assertRegex(replay, r"^-: 4 jobs.*\nFrom .*\(0s to 0s\)")
+
+    def test_the_log_of_an_array(self):
+        sweep = timeline.job("sweep", at=60, gpus=1, run=3 * H)
+        sweep["spec"] |= {"parallelism": 8, "completions": 16}
+        log = log_of(timeline.job("first", gpus=6, run=2 * H), sweep)
+        self.assertEqual(rows(log, "gpus gpuHours", "job", "sweep"), ["1 3"] * 16)
+
+    def test_users(self):
+        labels = {USER: "own", "hub.jupyter.org/username": "hub", "example.com/owner": "site"}
+        flow, gone = pod("c", 2, 2, H), job("d", 3, 3, H, 1)
+        flow["metadata"]["annotations"] = {"metaflow/user": "flow"}
+        gone["spec"]["template"]["metadata"] = {"labels": labels}
+        text = listed(pod("a", 0, 0, H, labels=labels), pod("b", 1, 1, H, labels=labels | {USER: ""}), flow, gone)
+        self.assertEqual(rows(text, "user"), ["own", "hub", "flow", "own"])
+        self.assertEqual(rows(text, "user", "--user-label", "example.com/owner"), ["site", "site", "a", "site"])
+        labelled = series("kube_pod_labels", 1, pod="p", uid="p0", label_k8s_dstack_ai_user="u")
+        self.assertEqual(rows(response(*pod_series("p", 0, 0, H), labelled), "user gpuHours evictions"), ["u 8 None"])
+
+    def test_a_skypilot_cluster_is_one_job_and_the_log_has_its_user_without_queues(self):
+        labels = {"skypilot-user": "u", "skypilot-cluster-name": "c"}
+        pods = [timeline.pod(name, gpus=4, run=H) for name in "pq"]
+        for o in pods:
+            o["metadata"]["labels"] = labels
+        log = log_of(*pods)
+        ends = "\n".join(entry for entry in log.splitlines() if "Job ended" in entry)
+        for text in log, ends, listed(*(pod(name, 0, 0, H, gpus=4, labels=labels) for name in "pq")):
+            self.assertEqual(rows(text, "job user gpus gpuHours"), ["skypilot/c u 8 8"])
+
+    def test_a_cluster_with_the_rights_of_one_namespace(self):
+        def ask(prefix, *flags):
+            Path("config").write_text(json.dumps({
+                "current-context": "c", "contexts": [{"name": "c", "context": {"cluster": "c", "namespace": "a"}}],
+                "clusters": [{"name": "c", "cluster": {"server": f"http://127.0.0.1:{port}/{prefix}"}}]}))
+            return muster("", "history", "--kubeconfig", "config", *flags)
+
+        Path("objects.json").write_text(listed(pod("done", 0, 0, H), pod("runs", 0, 0, None)))
+        command = [sys.executable, ROOT / "tests/golden/live/apiserver.py", "objects.json"]
+        with subprocess.Popen(command, stdout=subprocess.PIPE) as server:
+            try:
+                port = int(server.stdout.readline())
+                answers = ask("tenant"), ask("tenant", "done"), ask("denied", "-A")
+                denied, empty = ask("tenant", "-A"), ask("paged", "-n", "b")
+            finally:
+                server.terminate()
+        for done in answers:
+            self.assertIn("1 job, 8.00 GPU hours", done.stdout, done.stderr)
+            self.assertIn("Objects lack the jobs and pods that were deleted", done.stderr)
+        self.assertEqual(denied.returncode, 1)
+        self.assertIn("muster history -n NAMESPACE", denied.stderr)
+        self.assertEqual(empty.stdout, "no finished jobs found in namespace b\n")
+
+
+timeline.main()
