@@ -114,6 +114,11 @@ struct mst_diagnosis {
     struct mst_what_if *what_if;
     struct mst_starts *starts;
     struct {
+        struct mst_starts *starts; /* see mst_healed_starts */
+        struct mst_arena arena;
+        const struct mst_start *subject;
+    } healed;
+    struct {
         MST_VEC(int64_t) at_ns; /* by row; see mst_starts_end_of */
         uint64_t stamp;
     } leaving;

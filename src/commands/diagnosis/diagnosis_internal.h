@@ -102,6 +102,10 @@ void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, stru
 struct mst_wait_outlook mst_outlook_for(struct mst_diagnosis *d, const struct mst_start *start,
                                         struct mst_arena *arena);
 
+/* Adds to the cause of a job at its team's limit by which rule teammates get the room first. */
+void mst_note_order_at_limit(struct mst_diagnosis *d, const struct mst_start *start,
+                             struct mst_arena *arena, struct mst_explanation *e);
+
 /* ---- sooner.c ---- */
 
 struct mst_proposing mst_proposing_for(struct mst_diagnosis *d, const struct mst_start *start);

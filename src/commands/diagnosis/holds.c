@@ -331,6 +331,8 @@ void mst_diagnosis_done(struct mst_diagnosis *d)
     if (!d->evictions)
         return;
     mst_starts_free(d->starts);
+    mst_starts_free(d->healed.starts);
+    mst_arena_done(&d->healed.arena);
     mst_vec_done(&d->leaving.at_ns);
     mst_what_if_free(d);
     forget(d);

@@ -8,6 +8,7 @@
 #include "cluster/victims.h"
 #include "config/queue_args.h"
 #include "diagnosis/diagnosis_internal.h"
+#include "forecast/remedied.h"
 #include "placement/need.h"
 
 #define SAME_TIME_NS (MST_REACTION_S * MST_NS_PER_S)
@@ -93,7 +94,8 @@ static const mst_verdict *usable_nodes(struct mst_diagnosis *d, const struct mst
 
 /* Each rule weighs what its jobs use until this one starts. */
 static struct mst_named_cause name_order(struct mst_diagnosis *d, const struct mst_start *own,
-                                         const struct mst_pod_row *p, struct mst_arena *arena)
+                                         const struct mst_pod_row *p, bool in_team,
+                                         struct mst_arena *arena)
 {
     const mst_start_list all = mst_starts_so_far(d->starts);
     const mst_verdict *usable = usable_nodes(d, p, arena);
@@ -107,6 +109,8 @@ static struct mst_named_cause name_order(struct mst_diagnosis *d, const struct m
             continue;
         if (mst_str_eq(other->job, own->job) && mst_str_eq(other->ns, own->ns))
             continue;
+        if (in_team && !mst_str_eq(other->queue, own->queue))
+            continue;
         const rule r = rule_between(other, own);
         const int64_t used_ns = MST_MIN(other->end_ns, own->at_ns) - other->at_ns;
         weights[r] += (double)used_ns * (double)(own->cards ? other->cards : other->pods);
@@ -115,7 +119,7 @@ static struct mst_named_cause name_order(struct mst_diagnosis *d, const struct m
     rule best = PRIORITY;
     for (rule r = PRIORITY; r < PASSING; r++)
         best = weights[r] > weights[best] ? r : best;
-    if (weights[best] <= 0) /* Backfill delays no job, so the later jobs are the last suspects. */
+    if (weights[best] <= 0 && !in_team) /* Backfill delays no job, so it is the last suspect. */
         best = PASSING;
     if (weights[best] <= 0)
         return (struct mst_named_cause){ 0 };
@@ -155,6 +159,38 @@ static const int64_t *leaving_times(struct mst_diagnosis *d)
     return d->leaving.at_ns.v;
 }
 
+static bool healing_helps(void *ctx)
+{
+    struct mst_diagnosis *d = ctx;
+    const struct mst_start *own = d->healed.subject;
+    const struct mst_starts_options options = { .like = &d->options.run->options,
+                                                .until_ns = MST_NEVER,
+                                                .effort = 1 };
+    if (!d->healed.starts)
+        d->healed.starts = mst_healed_starts(&options, &d->healed.arena);
+    const struct mst_start *then = mst_start_of(d->healed.starts, own->kind, own->ns, own->name);
+    return !then || then->at_ns < own->at_ns - SAME_TIME_NS;
+}
+
+void mst_note_order_at_limit(struct mst_diagnosis *d, const struct mst_start *start,
+                             struct mst_arena *arena, struct mst_explanation *e)
+{
+    const mst_stop_kind stop = e->team.verdict.stop;
+    const struct mst_ref job = mst_start_entity(start, d->cluster);
+    if ((stop != MST_STOP_LIMIT && stop != MST_STOP_RESERVED) || start->at_ns == MST_NEVER ||
+        job.row == MST_ROW_NONE)
+        return;
+    const struct mst_pod_row *p = waiting_pod(d->cluster, job);
+    if (!p || !mst_str_eq(e->short_cause, e->team.short_cause))
+        return;
+    const struct mst_named_cause order = name_order(d, start, p, true, arena);
+    if (!order.label)
+        return;
+    e->cause = mst_arena_printf(arena, "%.*s; %s", MST_ARG(e->cause), order.text.p);
+    if (e->would_fit < e->queued) /* A higher limit is not enough. */
+        e->short_cause = mst_str_of(order.label);
+}
+
 struct mst_wait_outlook mst_outlook_for(struct mst_diagnosis *d, const struct mst_start *start,
                                         struct mst_arena *arena)
 {
@@ -164,7 +200,10 @@ struct mst_wait_outlook mst_outlook_for(struct mst_diagnosis *d, const struct ms
     if (!p)
         return (struct mst_wait_outlook){ 0 };
     const bool cut_off = mst_starts_summary(d->starts).stopped_s && !start->follows_itself;
-    struct mst_wait_outlook out = { .known = true, .starts = start->at_ns != MST_NEVER };
+    struct mst_wait_outlook out = {
+        .known = true, .starts = start->at_ns != MST_NEVER, .healing_helps = healing_helps, .ctx = d
+    };
+    d->healed.subject = start;
     const int64_t *leaves_ns = leaving_times(d);
     const struct mst_endings *endings = mst_run_endings(d->options.run);
     const uint32_t own = mst_ending_of(endings, c, (uint32_t)(p - c->pods.v)).job;
@@ -174,7 +213,7 @@ struct mst_wait_outlook mst_outlook_for(struct mst_diagnosis *d, const struct ms
             mst_ending_of(endings, c, pod).job != own)
             out.leaving.v[out.leaving.n++] = pod;
     if (out.starts || cut_off)
-        out.order = name_order(d, start, p, arena);
+        out.order = name_order(d, start, p, false, arena);
     if (p->never_preempts)
         out.policy = name_policy(d, job, arena);
     return out;

@@ -522,6 +522,7 @@ void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struc
     apply_with_evidence(d, entity, hold, arena, out);
     mst_note_rules(d, entity, start, arena, out);
     if (start) {
+        mst_note_order_at_limit(d, start, arena, out);
         mst_note_start(d, start, arena, out);
         mst_note_sooner(d, start, arena, out);
     }
@@ -531,9 +532,11 @@ void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struc
 void mst_diagnosis_explain_cause(struct mst_diagnosis *d, struct mst_ref entity,
                                  struct mst_arena *arena, struct mst_explanation *out)
 {
-    (void)try_with_forecast(d, entity, false, arena, out);
+    const struct mst_start *start = try_with_forecast(d, entity, false, arena, out);
     out->job = mst_job_of_entity(d->scenario, out->kind, out->ns, out->name);
     apply_with_evidence(d, entity, mst_hold_of_entity(d, entity), arena, out);
+    if (start)
+        mst_note_order_at_limit(d, start, arena, out);
 }
 
 void mst_diagnosis_explain_hold(struct mst_diagnosis *d, struct mst_hold *hold,

@@ -70,6 +70,36 @@ static void uncordon(const struct editing *x, struct mst_str name)
     node->taints.n = left.n;
 }
 
+static void heal(struct mst_syms *syms, struct mst_node *node, struct mst_arena *arena)
+{
+    const struct mst_taint_set left =
+        mst_taints_uncordoned(syms,
+                              (struct mst_taint_set){ .v = node->taints.v, .n = node->taints.n },
+                              arena);
+    node->unschedulable = false;
+    node->conditions.n = node->taints.n = 0;
+    node->taints.v = MST_NEW_N(arena, struct mst_taint, left.n);
+    MST_EACH_ITEM (taint, left)
+        if (!mst_taint_is_fault(mst_sym_str(syms, taint->key)) &&
+            !mst_taint_is_fault(mst_sym_str(syms, taint->value)))
+            node->taints.v[node->taints.n++] = *taint;
+}
+
+struct mst_starts *mst_healed_starts(const struct mst_starts_options *options,
+                                     struct mst_arena *arena)
+{
+    MST_AUTO(mst_arena) scratch = { 0 };
+    struct mst_scenario *scenario = options->like->scenario;
+    struct mst_scenario_doc *docs = scenario->docs.v;
+    scenario->docs.v = mst_copy_bytes(&scratch, docs, scenario->docs.n * sizeof(*docs));
+    MST_EACH_ITEM (doc, scenario->docs)
+        if (doc->object.kind == MST_KIND_NODE)
+            heal(scenario->syms, &doc->object.u.node, arena);
+    struct mst_starts *starts = mst_starts_new(options);
+    scenario->docs.v = docs;
+    return starts;
+}
+
 static void stop(const struct editing *x, const struct mst_served *served)
 {
     if (!served)

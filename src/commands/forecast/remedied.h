@@ -17,4 +17,8 @@
 int64_t mst_remedied_wait(struct mst_run *run, const struct mst_start *job,
                           const struct mst_fix *fix, const struct mst_starts_options *options);
 
+/* Returns a forecast in which no node is cordoned or has the taint of a fault. */
+struct mst_starts *mst_healed_starts(const struct mst_starts_options *options,
+                                     struct mst_arena *arena);
+
 #endif

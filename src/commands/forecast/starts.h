@@ -72,7 +72,7 @@ void mst_starts_free(struct mst_starts *starts);
 const struct mst_start *mst_start_of(struct mst_starts *starts, mst_entity_kind kind,
                                      struct mst_str ns, struct mst_str name);
 
-/* Returns when a pod has ended by itself so far, or MST_NEVER. A pod that came without a node has 0. */
+/* Returns when a pod has ended by itself so far, or MST_NEVER. One that came pending has 0. */
 int64_t mst_starts_end_of(struct mst_starts *starts, struct mst_str ns, struct mst_str pod);
 
 typedef MST_LIST(const struct mst_start *) mst_start_list;

@@ -74,6 +74,16 @@ static void add_cause(struct mst_job_list *list, struct mst_job_row *row)
         mst_arena_str(&list->arena, mst_job_words(d->scenario, row->ns, e.short_cause, &arena));
 }
 
+/* At a team's limit, the order may still be what decides. */
+static bool needs_trial(struct mst_job_list *list, const struct mst_job_row *row)
+{
+    if (!row->prospect.cause.n)
+        return true;
+    const struct mst_hold *hold = mst_hold_of_entity(list->diagnosis, row->entity);
+    return hold && hold->layer == MST_LAYER_TEAM_QUEUE && row->prospect.start_s &&
+           row->prospect.place > 1;
+}
+
 void mst_job_list_forecast(struct mst_job_list *list, struct mst_starts *starts)
 {
     uint32_t trials = 0;
@@ -81,11 +91,11 @@ void mst_job_list_forecast(struct mst_job_list *list, struct mst_starts *starts)
         add_start(list, starts, row);
     mst_job_list_sort(list);
     MST_EACH_ITEM (row, list->rows) {
-        if (row->prospect.cause.n || row->entity.row == MST_ROW_NONE)
+        if (row->entity.row == MST_ROW_NONE || !needs_trial(list, row))
             continue;
         if (trials++ < TRIALS_MAX)
             add_cause(list, row);
-        else
+        else if (!row->prospect.cause.n)
             row->prospect.cause = MST_STR("many jobs start earlier");
     }
 }

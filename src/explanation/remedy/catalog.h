@@ -52,6 +52,9 @@ struct mst_wait_outlook {
     MST_LIST(uint32_t) leaving;
     struct mst_named_cause order;  /* the rule by which other jobs start first */
     struct mst_named_cause policy; /* why the subject does not reclaim its guarantee */
+    /* Returns whether it would start sooner if no node were cordoned or unhealthy. This is slow. */
+    bool (*healing_helps)(void *ctx);
+    void *ctx;
 };
 
 struct mst_catalog {

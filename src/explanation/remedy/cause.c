@@ -189,6 +189,16 @@ static const char *progress(struct mst_advisor *a, const struct mst_shortfall *s
     return MST_PHRASE(a, "%u of %u required pods fit%s: ", s->placed, needed, within);
 }
 
+/* Returns a phrase such as " in one rack", or an empty one. */
+static const char *domain_label(struct mst_advisor *a, const struct mst_shortfall *s)
+{
+    const mst_sym level = mst_shortfall_level(s);
+    if (level == MST_SYM_NONE)
+        return "";
+    const char *key = mst_advisor_text(a, level), *slash = strrchr(key, '/');
+    return MST_PHRASE(a, " in one %s", slash ? slash + 1 : key);
+}
+
 static void capacity_cause(struct mst_advisor *a, const struct mst_shortfall *s)
 {
     const mst_sym resource = a->nodes->resource_name[s->resource];
@@ -205,8 +215,8 @@ static void capacity_cause(struct mst_advisor *a, const struct mst_shortfall *s)
                   mst_advisor_amount(a, resource, s->free), name,
                   mst_advisor_amount(a, resource, request));
     else
-        MST_CAUSE(a, MST_PHRASE(a, "not enough %s", name), "%snot enough free %s%s", progress(a, s),
-                  name, amounts);
+        MST_CAUSE(a, MST_PHRASE(a, "not enough %s%s", name, domain_label(a, s)),
+                  "%snot enough free %s%s", progress(a, s), name, amounts);
     mst_buf_text(&a->cause, mst_advisor_source(a, resource));
 }
 

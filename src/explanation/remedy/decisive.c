@@ -49,6 +49,14 @@ static bool repairs_help(struct mst_advisor *a, const struct mst_draft *base,
     return help;
 }
 
+static bool only_heals(const struct mst_draft *repairs)
+{
+    for (uint32_t i = 0; i < repairs->n; i++)
+        if (repairs->v[i].kind != MST_FIX_UNCORDON && repairs->v[i].kind != MST_FIX_RECOVER)
+            return false;
+    return true;
+}
+
 static mst_row_list find_hung(struct mst_advisor *a, const struct mst_draft *base,
                               const struct mst_shortfall *s)
 {
@@ -105,6 +113,8 @@ struct mst_decisive mst_decisive_find(struct mst_advisor *a, const struct mst_dr
     if (o->starts) /* Otherwise mst_stuck_find names them. */
         out.hung = find_hung(a, base, s);
     out.faults = repairs_help(a, base, &repairs);
+    if (out.faults && o->starts && only_heals(&repairs)) /* A job that starts later may get them. */
+        out.faults = o->healing_helps(o->ctx);
     out.faults_are_harmless = o->starts && !out.faults;
     mst_draft_load(a, base);
     return out;

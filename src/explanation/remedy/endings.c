@@ -5,6 +5,7 @@
 
 #include "adapters/inference.h"
 #include "api/launchers.h"
+#include "codec/doc.h"
 #include "context/context.h"
 #include "remedy/remedy_internal.h"
 
@@ -170,6 +171,26 @@ static uint32_t bound_members(const struct mst_cluster *c, uint32_t leaf, const 
     return c->groups.v[leaf].scheduled_count;
 }
 
+/* A snapshot has Jobs, but no plans. */
+static bool runs_in_turns(const struct mst_catalog *catalog, const struct mst_cluster *c,
+                          const struct mst_catalog_entry *pod, const struct mst_owner *owner)
+{
+    if (pod->set && (pod->set->work_queue || pod->set->total > pod->set->parallelism))
+        return true;
+    if (pod->plan && mst_gang_declined(pod->plan->owner))
+        return true;
+    if (!owner || !mst_str_is(owner->kind, "Job"))
+        return false;
+    const struct mst_str ns = mst_sym_str(c->syms, pod->object->u.meta.namespace_);
+    const struct mst_object *job =
+        catalog->find(catalog->ctx, MST_KIND_JOB, ns, owner->name).object;
+    if (!job || !job->source)
+        return false;
+    const int64_t at_once = mst_value_int_at(job->source, "spec.parallelism", 1);
+    return mst_gang_declined(job->source) || mst_value_int_at(job->source, "status.succeeded", 0) ||
+           mst_value_int_at(job->source, "spec.completions", at_once) > at_once;
+}
+
 /* A pod without an owner belongs to its group, or else to the pods that it owns. */
 static struct mst_pod_ending identify(const struct mst_catalog *catalog,
                                       const struct mst_cluster *c, uint32_t pod,
@@ -189,11 +210,9 @@ static struct mst_pod_ending identify(const struct mst_catalog *catalog,
         mst_buf_printf(&key, "/%.*s", MST_ARG(owner->name));
     if (!mst_map_get(jobs, mst_buf_span(&key), &number))
         mst_map_set(jobs, mst_buf_span(&key), number);
-    const bool array =
-        entry.set && (entry.set->work_queue || entry.set->total > entry.set->parallelism);
     return (struct mst_pod_ending){
         once_running(c, pod), .job = (uint32_t)number,
-        .in_turns = array || (entry.plan && mst_gang_declined(entry.plan->owner)),
+        .in_turns = runs_in_turns(catalog, c, &entry, owner),
         .launched = job.n && mst_launched_job_of(c->syms, &entry.object->u.meta).launcher
     };
 }

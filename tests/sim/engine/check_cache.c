@@ -65,9 +65,11 @@ void sim_pry(struct sim *s)
     struct mst_pod_answer answer;
     struct mst_preempt_answer preempt;
     mst_arena_reset(&s->pry_arena);
-    (void)(mst_rng_below(&s->pry, 12) ? mst_explain_cause : mst_explain)(s->engine, entity, s->now,
-                                                                         &s->pry_arena,
-                                                                         &explanation, &calls);
+    const struct mst_question question = { entity, s->now, NULL, false };
+    if (mst_rng_below(&s->pry, 12))
+        (void)mst_explain_cause(s->engine, &question, &s->pry_arena, &explanation, &calls);
+    else
+        (void)mst_explain(s->engine, entity, s->now, &s->pry_arena, &explanation, &calls);
     if (!group && c->pods.v[row].class_id != UINT32_MAX)
         (void)mst_explain_scores(s->engine, row, row % 2 == 0, &s->pry_arena, &answer, &calls);
     (void)mst_explain_preempt(s->engine, entity, &s->pry_arena, &preempt, &calls);

@@ -1,0 +1,147 @@
+"""Every command names the cause that decides a wait, and lists the remedies by who must act."""
+
+import json
+
+from dumps import ask, dump, exact
+from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
+from user_limits import by
+
+DOWN = {"spec": {"taints": [{"key": "node.kubernetes.io/unreachable", "effect": "NoSchedule"}]}}
+LACK = "not enough nvidia.com/gpu"
+
+
+def task(name, size=1, at=0, hours=4, **how):
+    return job(name, size, at, **exact(hours * HOUR), **how)
+
+
+class Answer:
+    """What the commands say about `a/fit` after an hour."""
+
+    def __init__(self, *parts, edit=None, **how):
+        self.run = Run(*parts, **how)
+        objects = json.loads(dump(self.run, HOUR))
+        for o in objects["items"] if edit else ():
+            edit(o)
+        self.dump = json.dumps(objects)
+        self.rows = {r["name"].rpartition("/")[2]: r for r in json.loads(self.ask("jobs", "-A", "-o", "json"))["items"]}
+        self.row = self.rows["fit"]
+        self.cause = self.row["cause"]
+        lines = map(json.loads, self.ask("explain", "-n", "a", "fit", "-o", "json").splitlines())
+        self.explained = next(e for e in lines if e.get("shortCause") == self.cause)
+        self.remedies = [(fix["actor"], fix["text"]) for fix in self.explained["fixes"]]
+        effects = map(json.loads, self.run.text.splitlines())
+        self.events = [e["note"] for e in effects if e.get("reason") == "WaitingToStart" and e["object"] == "a/fit"]
+
+    def ask(self, *args):
+        return ask(self.dump, *args)
+
+
+class Order(Case):
+    def test_the_rules_of_one_line(self):
+        rivals = {
+            "behind older jobs": task("a/x", at=5),
+            "behind higher priorities": task("a/x", at=20, rank="meek"),
+            LACK: task("a/x", at=20),
+        }
+        for cause, rival in rivals.items():
+            got = Answer(nodes(1), task("a/run"), task("a/fit", at=9), rival)
+            assert (got.cause, got.row["position"]) == (cause, 1 if cause == LACK else 2), got.row
+
+    def test_a_colleagues_turn(self):
+        own = by("ann", [task("a/main", at=30, hours=9), task("a/fit", at=40)])
+        others = by("bob", [task("a/run"), task("a/x", at=50)])
+        got = Answer(nodes(1), node("n1", at=60), own, others, teams=[team("a", 16)])
+        assert got.cause == "behind colleagues' jobs", got.cause
+        actors = [actor for actor, _ in got.remedies]
+        assert actors == sorted(actors, key=["user", "team", "administrator"].index), actors
+        assert any(actor == "user" and "stop job/main" in text for actor, text in got.remedies), got.remedies
+        assert all("of user bob" in text for _, text in got.remedies if "job/run" in text and "stop" in text)
+
+    def test_other_teams(self):
+        jobs = task("a/main", hours=9), task("b/run"), task("a/fit", at=9), task("b/x", at=20)
+        for guarantee, cause in (8, "behind guaranteed jobs"), (0, "behind other teams"):
+            assert Answer(nodes(2), *jobs, teams=[team("a"), team("b", guarantee)]).cause == cause
+
+    def test_a_limit_decides_only_beside_free_nodes(self):
+        jobs = task("a/run"), task("a/x", at=5), task("a/fit", at=9)
+        for count, cause in (1, "behind older jobs"), (3, "waits for the limit of queue a"):
+            got = Answer(nodes(count), *jobs, teams=[team("a", limit=8)])
+            assert got.cause == cause and "limit 8; 1 waiting job goes ahead" in got.explained["cause"], got.explained
+
+    def test_a_class_that_never_preempts(self):
+        got = Answer(nodes(1), task("b/run"), task("a/fit", at=9, rank="meek"), teams=[team("a", 8), team("b")])
+        assert got.cause == "preemptionPolicy: Never", got.cause
+
+
+class Nodes(Case):
+    def test_a_reservation_is_blamed_only_by_a_job_that_would_fit(self):
+        for size, cause in (1, "capacity reserved"), (2, "behind older jobs"):
+            got = Answer(nodes(3), task("a/run", 2), task("a/x", 3, at=5), task("a/fit", size, at=900, hours=9))
+            assert got.cause == cause, got.cause
+
+    def test_a_dead_node_is_blamed_only_if_it_would_help(self):
+        for state, cause in (DOWN, "nodes unhealthy"), ({"spec": {"unschedulable": True}}, "nodes cordoned"):
+            for size, expected in (1, cause), (2, LACK):
+                got = Answer(nodes(2), node("n9") | state, task("a/run", 2), task("a/fit", size, at=9))
+                assert (got.cause, "n9" in got.explained["cause"]) == (expected, size == 1), got.explained["cause"]
+
+    def test_a_selector(self):
+        got = Answer(nodes(2), task("a/run", on="n0"), task("a/fit", at=9, on="n0"))
+        assert got.cause == "selected nodes are busy", got.cause
+
+    def test_a_job_beyond_the_cluster(self):
+        got = Answer(nodes(2), task("a/fit", 3))
+        assert got.cause == "larger than the cluster" and not got.explained.get("rules"), got.explained
+
+
+class Stuck(Case):
+    def test_a_pod_that_never_ends(self):
+        def hang(o):
+            if o["metadata"]["name"] == "old":
+                o["metadata"]["deletionTimestamp"] = "2026-06-01T00:10:00Z"
+
+        for others, start in ([], None), ([node("n1"), task("a/run")], "2026-06-01T04:00:00Z"):
+            got = Answer(nodes(1), pod("a/old", nodeName="n0"), others, task("a/fit", at=9), edit=hang)
+            assert (got.cause, got.row.get("expectedStart")) == ("behind a stuck pod", start), got.row
+            assert "stuck on n0" in got.explained["cause"]
+            assert ("0 blockers" in got.ask("doctor", "-A")) == bool(start)
+
+    def test_only_an_array_starts_when_it_ends(self):
+        for completions, starts in (2, False), (4, True):
+            half = task("a/fit", 2, gpus=5, nodeSelector={"model": "N"})
+            half["metadata"]["annotations"] = {}
+            half["spec"]["completions"] = completions
+            got = Answer(node("n0"), node("n1") | DOWN, node("m0"), half, gangEvidence=False)
+            assert ("expectedStart" in got.row, "0 blockers" in got.ask("doctor", "-A")) == (starts, starts), got.row
+
+    def test_drivers_without_executors_block_each_other(self):
+        pods = []
+        for name in "fit", "x":
+            driver, executor = pod(f"a/{name}", 0, 30), pod(f"a/{name}e", 0, 8, at=9)
+            driver["metadata"]["uid"] = name
+            owner = {"apiVersion": "v1", "kind": "Pod", "name": name, "uid": name, "controller": True}
+            executor["metadata"]["ownerReferences"] = [owner]
+            pods += driver, executor
+        text = " ".join(ask(dump(Run(nodes(1), pods), HOUR), "doctor", "-A").split())
+        assert "block each other" in text and "0 blockers" not in text, text
+
+
+class Words(Case):
+    def test_the_event_has_one_cause_and_no_time(self):
+        got = Answer(nodes(2), task("a/run", 2, cpu=60), task("a/fit", 2, at=9, cpu=60))
+        assert got.events and all("nvidia.com/gpu" in e and "cpu" not in e and "2026" not in e for e in got.events)
+        assert (got.rows["run"]["secondsLeft"], got.rows["run"]["nodes"]) == (3 * HOUR, ["n0", "n1"])
+
+    def test_the_event_names_a_dead_node(self):
+        assert "a node is down" in Answer(nodes(1), node("n1") | DOWN, task("a/run"), task("a/fit", at=9, on="n1")).events[0]
+
+    def test_a_suspended_job(self):
+        held = task("a/fit")
+        held["spec"]["suspend"] = True
+        held["metadata"] |= {"uid": "1", "resourceVersion": "1", "creationTimestamp": "2026-06-01T00:00:00Z"}
+        Run(nodes(1), pod("a/x"))
+        assert "is suspended" in ask(json.dumps(held), "forecast", "--nodes", "1:cpu=8", "-n", "a", "job/fit")
+
+
+if __name__ == "__main__":
+    main()
