@@ -53,8 +53,9 @@ static inline void check_as_stream(struct mst_str text)
 static inline void fuzz_trace(const char *head, const uint8_t *data, size_t size,
                               struct mst_str rename)
 {
-    const struct mst_trace_options options[] = { { 0 },
-                                                 { MST_ORDER_DAY_FIRST, ',', &rename, size % 2 } };
+    const struct mst_trace_options options[] = {
+        { 0 }, { MST_ORDER_DAY_FIRST, ',', &rename, size % 2, .accounting = false }
+    };
     const struct mst_str first = mst_str_of(head);
     const size_t n = first.n + size;
     char *text = mst_calloc(n ? n : 1, 1); /* The exact size exposes a read past the end. */

@@ -165,12 +165,12 @@ old_gang() { group old 2 && member old-0 old 'nodeName: a1,' && member old-1 old
 { nodes a1 a2 a3 && old_gang && running s1 a3 2 && running s2 a3 2 && job train 1; } >in.yaml
 why 'kubectl delete -n default pod/s1 pod/s2'
 first 'wait for pod/s1, pod/s2 to end'
-absent PriorityClass
+absent 'add 1 node'
 check 'the hint comes once, at the end' [ "$(grep -n -e '-o wide' out)" = "$(grep -c '' out):Add -o wide for the details." ]
 wide 'create and use a PriorityClass of value 1, which evicts pod/s1, pod/s2'
 absent '-o wide'
 has 'kubectl create priorityclass preempt-1 --value=1'
-kinds waitForJobs addNodes freeResource raisePriority
+kinds waitForJobs freeResource raisePriority addNodes
 { object scheduling.k8s.io/v1 PriorityClass 'name: top' 'value: 90' &&
     object scheduling.k8s.io/v1 PriorityClass 'name: polite' 'value: 5
 preemptionPolicy: Never' && object scheduling.k8s.io/v1 PriorityClass 'name: high' 'value: 10'; } >>in.yaml
@@ -253,7 +253,7 @@ why 'add a new rack with 3 nodes like a1 (the largest has 2)'
 absent 'like a1 in rack='
 { nodes a1 a2 b1 b2 c1 && running x a1 4 && running v a2 4 && running z b1 4 && running w b2 4 &&
     job train 2 2 '' "$one_rack"; } >in.yaml
-why 'add 1 node like c1 in rack=c'
+wide 'add 1 node like c1 in rack=c'
 # exclusive REPLICAS
 exclusive() {
     object jobset.x-k8s.io/v1alpha2 JobSet 'name: s, annotations: {alpha.jobset.sigs.k8s.io/exclusive-topology: rack}' \

@@ -2,7 +2,7 @@
 
 import json
 
-from dumps import ask, dump
+from timeline_dumps import ask, dump
 from timeline import HOUR, Case, Run, job, main, node, pod
 
 

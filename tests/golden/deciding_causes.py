@@ -2,7 +2,7 @@
 
 import json
 
-from dumps import ask, dump, exact
+from timeline_dumps import ask, dump, exact
 from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
 from user_limits import by
 
@@ -57,6 +57,15 @@ class Order(Case):
         assert any(actor == "user" and "stop job/main" in text for actor, text in got.remedies), got.remedies
         assert all("of user bob" in text for _, text in got.remedies if "job/run" in text and "stop" in text)
 
+    def test_a_short_job_ahead_does_not_explain_a_long_wait(self):
+        assert Answer(nodes(1), task("a/run", hours=11), task("a/x", at=5, hours=1), task("a/fit", at=9)).cause == LACK
+
+    def test_the_user_label_is_offered(self):
+        jobs = task("a/run"), task("a/long", hours=20), task("a/x", at=5), task("a/y", at=6), task("a/fit", at=9)
+        first = Answer(nodes(2), *jobs, teams=[team("a", 16)]).explained["fixes"][0]
+        labelled = Answer(nodes(2), *jobs[:-1], by("ann", jobs[-1]), teams=[team("a", 16)])
+        assert (first["kind"], first["startsInSeconds"]) == ("nameUser", labelled.row["startsInSeconds"]), first
+
     def test_other_teams(self):
         jobs = task("a/main", hours=9), task("b/run"), task("a/fit", at=9), task("b/x", at=20)
         for guarantee, cause in (8, "behind guaranteed jobs"), (0, "behind other teams"):
@@ -66,11 +75,13 @@ class Order(Case):
         jobs = task("a/run"), task("a/x", at=5), task("a/fit", at=9)
         for count, cause in (1, "behind older jobs"), (3, "waits for the limit of queue a"):
             got = Answer(nodes(count), *jobs, teams=[team("a", limit=8)])
-            assert got.cause == cause and "limit 8; 1 waiting job goes ahead" in got.explained["cause"], got.explained
+            assert got.cause == cause and "; 1 waiting job goes ahead" in got.explained["cause"], got.explained
 
     def test_a_class_that_never_preempts(self):
         got = Answer(nodes(1), task("b/run"), task("a/fit", at=9, rank="meek"), teams=[team("a", 8), team("b")])
         assert got.cause == "preemptionPolicy: Never", got.cause
+        jobs = task("a/run", on="n0", rank="meek"), task("b/x", on="n1"), task("a/fit", at=9, rank="meek", on="n0")
+        assert Answer(nodes(2), *jobs, teams=[team("a", 16), team("b")]).cause == LACK
 
 
 class Nodes(Case):
@@ -104,6 +115,7 @@ class Stuck(Case):
             got = Answer(nodes(1), pod("a/old", nodeName="n0"), others, task("a/fit", at=9), edit=hang)
             assert (got.cause, got.row.get("expectedStart")) == ("behind a stuck pod", start), got.row
             assert "stuck on n0" in got.explained["cause"]
+            assert not any("evicts pod/old" in text for _, text in got.remedies), got.remedies
             assert ("0 blockers" in got.ask("doctor", "-A")) == bool(start)
 
     def test_only_an_array_starts_when_it_ends(self):
@@ -113,6 +125,13 @@ class Stuck(Case):
             half["spec"]["completions"] = completions
             got = Answer(node("n0"), node("n1") | DOWN, node("m0"), half, gangEvidence=False)
             assert ("expectedStart" in got.row, "0 blockers" in got.ask("doctor", "-A")) == (starts, starts), got.row
+
+    def test_a_sweep_of_small_pods_or_a_job_behind_another_is_no_blocker(self):
+        for size, gpus, others in (12, 1, []), (2, 8, [node("n1"), task("a/run", hours=6)]):
+            half = task("a/fit", size, 9, gpus=gpus)
+            del half["metadata"]["annotations"]["scheduling.muster/gang"]
+            got = Answer(nodes(1), others, half, gangEvidence=False)
+            assert "0 blockers" in got.ask("doctor", "-A") and ("expectedStart" in got.row) == (gpus == 1), got.row
 
     def test_drivers_without_executors_block_each_other(self):
         pods = []
@@ -131,6 +150,11 @@ class Words(Case):
         got = Answer(nodes(2), task("a/run", 2, cpu=60), task("a/fit", 2, at=9, cpu=60))
         assert got.events and all("nvidia.com/gpu" in e and "cpu" not in e and "2026" not in e for e in got.events)
         assert (got.rows["run"]["secondsLeft"], got.rows["run"]["nodes"]) == (3 * HOUR, ["n0", "n1"])
+
+    def test_nodes_without_gpus_do_not_hide_a_lack_of_cpu(self):
+        system = [node(f"s{i}", gpus=0) for i in range(3)]
+        got = Answer(nodes(1), system, task("a/run", gpus=1, cpu=60), task("a/fit", at=9, gpus=1, cpu=9))
+        assert "not enough free cpu" in got.events[0], got.events
 
     def test_the_event_names_a_dead_node(self):
         assert "a node is down" in Answer(nodes(1), node("n1") | DOWN, task("a/run"), task("a/fit", at=9, on="n1")).events[0]

@@ -115,7 +115,7 @@ on 0 '260 bound' simulate -f group.yaml
 on 0 '1 bound, 0 pending' simulate
 
 { node n1 '{name: a}'; pod p missing; } >in.yaml
-on 3 'default/missing' explain pod/p
+on 3 'the ResourceClaim missing, which pod/p names, does not exist' explain pod/p
 { node n1 '{name: a}'; claim c 'selectors: [{cel: {expression: "device.driver =="}}]'; pod p c; } >in.yaml
 on 3 'CEL compile error' explain pod/p
 

@@ -8,7 +8,7 @@ import re
 from pathlib import Path
 
 from builders import GPU, MUSTER, muster
-from dumps import ask, dump, exact, forecast
+from timeline_dumps import ask, dump, exact, forecast
 from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, service, team
 
 DAY = 24 * HOUR

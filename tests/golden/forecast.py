@@ -47,7 +47,7 @@ class Order(unittest.TestCase):
         assert "add 5 nodes like n0, for it and the jobs ahead of it" in text and "stop job/" not in text, text
         assert dict(c.waits("--nodes", "5:like=n0"))["last"] == 0
         assert dict(c.waits("--nodes", "4:like=n0"))["last"] == 60
-        assert "the jobs ahead of it would get that first" in c.explain("lab/last", "-o", "wide")
+        assert "stop job/" not in c.explain("lab/last", "-o", "wide")
 
     def test_new_job_is_last_in_line(self):
         assert Cluster(*line(), written("lab/new", 6 * HOUR)).waits()[-1] == ("new", 840)

@@ -197,7 +197,7 @@ class Events(unittest.TestCase):
         assert self.row(self.WAITS, self.start(HOUR, age=2 * HOUR)) == (None, 4, "no room", None)
         assert self.row(self.start(-10 * MINUTE)) == ("t", 2, "full", None)
 
-    def test_the_scheduler_gives_only_a_declared_time_and_the_lack_of_room_first(self):
+    def test_the_scheduler_gives_no_time_and_the_lack_of_room_first(self):
         dead = timeline.node("dead")
         dead["spec"] = {"taints": [{"key": "dead", "effect": "NoSchedule"}]}
         for deadline in None, 10 * HOUR:
@@ -205,7 +205,7 @@ class Events(unittest.TestCase):
                       timeline.job("a/new", 2, at=60))
             notes = [line for line in run.at(HOUR // 2, "-o", "effects").splitlines() if "WaitingToStart" in line]
             assert f"in line: not enough free {GPU}, some nodes have a taint" in notes[-1], notes
-            assert "reserved for it" in notes[-1] and ("estimated start" in notes[-1]) == bool(deadline), notes
+            assert "reserved for it" in notes[-1] and "2026" not in notes[-1], notes
 
 
 class Habits(unittest.TestCase):

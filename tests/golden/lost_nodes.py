@@ -1,6 +1,6 @@
 """A gang waits while nodes come back, and evicts younger jobs for a drained node that does not."""
 
-from dumps import dump, forecast
+from timeline_dumps import dump, forecast
 from timeline import HOUR, Case, Run, job, main, members, node, pod, service, team
 
 LOSS = 10 * HOUR

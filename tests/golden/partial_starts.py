@@ -113,11 +113,11 @@ class NoGang(Case):
 
     def test_no_job_waits_for_itself(self):
         o = plain(gpus=2, cpu=60)
-        for completions in (3, 9):
+        for completions, words in (3, "only if they need not run together"), (9, "run in turns"):
             o["spec"]["completions"] = completions
             Run(nodes(2), job_set(o), until=60)
             assert "jobset/j to end" not in ask("explain")
-            assert "only if they need not run together" in ask("explain")
+            assert words in ask("explain")
 
     def test_silence(self):
         declined = plain()

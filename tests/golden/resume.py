@@ -9,11 +9,9 @@ import os
 import random
 import re
 import sys
-from datetime import datetime, timedelta
-from pathlib import Path
 
-from builders import GPU, make, muster
-from dumps import BEGIN, ask, dump, exact, forecast
+from builders import GPU, make
+from timeline_dumps import ask, dump, exact, forecast
 from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, team
 
 SEEDS = range(int(os.environ.get("RESUME_SEEDS", "8")))

@@ -1,7 +1,7 @@
 """A job that cannot run is the first victim, can be released, and stops evicting others."""
 
 from builders import make
-from dumps import dump, forecast
+from timeline_dumps import dump, forecast
 from timeline import GANG, HOUR, Case, Run, job, main, members, node, nodes, pod, service, team
 
 RELEASE = "scheduling.muster/release-broken-after"

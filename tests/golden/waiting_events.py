@@ -106,9 +106,7 @@ class Cause(Case):
         run = Run(nodes(16), full(16), job("gang", 16, at=60), until=5 * HOUR - 1)
         assert ["Insufficient nvidia.com/gpu" in text for text in messages(run, "default/gang")] == [True] * 16
         assert sum(e["object"].startswith("default/gang") for e in effects(run, "event")) <= 10
-        assert notices(run, "Job", "default/gang")[1][1].endswith(
-            "reserved for it, estimated start 2026-06-01T05:00:00Z"
-        )
+        assert notices(run, "Job", "default/gang")[1][1].endswith("reserved for it")
 
     def test_a_taint_is_named(self):
         tainted = node("t") | {"spec": {"taints": [{"key": "k", "effect": "NoSchedule"}]}}

@@ -79,7 +79,8 @@ static void test_explanation_json(struct mst_test *t)
           "\"reasons\":[{\"reason\":\"Insufficient cpu\",\"plugin\":\"NodeResourcesFit\","
           "\"unresolvable\":false,\"nodes\":[\"a\"]}]}],\"cause\":\"not enough cpu\","
           "\"fixes\":[{\"kind\":\"lowerMinCount\","
-          "\"count\":2,\"text\":\"lower minCount from 5 to 2\",\"tried\":true,\"changes\":[]}]}");
+          "\"count\":2,\"text\":\"lower minCount from 5 to 2\",\"actor\":\"user\","
+          "\"tried\":true,\"changes\":[]}]}");
 }
 
 static void test_scores_json_lines(struct mst_test *t)

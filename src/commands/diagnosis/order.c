@@ -10,6 +10,7 @@
 #include "diagnosis/diagnosis_internal.h"
 #include "forecast/remedied.h"
 #include "placement/need.h"
+#include "share/ledger.h"
 
 #define SAME_TIME_NS (MST_REACTION_S * MST_NS_PER_S)
 
@@ -34,7 +35,7 @@ static const struct {
                 "the start of a job comes before more pods for one that runs" },
     [COLLEAGUES] = { "behind colleagues' jobs",
                      "the users of a team take turns, and the one who runs fewer GPUs is next" },
-    [SMALL] = { "behind small jobs", "jobs smaller than a node have a head start" },
+    [SMALL] = { "behind small jobs", "small or short jobs have a head start" },
     [AGE] = { "behind older jobs", "older jobs come first" },
     [GUARANTEES] = { "behind guaranteed jobs", "jobs within their team's guarantee come first" },
     [QUEUE_PRIORITY] = { "behind preferred teams",
@@ -92,6 +93,13 @@ static const mst_verdict *usable_nodes(struct mst_diagnosis *d, const struct mst
     return all.verdict;
 }
 
+/* Returns the time before which a start is notably sooner: by a fifth of the wait. */
+static int64_t sooner_ns(const struct mst_diagnosis *d, const struct mst_start *own)
+{
+    const int64_t wait_ns = own->at_ns - mst_starts_summary(d->starts).now_s * MST_NS_PER_S;
+    return own->at_ns - MST_MAX(wait_ns / 5, SAME_TIME_NS);
+}
+
 /* Each rule weighs what its jobs use until this one starts. */
 static struct mst_named_cause name_order(struct mst_diagnosis *d, const struct mst_start *own,
                                          const struct mst_pod_row *p, bool in_team,
@@ -100,7 +108,8 @@ static struct mst_named_cause name_order(struct mst_diagnosis *d, const struct m
     const mst_start_list all = mst_starts_so_far(d->starts);
     const mst_verdict *usable = usable_nodes(d, p, arena);
     double weights[RULES] = { 0 };
-    uint32_t counts[RULES] = { 0 };
+    uint32_t counts[RULES] = { 0 }, total = 0;
+    bool matters = false;
     for (uint32_t i = 0; i < all.n && all.v[i] != own; i++) {
         const struct mst_start *other = all.v[i];
         const uint32_t row = mst_nodes_row(&d->cluster->nodes, other->node);
@@ -115,19 +124,38 @@ static struct mst_named_cause name_order(struct mst_diagnosis *d, const struct m
         const int64_t used_ns = MST_MIN(other->end_ns, own->at_ns) - other->at_ns;
         weights[r] += (double)used_ns * (double)(own->cards ? other->cards : other->pods);
         counts[r] += other->begins_job;
+        total += other->begins_job;
+        matters |= other->at_ns < sooner_ns(d, own);
     }
     rule best = PRIORITY;
     for (rule r = PRIORITY; r < PASSING; r++)
         best = weights[r] > weights[best] ? r : best;
     if (weights[best] <= 0 && !in_team) /* Backfill delays no job, so it is the last suspect. */
         best = PASSING;
-    if (weights[best] <= 0)
+    if (weights[best] <= 0 || !matters)
         return (struct mst_named_cause){ 0 };
-    const uint32_t count = MST_MAX(counts[best], 1U);
+    const uint32_t count = MST_MAX(total, 1U);
     return (struct mst_named_cause){
-        rules[best].label, mst_arena_printf(arena, "%u waiting job%s ahead, because %s", count,
-                                            count == 1 ? " goes" : "s go", rules[best].why)
+        rules[best].label, mst_arena_printf(arena, "%u waiting job%s ahead, %sbecause %s", count,
+                                            count == 1 ? " goes" : "s go",
+                                            counts[best] < total ? "mainly " : "", rules[best].why)
     };
+}
+
+static bool fits_without_borrowers(struct mst_diagnosis *d, struct mst_ref job,
+                                   const struct mst_share_verdict *v, struct mst_arena *arena)
+{
+    struct mst_engine *engine = d->options.run->engine;
+    const struct mst_ledger *l = mst_ledger_of(engine);
+    bool *gone = MST_NEW_N(arena, bool, d->cluster->pods.n);
+    for (uint32_t pod = 0; pod < d->cluster->pods.n; pod++) {
+        const uint32_t leaf = mst_ledger_charge(l, pod).leaf;
+        if (leaf == MST_TEAM_NONE || !mst_pod_is_placed(&d->cluster->pods.v[pod]))
+            continue;
+        MST_EACH_ITEM (borrower, v->borrowers)
+            gone[pod] |= mst_str_eq(borrower->queue, SYM_STR(d, l->tree->teams.v[leaf].name));
+    }
+    return mst_fits_without(engine, gone, &job, 1);
 }
 
 static struct mst_named_cause name_policy(struct mst_diagnosis *d, struct mst_ref job,
@@ -136,7 +164,8 @@ static struct mst_named_cause name_policy(struct mst_diagnosis *d, struct mst_re
     const struct mst_run *run = d->options.run;
     const struct mst_share_verdict v = mst_share_verdict(run->engine, job, arena);
     if (!v.entitled || !v.borrowers.n ||
-        mst_config_queues(run->options.config).reclaim == MST_RECLAIM_NEVER)
+        mst_config_queues(run->options.config).reclaim == MST_RECLAIM_NEVER ||
+        !fits_without_borrowers(d, job, &v, arena))
         return (struct mst_named_cause){ 0 };
     return (struct mst_named_cause){ "preemptionPolicy: Never",
                                      MST_STR("its team's guarantee covers it, but with "
@@ -169,7 +198,7 @@ static bool healing_helps(void *ctx)
     if (!d->healed.starts)
         d->healed.starts = mst_healed_starts(&options, &d->healed.arena);
     const struct mst_start *then = mst_start_of(d->healed.starts, own->kind, own->ns, own->name);
-    return !then || then->at_ns < own->at_ns - SAME_TIME_NS;
+    return !then || then->at_ns < sooner_ns(d, own);
 }
 
 void mst_note_order_at_limit(struct mst_diagnosis *d, const struct mst_start *start,
@@ -187,7 +216,7 @@ void mst_note_order_at_limit(struct mst_diagnosis *d, const struct mst_start *st
     if (!order.label)
         return;
     e->cause = mst_arena_printf(arena, "%.*s; %s", MST_ARG(e->cause), order.text.p);
-    if (e->would_fit < e->queued) /* A higher limit is not enough. */
+    if (stop == MST_STOP_RESERVED || e->would_fit < e->queued) /* The limit is not all. */
         e->short_cause = mst_str_of(order.label);
 }
 
@@ -204,13 +233,12 @@ struct mst_wait_outlook mst_outlook_for(struct mst_diagnosis *d, const struct ms
         .known = true, .starts = start->at_ns != MST_NEVER, .healing_helps = healing_helps, .ctx = d
     };
     d->healed.subject = start;
-    const int64_t *leaves_ns = leaving_times(d);
+    const int64_t *leaves_ns = leaving_times(d), before_ns = sooner_ns(d, start);
     const struct mst_endings *endings = mst_run_endings(d->options.run);
     const uint32_t own = mst_ending_of(endings, c, (uint32_t)(p - c->pods.v)).job;
     out.leaving.v = mst_arena_alloc(arena, c->pods.n * sizeof(uint32_t));
     for (uint32_t pod = 0; pod < c->pods.n; pod++)
-        if (leaves_ns[pod] < start->at_ns - SAME_TIME_NS &&
-            mst_ending_of(endings, c, pod).job != own)
+        if (leaves_ns[pod] < before_ns && mst_ending_of(endings, c, pod).job != own)
             out.leaving.v[out.leaving.n++] = pod;
     if (out.starts || cut_off)
         out.order = name_order(d, start, p, false, arena);

@@ -39,11 +39,13 @@ struct mst_proposing mst_proposing_for(struct mst_diagnosis *d, const struct mst
 }
 
 /* Returns how soon the job must start for a remedy to count, or MST_NEVER for any time. */
-static int64_t horizon_of(const struct mst_diagnosis *d, const struct mst_start *start)
+static int64_t horizon_of(const struct mst_diagnosis *d, const struct mst_start *start,
+                          mst_fix_kind kind)
 {
     const struct mst_starts_summary summary = mst_starts_summary(d->starts);
     const int64_t known_s = start->at_ns == MST_NEVER ? summary.stopped_s : start->shown_s;
-    return known_s ? (known_s - summary.now_s) / 2 * MST_NS_PER_S : MST_NEVER;
+    const int64_t percent = kind == MST_FIX_USER ? 80 : 50; /* A label costs nothing. */
+    return known_s ? (known_s - summary.now_s) * percent / 100 * MST_NS_PER_S : MST_NEVER;
 }
 
 static bool try_proposal(struct mst_diagnosis *d, const struct mst_start *start,
@@ -51,7 +53,7 @@ static bool try_proposal(struct mst_diagnosis *d, const struct mst_start *start,
 {
     int64_t work = TRIALS_WORK - d->trials_work;
     const struct mst_starts_options options = { .like = &d->options.run->options,
-                                                .until_ns = horizon_of(d, start),
+                                                .until_ns = horizon_of(d, start, fix->kind),
                                                 .work = &work };
     const int64_t wait_s = mst_remedied_wait(d->options.run, start, fix, &options);
     d->trials_work = TRIALS_WORK - work;
@@ -91,17 +93,28 @@ static bool is_repeat(mst_fixes kept, const struct mst_fix *fix)
 /* The order among the remedies of one actor. */
 typedef enum { DECLARATION, FORECAST, OTHER, PURCHASE, STEPS } step;
 
-/* The correction of a mistake has rank 0. */
-static uint32_t rank_of(const struct mst_explanation *e, const struct mst_fix *fix)
+/* Returns whether the job would start in the end without any remedy. */
+static bool only_waits(const struct mst_start *start, mst_fixes fixes)
+{
+    MST_EACH_ITEM (fix, fixes)
+        if (fix->kind == MST_FIX_WAIT_JOBS && fix->changes.n == 1)
+            return true;
+    return start->at_ns != MST_NEVER;
+}
+
+/* The correction of a mistake has rank 0. A job that cannot start needs the mildest cure first. */
+static uint32_t rank_of(const struct mst_explanation *e, const struct mst_fix *fix, bool waits)
 {
     if (fix->kind < MST_FIX_WAIT && mst_str_eq(fix->text, e->fixes.v->text))
         return 0;
     step at = OTHER;
     if (fix->wait_s.set)
-        at = FORECAST;
+        at = fix->kind == MST_FIX_USER ? DECLARATION : FORECAST;
     else if (fix->kind == MST_FIX_RUNTIME && works_alone(fix))
         at = DECLARATION;
-    else if (fix->kind >= MST_FIX_NODES && fix->kind <= MST_FIX_LARGER_NODES)
+    if (!waits)
+        return 1 + at;
+    if (fix->kind >= MST_FIX_NODES && fix->kind <= MST_FIX_LARGER_NODES)
         at = PURCHASE;
     return 1 + mst_fix_actor(fix) * STEPS + at;
 }
@@ -133,9 +146,10 @@ void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
         if (!is_repeat(all, fix))
             all.v[all.n++] = *fix;
     mst_fixes sorted = { MST_NEW_N(arena, struct mst_fix, MST_FIXES_MAX), 0 };
+    const bool waits = only_waits(start, e->fixes);
     for (uint32_t r = 0; r <= MST_ACTORS * STEPS; r++)
         MST_EACH_ITEM (fix, all)
-            if (rank_of(e, fix) == r && sorted.n < MST_FIXES_MAX)
+            if (rank_of(e, fix, waits) == r && sorted.n < MST_FIXES_MAX)
                 sorted.v[sorted.n++] = *fix;
     e->fixes = sorted;
 }

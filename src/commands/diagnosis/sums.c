@@ -151,6 +151,8 @@ static void note_ending(struct mst_diagnosis *d, struct mst_holder *h, const str
                  : ending == MST_STAYS_UNSTARTED ? "cannot start"
                                                  : "is only partly bound";
     }
+    if (ending == MST_STAYS_TERMINATING)
+        h->why = PHRASE(d, "is stuck terminating on %s", SYM_STR(d, pod->u.pod.spec.node_name).p);
     if (ending == MST_STAYS_UNSTARTED && stall.level > MST_STALL_WORKING)
         h->why = PHRASE(d, "cannot start (%.*s)", MST_ARG(stall.text));
     h->bound = h->has_pods = true;

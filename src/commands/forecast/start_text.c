@@ -132,7 +132,7 @@ struct mst_str mst_no_start_text(struct mst_starts *starts, const struct mst_sta
         return mst_arena_printf(arena, "it cannot start while %.*s", MST_ARG(cause));
     case MST_NO_START_OWN_PODS:
         return MST_STR(
-            "only the end of its own pods would make room, and they may be waiting for it");
+            "its own pods would be the first to make room, but they may be waiting for it");
     case MST_NO_START_HELD: break;
     }
     return mst_arena_printf(arena, "it still waits after the other jobs have ended%s", detail);

@@ -115,17 +115,32 @@ static void check_fitting(struct doctor *d, struct subject *s, const struct mst_
         warning(d, s, "waiting", e->cause, MST_STR("if that lasts, check that the scheduler runs"));
 }
 
-/* Returns whether the job only waits its turn, in a line that the forecast has not got through. */
-static bool is_beyond_forecast(struct doctor *d, const struct subject *s,
-                               const struct mst_explanation *e)
+static bool can_wait(const struct mst_explanation *e)
 {
-    if (!mst_diagnosis_start(&d->diagnosis, s->ref) ||
-        !mst_starts_summary(mst_diagnosis_starts(&d->diagnosis)).stopped_s)
-        return false;
     MST_EACH_ITEM (fix, e->fixes)
         if (fix->kind == MST_FIX_WAIT_JOBS && fix->changes.n == 1)
             return true;
     return false;
+}
+
+/* Returns whether the job only waits its turn, in a line that the forecast has not got through. */
+static bool is_beyond_forecast(struct doctor *d, const struct subject *s,
+                               const struct mst_explanation *e)
+{
+    return mst_diagnosis_start(&d->diagnosis, s->ref) &&
+           mst_starts_summary(mst_diagnosis_starts(&d->diagnosis)).stopped_s && can_wait(e);
+}
+
+/* Returns whether the wait will end, although the forecast has no time for it. */
+static bool passes(struct doctor *d, const struct subject *s, const struct mst_explanation *e)
+{
+    const struct mst_start *start = mst_diagnosis_start(&d->diagnosis, s->ref);
+    if (start && start->follows_itself && can_wait(e))
+        return true;
+    if (!e->fixes.n || e->fixes.v[0].changes.n != 1)
+        return false;
+    const mst_fix_kind kind = e->fixes.v[0].kind;
+    return kind == MST_FIX_WAIT || kind == MST_FIX_WAIT_RESTART || kind == MST_FIX_GATES;
 }
 
 static void check_deadline(struct doctor *d, struct subject *s)
@@ -169,9 +184,7 @@ static bool check_placement(struct doctor *d, struct subject *s)
     else if (is_beyond_forecast(d, s, &e))
         warning(d, s, "waiting",
                 TEXT(d, "%.*s; the forecast stops before its start", MST_ARG(e.cause)), remedy);
-    else if (e.fixes.n && e.fixes.v[0].changes.n == 1 &&
-             (e.fixes.v[0].kind == MST_FIX_WAIT || e.fixes.v[0].kind == MST_FIX_WAIT_RESTART ||
-              e.fixes.v[0].kind == MST_FIX_GATES))
+    else if (passes(d, s, &e))
         warning(d, s, "waiting", e.cause, remedy);
     else
         blocker(d, s, "unschedulable", e.cause, remedy);

@@ -48,7 +48,7 @@ struct mst_named_cause {
 /* What a driver's forecast knows about the subject's wait. */
 struct mst_wait_outlook {
     bool known, starts;
-    /* Pods that end before the start, or that only a trial has placed. */
+    /* Pods that end well before the start, or that only a trial has placed. */
     MST_LIST(uint32_t) leaving;
     struct mst_named_cause order;  /* the rule by which other jobs start first */
     struct mst_named_cause policy; /* why the subject does not reclaim its guarantee */

@@ -349,7 +349,7 @@ static void decisive_causes(struct mst_advisor *a, const struct mst_shortfall *s
         return;
     const struct mst_wait_outlook *o = &a->catalog->outlook;
     if (d->order) {
-        prefer_next(a, open && !d->reservation && !d->selector);
+        prefer_next(a, open && !d->reservation && !d->selector && !d->faults && !d->hung.n);
         mst_advisor_cause(a, o->order.label, o->order.text);
     }
     if (o->policy.label && o->starts && open) {

@@ -1,7 +1,7 @@
 /*
  * decisive.c - which of several true causes decides the wait of a job that lacks room.
  *
- * A cause decides if the job would fit before its forecast start without it.
+ * A cause decides if the job would fit well before its forecast start without it.
  */
 #include "remedy/remedy_internal.h"
 
@@ -24,7 +24,7 @@ static struct mst_draft without_nominees(struct mst_advisor *a, const struct mst
     return mst_draft_with(base, (struct mst_edit){ MST_FIX_WAIT_RESTART, .pods = held });
 }
 
-/* Returns the cluster just before the job's start, had no waiting job got anything. */
+/* Returns the cluster well before the job's start, had no waiting job got anything. */
 static struct mst_draft before_start(struct mst_advisor *a, const struct mst_draft *base)
 {
     const struct mst_wait_outlook *o = &a->catalog->outlook;
@@ -40,11 +40,14 @@ static bool repairs_help(struct mst_advisor *a, const struct mst_draft *base,
     if (!repairs->n || a->catalog->ahead.n > MST_AHEAD_MAX)
         return false;
     const struct mst_draft broken = before_start(a, base);
-    struct mst_draft repaired = broken;
-    for (uint32_t i = 0; i < repairs->n; i++)
-        mst_draft_add(&repaired, repairs->v[i]);
+    struct mst_draft now = *base, later = broken;
+    for (uint32_t i = 0; i < repairs->n; i++) {
+        mst_draft_add(&now, repairs->v[i]);
+        mst_draft_add(&later, repairs->v[i]);
+    }
     a->behind = true;
-    const bool help = mst_draft_fits(a, &repaired) && !mst_draft_fits(a, &broken);
+    const bool help =
+        mst_draft_fits(a, &now) || (mst_draft_fits(a, &later) && !mst_draft_fits(a, &broken));
     a->behind = false;
     return help;
 }

@@ -103,6 +103,9 @@ static void offer_priority(struct mst_advisor *a, const struct mst_draft *base,
     e.pods = !highest.spared && outranks_all(a->cluster, e.amount)
                  ? victims
                  : choose(a, base, e.amount, false).victims;
+    MST_EACH_ITEM (pod, e.pods)
+        if (mst_advisor_ending(a, *pod).ending == MST_STAYS_TERMINATING)
+            return; /* The job would wait for that victim for ever. */
     if (e.pods.n && !mst_splits_fixed_job(a, e.pods))
         (void)mst_advisor_try(a, base, e);
 }

@@ -186,5 +186,6 @@ void mst_remedy_propose(struct mst_advisor *a)
     if (ledger)
         propose_for_team(a, ledger);
     propose_uncordon(a);
-    propose_half(a);
+    if (a->catalog->outlook.starts)
+        propose_half(a);
 }

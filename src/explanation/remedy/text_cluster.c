@@ -461,7 +461,7 @@ void mst_write_priority(struct mst_writing *w, struct mst_change *c)
         mst_shell_word(&w->command, c->new_value);
         mst_command_end(w, MST_PHRASE(w->a, " --value=%lld", (long long)c->amount));
     }
-    if (w->a->cluster->pods.v[w->a->pending.v[0]].never_preempts)
+    if (!c->value.n && w->a->cluster->pods.v[w->a->pending.v[0]].never_preempts)
         mst_buf_text(&w->text, " without preemptionPolicy: Never");
     mst_buf_text(&w->text, ", which evicts ");
     write_holders(w, c, all);

@@ -88,16 +88,18 @@ static void shorten(struct mst_explanation *e, struct mst_arena *arena)
     enum { REMEDIES_MAX = 3 };
     struct mst_situation *s = &e->situation;
     const mst_fixes all = e->fixes;
+    bool has_others = false;
     e->fixes = (mst_fixes){ MST_NEW_N(arena, struct mst_fix, REMEDIES_MAX), 0 };
     for (uint32_t i = 0; i < all.n && e->fixes.n < REMEDIES_MAX; i++) {
         const bool waits = all.v[i].kind == MST_FIX_WAIT_JOBS && all.v[i].changes.n == 1;
         const bool crowds = e->fixes.n == REMEDIES_MAX - 1 &&
                             mst_fix_actor(&all.v[i]) == MST_ACTOR_USER &&
                             mst_fix_actor(&all.v[all.n - 1]) != MST_ACTOR_USER;
-        if (s->start.time.n && (waits || crowds))
+        if ((s->start.time.n && waits) || (crowds && !has_others))
             continue;
         struct mst_fix *fix = &e->fixes.v[e->fixes.n++];
         *fix = all.v[i];
+        has_others |= mst_fix_actor(fix) != MST_ACTOR_USER;
         fix->commands.n = fix->intrusive ? 0 : fix->commands.n;
     }
     if (s->layer == MST_LAYER_PLACEMENT && mst_str_contains(s->reporter, "muster"))
