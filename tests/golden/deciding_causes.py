@@ -157,7 +157,8 @@ class Words(Case):
         assert "not enough free cpu" in got.events[0], got.events
 
     def test_the_event_names_a_dead_node(self):
-        assert "a node is down" in Answer(nodes(1), node("n1") | DOWN, task("a/run"), task("a/fit", at=9, on="n1")).events[0]
+        got = Answer(nodes(1), node("n1") | DOWN, task("a/run"), task("a/fit", at=9, on="n1"))
+        assert "a node is down" in got.events[0], got.events
 
     def test_a_suspended_job(self):
         held = task("a/fit")
