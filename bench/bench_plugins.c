@@ -96,7 +96,7 @@ static struct scan *scan_new(const struct mst_plugin *only)
     mst_cluster_init(&s->cluster, s->syms);
     mst_gates_default(&s->gates, false);
     s->view = (struct mst_view){ &s->cluster, &s->cluster.nodes,       s->syms,
-                                 &s->gates,   mst_behaviour_of(false), 0 };
+                                 &s->gates,   mst_behaviour_of(false), .profile = 0 };
     for (uint32_t i = 0; i < NODES; i++)
         add_node(s, &rng, i);
     add_pod(s);
