@@ -414,6 +414,7 @@ static void test_campaign_failures(struct mst_test *t)
         700676, /* A gang stayed Broken while its minimum was one, and was then released. */
         701746, /* A gang that a new leader tried first planned over a higher priority. */
         702157, /* The model overlooked an eviction while the last member awaited its volume. */
+        900971, /* The model overlooked a loss in the instant in which the minimum was raised. */
     };
     static const uint64_t with_holds[] = {
         800872, /* The model forgot that an only child has its parent's guarantee. */

@@ -35,7 +35,7 @@ static void bind(struct sim *s, const struct sim_request *b)
 {
     struct sim_pod *p = &s->world.pods[b->pod];
     if (p->group != SIM_NONE)
-        s->world.groups[p->group].bound_ns = s->now;
+        s->world.groups[p->group].changed_ns = s->now;
     p->node = b->node;
     p->nominated = SIM_NONE;
     p->started_s = s->now / SIM_SECOND;

@@ -36,8 +36,8 @@ void sim_note_edit(struct sim *s, int group)
     struct sim_group *g = &s->world.groups[group];
     const bool whole = sim_suffice(g, sim_members_of(s, group).live) && !g->health.set;
     g->edits++;
-    /* The scheduler needs a moment to see that a gang has made up for a loss. */
-    const bool seen = s->now >= g->bound_ns + 2 * SIM_SECOND;
+    /* The scheduler needs a moment to see that a gang has made up for a loss, or can bear it. */
+    const bool seen = s->now >= g->changed_ns + 2 * SIM_SECOND;
     g->grown_with = whole && seen ? live_set(s, group) : 0;
 }
 
@@ -53,7 +53,7 @@ static void effect(struct sim *s, const struct mst_effect *e)
     if (e->kind == MST_EFFECT_BIND && w->pods[sim_index(e->name)].group != SIM_NONE) {
         struct sim_group *own = &s->world.groups[w->pods[sim_index(e->name)].group];
         own->grown_with = 0;
-        own->bound_ns = s->now;
+        own->changed_ns = s->now;
     }
     if (e->kind == MST_EFFECT_EVENT && mst_str_contains(e->note, INTACT))
         s->counts[SIM_COUNT_GROWN]++;

@@ -88,6 +88,8 @@ int64_t sim_hold_deadline(struct sim *s, const struct sim_hold *h)
 
 void sim_note_loss(struct sim *s, int pod)
 {
+    if (s->world.pods[pod].group != SIM_NONE && s->world.pods[pod].node != SIM_NONE)
+        s->world.groups[s->world.pods[pod].group].changed_ns = s->now;
     const struct sim_pod *p = &s->world.pods[pod];
     if (s->o.upstream || !p->live || p->node == SIM_NONE)
         return;

@@ -157,7 +157,7 @@ struct sim_group {
     bool roles;    /* needs one member of role 0, and the rest of role 1 */
     bool was_true; /* this life's condition was True */
     bool had_success;
-    int64_t bound_ns;    /* the last binding of a member */
+    int64_t changed_ns;  /* the last binding or loss of a member */
     int edits;           /* of this life's minimum */
     uint64_t grown_with; /* a hash of its live members when its minimum last changed */
     bool names_queue;    /* its object has the label, and its pods have another or none */
