@@ -26,7 +26,8 @@ struct mst_proposing mst_proposing_for(struct mst_diagnosis *d, const struct mst
     const struct mst_share_verdict v =
         mst_share_verdict(d->options.run->engine, mst_start_entity(start, d->cluster), &arena);
     const mst_start_list all = mst_starts_so_far(d->starts);
-    struct mst_proposing proposing = { .wanted = true };
+    struct mst_proposing proposing = { .wanted = true,
+                                       .thorough = !d->options.run->limits_remedies };
     if (v.stop != MST_STOP_RESERVED)
         return proposing;
     MST_EACH_ITEM (item, all) {

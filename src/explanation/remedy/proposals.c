@@ -133,8 +133,8 @@ static void propose_for_team(struct mst_advisor *a, const struct mst_ledger *l)
             propose_stop(a, (struct excess){ l, job.leaf, r, job.next[r] }, true);
     }
     const struct mst_pod_row *p = &a->cluster->pods.v[a->pending.v[0]];
-    if (p->user == p->ns && !l->args.ignores_users && !p->user_limited &&
-        !a->templates.v->entry.generated)
+    if (a->catalog->proposing.thorough && p->user == p->ns && !l->args.ignores_users &&
+        !p->user_limited && !a->templates.v->entry.generated)
         propose(a, (struct mst_edit){ MST_FIX_USER,
                                       .key = mst_sym_of(a->syms, mst_user_label(&l->args)) });
 }
@@ -186,6 +186,6 @@ void mst_remedy_propose(struct mst_advisor *a)
     if (ledger)
         propose_for_team(a, ledger);
     propose_uncordon(a);
-    if (a->catalog->outlook.starts)
+    if (a->catalog->outlook.starts && a->catalog->proposing.thorough)
         propose_half(a);
 }

@@ -31,7 +31,7 @@ struct fit_instance {
 
 struct fit_scoring {
     const struct mst_fit_args *args;
-    const struct mst_packed_class *guest; /* a batch pod without accelerators, or NULL */
+    bool guest; /* The class is of batch pods that use none of the cluster's accelerators. */
     struct mst_resource_inputs inputs;
 };
 
@@ -274,7 +274,7 @@ static void pre_score(const struct mst_view *view, const void *instance_,
     if (view->packer && klass->batch) {
         const struct mst_packed_class *packed = mst_packer_compile(view->packer, klass, arena);
         scoring->args = &instance->batch_args;
-        scoring->guest = packed && !mst_packed_class_takes(packed) ? packed : NULL;
+        scoring->guest = packed && !mst_packed_class_takes(packed);
     }
     mst_resource_inputs_make(view->nodes, instance->args.resources.v, instance->args.resources.n,
                              klass->score_amounts.v, klass->score_amounts.n, arena, inputs);
@@ -288,19 +288,26 @@ static void pre_score(const struct mst_view *view, const void *instance_,
     };
 }
 
+/* Pods that filled a node's CPUs would strand its accelerators. */
+MST_VECTOR
+static void spread_beside_accelerators(const int64_t *offers, int64_t *restrict raw, uint32_t n)
+{
+    for (uint32_t i = 0; i < n; i++)
+        raw[i] = offers[i] > 0 ? 100 - raw[i] : raw[i];
+}
+
 static void score(const struct mst_view *view, const void *instance, void *state, uint32_t begin,
                   uint32_t end, int64_t *raw)
 {
     const struct fit_scoring *scoring = state;
-    const struct fit_instance *fit = instance;
+    (void)instance;
     mst_resource_inputs_refresh(view, &scoring->inputs, begin, end);
     mst_fit_score(view->nodes, scoring->args, &scoring->inputs, begin, end, raw);
-    /* Pods that filled a node's CPUs would strand its accelerators, so they are spread there. */
-    for (uint32_t row = begin; scoring->guest && row < end; row++) {
-        const uint32_t from = row;
-        while (row < end && mst_packer_is_guest(scoring->guest, row))
-            row++;
-        mst_fit_score(view->nodes, &fit->args, &scoring->inputs, from, row, raw);
+    for (uint32_t at = begin; scoring->guest && at < end; at += MST_BLOCK_ROWS) {
+        const uint32_t n = MST_MIN(end - at, (uint32_t)MST_BLOCK_ROWS);
+        int64_t offers[MST_BLOCK_ROWS];
+        mst_packer_offers(view->packer, at, n, offers);
+        spread_beside_accelerators(offers, raw + at, n);
     }
 }
 

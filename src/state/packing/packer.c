@@ -247,13 +247,18 @@ bool mst_packed_class_takes(const struct mst_packed_class *k)
     return k->appetite.takes.n || k->claims;
 }
 
-bool mst_packer_is_guest(const struct mst_packed_class *k, uint32_t row)
+void mst_packer_offers(const struct mst_packer *p, uint32_t begin, uint32_t n, int64_t *out)
 {
-    const struct mst_packer *p = k->packer;
-    for (uint32_t i = 0; i < p->accelerators.n && !mst_packed_class_takes(k); i++)
-        if (mst_accelerator_cards(p->cluster, &p->accelerators.v[i], row).total)
-            return true;
-    return false;
+    const struct mst_accelerator *a = p->accelerators.v, *end = a + p->accelerators.n;
+    if (a < end && a->column != MST_RES_NONE)
+        memcpy(out, p->cluster->nodes.allocatable[a++->column] + begin, n * sizeof(*out));
+    else
+        memset(out, 0, n * sizeof(*out));
+    for (; a < end; a++)
+        for (uint32_t i = 0; i < n; i++)
+            out[i] |= a->column == MST_RES_NONE
+                          ? mst_accelerator_cards(p->cluster, a, begin + i).total
+                          : p->cluster->nodes.allocatable[a->column][begin + i];
 }
 
 /* Returns whether the row costs what the one before it does, as neighbours in a pool often do. */

@@ -34,8 +34,8 @@ void mst_packer_costs(struct mst_packed_class *klass, uint32_t begin, uint32_t e
 /* Returns how many pods a new one would share its card with there (packing/time_slices.h). */
 int64_t mst_packer_sharers(const struct mst_packed_class *klass, uint32_t row);
 
-/* Returns whether the node has accelerators, of which the class would use none. */
-bool mst_packer_is_guest(const struct mst_packed_class *klass, uint32_t row);
+/* Writes for n rows from `begin` a number that is positive if the node has accelerators. */
+void mst_packer_offers(const struct mst_packer *packer, uint32_t begin, uint32_t n, int64_t *out);
 
 /* Whether the class requests extended resources that count, or has claims. */
 bool mst_packed_class_takes(const struct mst_packed_class *klass);
