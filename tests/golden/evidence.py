@@ -331,8 +331,7 @@ class Evidence(unittest.TestCase):
         old, new = bound([]), pod("q")
         for made, ports in ((old, (70, 71)), (new, (7, 70, 71))):
             made["spec"]["containers"][0]["ports"] = [{"containerPort": n, "hostPort": n} for n in ports]
-        self.says([node(), old, new], "instead of 70, 71 edit", "without the host port 70, 71 edit",
-                  words=("explain", "-o", "wide"))
+        self.says([node(), old, new], "instead of 70, 71 edit", "without the host port 70, 71 edit")
 
     def test_without_permissions(self):
         with cluster([node(), bound(waits("ErrImagePull"))], "/narrow") as live:

@@ -88,6 +88,7 @@ static void shorten(struct mst_explanation *e, struct mst_arena *arena)
     enum { REMEDIES_MAX = 3 };
     struct mst_situation *s = &e->situation;
     const mst_fixes all = e->fixes;
+    const bool corrects = all.n && all.v->kind < MST_FIX_WAIT; /* A mistake needs no one else. */
     bool has_others = false;
     e->fixes = (mst_fixes){ MST_NEW_N(arena, struct mst_fix, REMEDIES_MAX), 0 };
     for (uint32_t i = 0; i < all.n && e->fixes.n < REMEDIES_MAX; i++) {
@@ -95,7 +96,7 @@ static void shorten(struct mst_explanation *e, struct mst_arena *arena)
         const bool crowds = e->fixes.n == REMEDIES_MAX - 1 &&
                             mst_fix_actor(&all.v[i]) == MST_ACTOR_USER &&
                             mst_fix_actor(&all.v[all.n - 1]) != MST_ACTOR_USER;
-        if ((s->start.time.n && waits) || (crowds && !has_others))
+        if ((s->start.time.n && waits) || (crowds && !has_others && !corrects))
             continue;
         struct mst_fix *fix = &e->fixes.v[e->fixes.n++];
         *fix = all.v[i];
