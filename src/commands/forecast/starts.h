@@ -21,7 +21,7 @@ struct mst_leaver {
     struct mst_str ns, job, pod, node;
     mst_leaving how;
     int64_t at_ns;
-    uint32_t needed_by; /* It ran to its end, but the job with this number may need all its pods. */
+    uint32_t needed_by; /* the number of an ended pod's job, if that may need all its pods */
 };
 
 /* A standalone pod or a root group that has pods without a node. */

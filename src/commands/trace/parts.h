@@ -48,7 +48,7 @@ struct mst_part {
     const char *remark; /* counted for the job, unless NULL */
     struct mst_sightings seen;
     bool created_is_first_seen, ended_unseen, never_preempts, other_devices;
-    bool has_launcher; /* Its times include pods without GPUs, which may have run for longer. */
+    bool has_launcher; /* The times include pods without GPUs, which may have run for longer. */
     bool is_array;     /* a Job with more completions than pods at once, and no gang */
 };
 
@@ -100,7 +100,7 @@ enum { MST_TERMINATION_MAX_S = 120 }; /* A replacement may overlap a terminating
 bool mst_parts_are_tasks(const struct mst_parts *all, const struct mst_workload_part *first,
                          const struct mst_workload_part *end);
 
-/* One pod of such a workload. */
+/* A pod of a workload of independent tasks. */
 struct mst_task_pod {
     const struct mst_part *part;
     const struct mst_task_pod *retry; /* the pod that replaced this one; may be NULL */

@@ -37,7 +37,7 @@ typedef MST_LIST(struct mst_ref) mst_jobs_ahead;
 /* A driver that can forecast asks with this for changes that might bring the start closer. */
 struct mst_proposing {
     bool wanted;
-    bool thorough;    /* It also wants those that seldom help, which a list cannot afford. */
+    bool thorough;    /* Changes that seldom help are wanted too; a list cannot afford them. */
     int64_t window_s; /* until the job for which a queue keeps room starts; 0: unknown */
 };
 

@@ -16,7 +16,7 @@ typedef enum {
     MST_ENDS_UNKNOWN,
     MST_STAYS_SERVICE,
     MST_STAYS_PARTIAL,     /* No wait completes its gang. */
-    MST_STAYS_UNSTARTED,   /* It cannot start, or a pod that its gang needs cannot. */
+    MST_STAYS_UNSTARTED,   /* The pod cannot start, or one that its gang needs cannot. */
     MST_STAYS_TERMINATING, /* see mst_termination_is_stuck */
 } mst_ending;
 
@@ -31,7 +31,7 @@ struct mst_pod_ending {
     uint32_t round;     /* Its gang is completed after the pods of lower rounds have ended. */
     uint32_t unstarted; /* This is the row of the pod that cannot start. */
     uint32_t job;       /* The pods of one job share this number; 0 means that it is unknown. */
-    bool in_turns; /* Its job is an array, or has declared that its pods need not run together. */
+    bool in_turns; /* The job is an array, or has declared that its pods need not run together. */
     bool launched; /* A launcher waits for all pods of its job. */
 };
 struct mst_endings {

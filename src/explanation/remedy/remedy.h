@@ -106,7 +106,7 @@ struct mst_fix {
     bool tried; /* false: the trial lacked something, such as extenders or missing child groups */
     bool overtaken;            /* The jobs ahead would take the capacity that it adds. */
     bool intrusive;            /* The commands stop or move another team's pods. */
-    bool of_others;            /* They stop or move another user's pods. */
+    bool of_others;            /* The changes stop or move another user's pods. */
     struct mst_opt_int wait_s; /* until the start after this remedy, if a forecast has tried it */
     MST_LIST(struct mst_change) changes;
     MST_LIST(struct mst_field) fields;

@@ -141,7 +141,7 @@ struct mst_adapters {
     struct mst_map undeclared; /* It has the records of undeclared.h. */
     bool requires_admission;   /* see admission.h */
     struct mst_map efa_zones;  /* The zone of each node with EFA, by the symbol of its name. */
-    uint32_t efa_unzoned;      /* This many of them have none. */
+    uint32_t efa_unzoned;      /* the number of nodes with EFA that have no zone */
     bool slices_unnamed;       /* A TPU node had no node pool, so the cluster is not GKE. */
     bool leading;              /* reports are being taken */
     struct mst_buf key;

@@ -16,15 +16,15 @@
 
 struct buyer {
     uint64_t wait;    /* This is the result of wait_of when it first failed. */
-    int64_t until_ns; /* It is 0 while the buyer is deferred. */
+    int64_t until_ns; /* 0 while the buyer is deferred */
 };
 
 struct mst_purchases {
-    MST_VEC(struct buyer) buyers; /* They are indexed by slot. */
-    /* These may have slots that no longer belong there. */
+    MST_VEC(struct buyer) buyers; /* by slot */
+    /* The logs may have slots that no longer belong there. */
     struct mst_group_log asking_gangs, asking_pods, deferred;
     struct mst_map kinds; /* The number of asking_pods of each kind. */
-    struct mst_str text;  /* It says why the attempt at hand is deferred. */
+    struct mst_str text;  /* why the attempt at hand is deferred */
     int64_t review_ns;
 };
 
@@ -144,7 +144,7 @@ static struct mst_stop stop_of(const struct mst_engine *engine, uint32_t slot)
 {
     const struct mst_share *s = engine->share;
     const struct mst_share_job *job = &s->jobs.v[job_slot(s, slot)];
-    if (is_gang(slot) && job->running) /* Its running members would idle while it is deferred. */
+    if (is_gang(slot) && job->running) /* The running members would idle while it is deferred. */
         return (struct mst_stop){ 0 };
     for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
         struct mst_stop at = mst_user_bound(s, job, r);

@@ -42,7 +42,7 @@ struct mst_levels {
     mst_sym keys[MST_LEVELS_MAX];
     struct mst_level v[MST_LEVELS_MAX];
     MST_LIST(uint32_t) rows;        /* These nodes have accelerators. */
-    MST_LIST(uint32_t) sliced_rows; /* These have time slices of them. */
+    MST_LIST(uint32_t) sliced_rows; /* the nodes that offer time slices */
     bool has_node_level;            /* Gangs of small pods get MST_LEVEL_NODE before `keys`. */
     struct mst_rack_use *use;       /* See rack_use.h. */
 };
