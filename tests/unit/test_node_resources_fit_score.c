@@ -193,8 +193,10 @@ static void test_fit_score_of_percents_agrees_with_naive_twin(struct mst_test *t
     struct mst_rng rng;
     mst_rng_init(&rng, 12);
     int64_t raw[ROWS];
-    const struct mst_fit_args args = { .strategy = MST_LEAST_ALLOCATED };
-    for (uint32_t round = 0; round < 60 * MST_COUNT(bits); round++) {
+    for (uint32_t round = 0; round < 120 * MST_COUNT(bits); round++) {
+        const struct mst_fit_args args = {
+            .strategy = mst_rng_below(&rng, 2) ? MST_LEAST_ALLOCATED : MST_MOST_ALLOCATED,
+        };
         const uint32_t size = bits[round % MST_COUNT(bits)];
         const int64_t request[] = { percent_request(&rng, size), percent_request(&rng, size) };
         const int32_t weight = 1 + (int32_t)mst_rng_below(&rng, 3);

@@ -19,6 +19,7 @@
  * the sum of weights is at most 2^17.
  */
 #include <math.h>
+#include <stdlib.h>
 
 #include "plugins/node_resources_fit.h"
 #include "plugins/percent.h"
@@ -123,30 +124,32 @@ static void score_pair(const struct pair *pair, int64_t *raw, uint32_t n)
     }
 }
 
-/* The same for LeastAllocated with equal weights, from derived percents: see percent.h. */
-struct least_pair {
+/* The same with equal weights, from derived percents: see percent.h. */
+struct percent_pair {
     const float *free0, *free1, *unit0, *unit1;
     float request0, request1;
+    float worst; /* the free percentage that scores zero; a score is the distance from there */
 };
 
 /* Returns how many rows are in doubt. */
 MST_VECTOR
-static uint32_t score_least_pair(const struct least_pair *pair, int64_t *restrict raw, uint32_t n)
+static uint32_t score_percent_pair(const struct percent_pair *pair, int64_t *restrict raw,
+                                   uint32_t n)
 {
     const float *free0 = pair->free0, *free1 = pair->free1;
     const float *unit0 = pair->unit0, *unit1 = pair->unit1;
     const float request0 = pair->request0, request1 = pair->request1;
+    const float low = pair->worst - MST_PERCENT_DOUBT, high = pair->worst + MST_PERCENT_DOUBT;
     uint32_t doubts = 0;
     for (uint32_t i = 0; i < n; i++) {
         const float x0 = mst_at_least_minus_half(free0[i] - request0 * unit0[i]);
         const float x1 = mst_at_least_minus_half(free1[i] - request1 * unit1[i]);
-        const int32_t p0 = (int32_t)(x0 - MST_PERCENT_DOUBT);
-        const int32_t p1 = (int32_t)(x1 - MST_PERCENT_DOUBT);
-        const int32_t differ =
-            (p0 ^ (int32_t)(x0 + MST_PERCENT_DOUBT)) | (p1 ^ (int32_t)(x1 + MST_PERCENT_DOUBT));
+        const int32_t p0 = (int32_t)(x0 - high);
+        const int32_t p1 = (int32_t)(x1 - high);
+        const int32_t differ = (p0 ^ (int32_t)(x0 - low)) | (p1 ^ (int32_t)(x1 - low));
         const int32_t doubt = -(int32_t)(differ != 0);
         doubts -= (uint32_t)doubt;
-        raw[i] = (p0 + p1) >> 1 | doubt;
+        raw[i] = abs(p0 + p1) >> 1 | doubt;
     }
     return doubts;
 }
@@ -270,15 +273,16 @@ static void score_percents(const struct mst_nodes *nodes, const struct mst_fit_a
                            const struct mst_resource_inputs *inputs, uint32_t at, uint32_t n,
                            int64_t *raw)
 {
-    const struct least_pair pair = {
+    const struct percent_pair pair = {
         .free0 = nodes->percent_free[MST_RES_CPU] + at,
         .free1 = nodes->percent_free[MST_RES_MEMORY] + at,
         .unit0 = nodes->percent_unit[MST_RES_CPU] + at,
         .unit1 = nodes->percent_unit[MST_RES_MEMORY] + at,
         .request0 = mst_percent_request(inputs, MST_RES_CPU),
         .request1 = mst_percent_request(inputs, MST_RES_MEMORY),
+        .worst = args->strategy == MST_MOST_ALLOCATED ? 100 : 0,
     };
-    const uint32_t doubts = score_least_pair(&pair, raw + at, n);
+    const uint32_t doubts = score_percent_pair(&pair, raw + at, n);
     if (doubts > MST_DOUBTS_MAX) {
         score_small_block(nodes, args, inputs, at, n, raw);
         return;
@@ -298,8 +302,7 @@ void mst_fit_score(const struct mst_nodes *nodes, const struct mst_fit_args *arg
     /* Sums of weight * score must stay below 2^24. */
     const bool vector = args->strategy != MST_REQUESTED_TO_CAPACITY_RATIO &&
                         weights * 100 < 1 << 24 && weights <= WEIGHT_SUM_MAX;
-    const bool percents =
-        vector && args->strategy == MST_LEAST_ALLOCATED && mst_inputs_are_percents(inputs);
+    const bool percents = vector && mst_inputs_are_percents(inputs);
     for (uint32_t at = begin; at < end; at += MST_BLOCK_ROWS) {
         const uint32_t n = MST_MIN(end - at, (uint32_t)MST_BLOCK_ROWS);
         if (percents)

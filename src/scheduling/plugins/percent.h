@@ -15,6 +15,7 @@
  *   P <= 128 and free >= -100:  |x - X| <= e (3.01 * 128 + 100 + 228) < 4.3e-5, and adding or
  *       subtracting d rounds once more, by 228 e < 1.4e-5: 5.7e-5 in all, below d = 6.1e-5.
  *   otherwise:  X <= -28 or so, and so is x: both are no more than the -1/2 that stands for them.
+ * MostAllocated: 100 - X. Both 100 - d and 100 + d are exact floats, so the roundings are the same.
  * BalancedAllocation: Z = 100 - |Y0 - Y1| / 2 with Yk = min(100, used + P), in floats z.
  *   used + P <= 101:  the sum is off by e (3.01 + 1 + 1) 101 < 3.1e-5 at most, being of positive
  *       terms, and the minimum brings Yk and yk no further apart.
