@@ -94,15 +94,6 @@ static bool is_repeat(mst_fixes kept, const struct mst_fix *fix)
 /* The order among the remedies of one actor. */
 typedef enum { DECLARATION, FORECAST, OTHER, PURCHASE, STEPS } step;
 
-/* Returns whether the job would start in the end without any remedy. */
-static bool only_waits(const struct mst_start *start, mst_fixes fixes)
-{
-    MST_EACH_ITEM (fix, fixes)
-        if (fix->kind == MST_FIX_WAIT_JOBS && fix->changes.n == 1)
-            return true;
-    return start->at_ns != MST_NEVER;
-}
-
 /* The correction of a mistake has rank 0. A job that cannot start needs the mildest cure first. */
 static uint32_t rank_of(const struct mst_explanation *e, const struct mst_fix *fix, bool waits)
 {
@@ -147,7 +138,7 @@ void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
         if (!is_repeat(all, fix))
             all.v[all.n++] = *fix;
     mst_fixes sorted = { MST_NEW_N(arena, struct mst_fix, MST_FIXES_MAX), 0 };
-    const bool waits = only_waits(start, e->fixes);
+    const bool waits = start->at_ns != MST_NEVER || mst_waiting_suffices(e->fixes);
     for (uint32_t r = 0; r <= MST_ACTORS * STEPS; r++)
         MST_EACH_ITEM (fix, all)
             if (rank_of(e, fix, waits) == r && sorted.n < MST_FIXES_MAX)

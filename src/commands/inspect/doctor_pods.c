@@ -115,27 +115,20 @@ static void check_fitting(struct doctor *d, struct subject *s, const struct mst_
         warning(d, s, "waiting", e->cause, MST_STR("if that lasts, check that the scheduler runs"));
 }
 
-static bool can_wait(const struct mst_explanation *e)
-{
-    MST_EACH_ITEM (fix, e->fixes)
-        if (fix->kind == MST_FIX_WAIT_JOBS && fix->changes.n == 1)
-            return true;
-    return false;
-}
-
 /* Returns whether the job only waits its turn, in a line that the forecast has not got through. */
 static bool is_beyond_forecast(struct doctor *d, const struct subject *s,
                                const struct mst_explanation *e)
 {
     return mst_diagnosis_start(&d->diagnosis, s->ref) &&
-           mst_starts_summary(mst_diagnosis_starts(&d->diagnosis)).stopped_s && can_wait(e);
+           mst_starts_summary(mst_diagnosis_starts(&d->diagnosis)).stopped_s &&
+           mst_waiting_suffices(e->fixes);
 }
 
 /* Returns whether the wait will end, although the forecast has no time for it. */
 static bool passes(struct doctor *d, const struct subject *s, const struct mst_explanation *e)
 {
     const struct mst_start *start = mst_diagnosis_start(&d->diagnosis, s->ref);
-    if (start && start->follows_itself && can_wait(e))
+    if (start && start->follows_itself && mst_waiting_suffices(e->fixes))
         return true;
     if (!e->fixes.n || e->fixes.v[0].changes.n != 1)
         return false;

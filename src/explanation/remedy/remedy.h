@@ -122,6 +122,15 @@ mst_actor mst_fix_actor(const struct mst_fix *fix);
 enum { MST_FIXES_MAX = 8 };
 typedef MST_LIST(struct mst_fix) mst_fixes;
 
+/* Returns whether one remedy is merely to wait for running jobs. */
+static inline bool mst_waiting_suffices(mst_fixes fixes)
+{
+    MST_EACH_ITEM (fix, fixes)
+        if (fix->kind == MST_FIX_WAIT_JOBS && fix->changes.n == 1)
+            return true;
+    return false;
+}
+
 /* The short cause of each of several gangs of a workload that block each other. */
 #define MST_CAUSE_REPLICAS "replicas block each other"
 /* The short cause of a gang whose minimum counts pods that are created only after it runs. */
