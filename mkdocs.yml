@@ -1,6 +1,6 @@
-# `make docs` builds this site. Released messages name pages of docs/, so those keep their file names.
+# `make docs` builds this site. Released messages name pages of docs/, so list one that moves in docs/moved.md.
 site_name: muster
-site_description: A workload-aware scheduler for Kubernetes
+site_description: A gang scheduler for Kubernetes
 site_dir: build/site
 strict: true
 use_directory_urls: false
@@ -48,11 +48,11 @@ nav:
   - guide/kueue.md
   - guide/switch.md
 - Reference:
-  - Lists: [arguments.md, labels.md, metrics.md, alerts.md, plugins.md]
-  - Gangs: [inferred-gangs.md, operators.md, adapters.md, gang-health.md, restarts.md]
-  - Placement: [packing.md, topology.md, devices.md, cel.md, extenders.md]
-  - Full clusters: [queues.md, node-pools.md, preemption.md, reservations.md, consolidation.md, autoscalers.md, scale-up.md]
-  - Commands: [jobs.md, explain.md, forecast.md, history.md, ui.md, simulate.md, traces.md, workloads.md, input.md]
+  - Lists: [arguments.md, labels.md, metrics.md, alerts.md, moved.md]
+  - Gangs: [inferred-gangs.md, adapters.md, gang-health.md, restarts.md]
+  - Placement: [packing.md, topology.md, devices.md, extenders.md]
+  - Full clusters: [queues.md, node-pools.md, preemption.md, reservations.md, consolidation.md, autoscalers.md]
+  - Commands: [jobs.md, explain.md, history.md, ui.md, simulate.md, traces.md, workloads.md, input.md]
   - Running muster: [repository/deploy/README.md, operations.md, versions.md, compatibility.md, repository/SECURITY.md]
 - benchmarks.md
 - repository/CHANGELOG.md
