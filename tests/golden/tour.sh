@@ -5,7 +5,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 REPORT=$work/report.html "$(dirname "$0")/../../tools/tour" >"$work/tour"
 cat "$work/tour"
-for text in ' 16/16 ' ' 0/16 ' '^  remedy ' 'job/finetune .* 2h30m '; do
+for text in ' 16/16 ' ' 0/16 ' '^  remedy ' ' speech  *user3 .* Running ' ' vision  *user2 .* Waiting .* 1h20m '; do
     grep -q "$text" "$work/tour" || { echo "tour: no line matches '$text'"; exit 1; }
 done
 [ -s "$work/report.html" ] || { echo "tour: no report"; exit 1; }
