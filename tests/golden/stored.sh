@@ -1,6 +1,6 @@
 #!/bin/sh
-# stored.sh - files written by the releases ade1a56, ebe6682 (v3), ac255a2 (v4), 0fbdecaa (0.3.0), c5d3d8c5 (0.4.0)
-# and 0d8e9b4f (0.5.0) still open. Never regenerate them.
+# stored.sh - files written by the releases ade1a56, ebe6682 (v3), ac255a2 (v4), 0fbdecaa (0.3.0), c5d3d8c5 (0.4.0),
+# 0d8e9b4f (0.5.0) and a299657f (0.6.0) still open. Never regenerate them.
 set -eu
 stored=$PWD/tests/golden/stored
 . tests/support/expect.sh
@@ -15,6 +15,8 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 3 of 18 steps differ" simulate --replay "$recording" ;;
     *0.4.0-hold*) # Each waiting member had an Event, and workloads had none.
         expect 1 "replayed to the end: 4 of 44 steps differ" simulate --replay "$recording" ;;
+    *0.6.0-reclaim*) # Its Events WaitingToStart had a time and other causes.
+        expect 1 "replayed to the end: 13 of 195 steps differ" simulate --replay "$recording" ;;
     *) expect 0 "same effects" simulate --replay "$recording" ;;
     esac
 done
@@ -47,4 +49,13 @@ check "the held place counts" grep -Eq '^b +nvidia.com/gpu +16 +16 ' out
 # This one has a kept node and a cap on running jobs. Its timeline's annotations were renamed to past/.
 expect 3 'n1 just became usable: no backfill until 2026-06-01T00:20:00Z' explain -A -o wide -f "$stored/0.5.0-kept.yaml"
 check "the cap is read" grep -q 'running 1, maxRunningJobs 1' out
+
+# Here the evicted job/old has a reservation with facts in brackets, and newer pods than job/young.
+expect 3 'reserved n0, n1 for this gang' explain -o wide -f "$stored/0.6.0-reservation.yaml" -n a job/old
+expect 0 'behind older jobs' jobs -f "$stored/0.6.0-reservation.yaml"
+check "the job keeps its age" grep -Eq 'job/old .* 1/2 +5h ' out
+
+# In the log of that timeline, 152 GPU hours are the jobs' and the evicted hour's. The rest is a grace period.
+expect 0 '4 jobs, 152.13 GPU hours' history -f "$stored/0.6.0-decisions.log"
+check "the user and the eviction are read" grep -Eq 'job/old +u1 +a +16 .* 1 +Completed' out
 finish
