@@ -73,21 +73,25 @@ static mst_rc load(const struct world *w, const char *context, const char *maste
 
 #define SERVER "server: \"https://h:6443/\""
 
+#define PLUGIN                                                                                     \
+    "exec: {command: ./bin/p, args: [a, b], env: [{name: NAME, value: V}], "                       \
+    "apiVersion: client.authentication.k8s.io/v1, installHint: get it, "                           \
+    "provideClusterInfo: true, interactiveMode: Never}"
+
 static void test_connection_everything(struct mst_test *t)
 {
+    const char *cluster =
+        "{" SERVER ", certificate-authority: ca.crt, tls-server-name: sn, proxy-url: "
+        "\"socks5://p:1\", disable-compression: true, extensions: [{name: other}, {name: "
+        "client.authentication.k8s.io/exec, extension: {a: [1]}}]}";
     struct world w;
     struct mst_connection c;
     struct mst_err err;
     world_begin(&w);
-    write_config(&w,
-                 "{" SERVER ", certificate-authority: ca.crt, tls-server-name: sn, proxy-url: "
-                 "\"socks5://p:1\", disable-compression: true, extensions: [{name: other}, {name: "
-                 "client.authentication.k8s.io/exec, extension: {a: [1]}}]}",
+    write_config(&w, cluster,
                  "{client-certificate: user.crt, client-key: user.key, token: t, tokenFile: tok, "
                  "as: who, as-uid: \"7\", as-groups: [g1, g2], as-user-extra: {a/b: [v1, v2], "
-                 "c: [\"x=y\"]}, exec: {command: ./bin/p, args: [a, b], env: [{name: NAME, value: "
-                 "V}], apiVersion: client.authentication.k8s.io/v1, installHint: get it, "
-                 "provideClusterInfo: true, interactiveMode: Never}}");
+                 "c: [\"x=y\"]}, " PLUGIN "}");
     t_int(t, load(&w, NULL, NULL, &c, &err), MST_OK);
     t_str(t, c.server, "https://h:6443");
     t_str(t, c.namespace_, "ns");
@@ -116,6 +120,10 @@ static void test_connection_everything(struct mst_test *t)
     t_str(t, c.impersonate_extra.v[0], "a%2Fb=v1");
     t_str(t, c.impersonate_extra.v[1], "a%2Fb=v2");
     t_str(t, c.impersonate_extra.v[2], "c=x=y");
+    t_ok(t, !c.exec.command.n); /* The other credentials take precedence. */
+    mst_connection_done(&c);
+    write_config(&w, cluster, "{" PLUGIN "}");
+    t_int(t, load(&w, NULL, NULL, &c, &err), MST_OK);
     snprintf(want, sizeof(want), "%s/./bin/p", w.dir);
     t_str(t, c.exec.command, want);
     t_int(t, c.exec.args.n, 2);
@@ -240,7 +248,11 @@ static const struct {
     { "{" SERVER "}", "{token: t, username: a}", "more than one authentication method" },
     { "{" SERVER "}", "{token: 1}", "user \"u\": token: want a string, got number" },
     { "{" SERVER "}", "{token: \"a\\0b\"}", "token: has a NUL character" },
-    { "{" SERVER "}", "{auth-provider: {name: gcp}}", "auth-provider: Kubernetes 1.26 removed" },
+    { "{" SERVER "}", "{auth-provider: {name: gcp}}", "removed this provider; install gke-" },
+    { "{" SERVER "}", "{auth-provider: {name: azure}}", "kubelogin convert-kubeconfig" },
+    { "{" SERVER "}", "{auth-provider: {name: oidc}}", "kubectl supports this provider, but" },
+    { "{" SERVER "}", "{auth-provider: {name: other}}", "neither muster nor kubectl has" },
+    { "{" SERVER "}", "{auth-provider: 7}", "neither muster nor kubectl has" },
     { "{" SERVER "}", "{as-groups: [g]}", "need \"as\"" },
     { "{" SERVER "}", "{as: a, as-groups: g}", "as-groups: want a list of strings" },
     { "{" SERVER "}", "{as: a, as-groups: [g, 1]}", "as-groups[1]: want a string, got number" },

@@ -217,6 +217,17 @@ static void test_exec_hangs(struct mst_test *t)
     run_done(&run);
 }
 
+static void test_exec_attended_has_no_timeout(struct mst_test *t)
+{
+    struct run run;
+    run_init(&run, "sleep 0.2; exit 7");
+    run.connection.exec.console.attended = true;
+    mst_exec_start(run.loop, &run.connection, 0, on_done, &run);
+    event_base_dispatch(run.loop);
+    t_int(t, run.end.code, 7);
+    run_done(&run);
+}
+
 static void test_exec_cancelled(struct mst_test *t)
 {
     struct run run;
@@ -230,4 +241,4 @@ static void test_exec_cancelled(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_exec_answers), T(test_exec_info), T(test_exec_runs), T(test_exec_missing),
-              T(test_exec_hangs), T(test_exec_cancelled))
+              T(test_exec_hangs), T(test_exec_attended_has_no_timeout), T(test_exec_cancelled))

@@ -189,6 +189,14 @@ static const struct mst_given *last_given(const struct mst_args *args, const cha
     return NULL;
 }
 
+bool mst_args_use_stdin(const struct mst_args *args)
+{
+    MST_EACH_ITEM (given, args->given)
+        if (given->flag->file && strcmp(given->value, "-") == 0)
+            return true;
+    return false;
+}
+
 bool mst_args_has(const struct mst_args *args, const char *name)
 {
     return last_given(args, name) != NULL;

@@ -86,6 +86,8 @@ void mst_args_done(struct mst_args *args);
 
 /* True when the flag was given; it must be one of the command's (asserted). */
 bool mst_args_has(const struct mst_args *args, const char *name);
+/* Whether a flag names "-" as its file. */
+bool mst_args_use_stdin(const struct mst_args *args);
 /* The last value of a boolean flag, or `otherwise`. */
 bool mst_args_bool(const struct mst_args *args, const char *name, bool otherwise);
 /* The last value, or `otherwise`. The flag must be one of the command's (asserted). */

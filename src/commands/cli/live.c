@@ -10,6 +10,7 @@
 #include "api/kinds.h"
 #include "api/queue_objects.h"
 #include "cli/explain_target.h"
+#include "cli/login.h"
 #include "controllers/plan.h"
 #include "manifest/evidence.h"
 #include "view/status_line.h"
@@ -36,9 +37,11 @@ static void on_timer(evutil_socket_t fd, short what, void *ctx)
     const struct mst_snapshot_stats stats = mst_snapshot_stats_of(r->live->snapshot);
     (void)fd;
     (void)what;
-    mst_status_line_show(&r->progress, "reading the cluster: %u of %u kinds, %llu objects, %llu MB",
-                         stats.kinds_done, stats.kinds, (unsigned long long)stats.objects,
-                         (unsigned long long)(stats.bytes / 1000000));
+    if (!mst_login_running())
+        mst_status_line_show(&r->progress,
+                             "reading the cluster: %u of %u kinds, %llu objects, %llu MB",
+                             stats.kinds_done, stats.kinds, (unsigned long long)stats.objects,
+                             (unsigned long long)(stats.bytes / 1000000));
     evtimer_add(r->timer, &(struct timeval){ .tv_usec = SHOW_MS * 1000 });
 }
 
@@ -63,6 +66,7 @@ int mst_live_connect(struct mst_live *live, const struct mst_args *args, const s
         .kubeconfig = flag,
         .kubeconfig_list = by_list ? list.p : NULL, /* with neither: in a pod */
         .context = mst_args_text(args, "context", NULL),
+        .console = mst_login_console(args),
     };
     if (connection.context && !by_list && !(flag && *flag)) {
         mst_usage_error(args->command, "flag --context: there is no kubeconfig to find \"%s\" in",
@@ -75,13 +79,14 @@ int mst_live_connect(struct mst_live *live, const struct mst_args *args, const s
     }
     live->loop = event_base_new();
     mst_assert(live->loop);
-    const struct mst_client_options client = {
+    struct mst_client_options client = {
         .loop = live->loop,
         .connection = &live->connection,
         .log = log,
         .user_agent = "muster/cli",
         .liveness_tick_ms = live->watches ? LIVENESS_TICK_MS : 0,
     };
+    mst_login_attach(&client);
     if (mst_client_new(&client, &live->client, &err) == MST_OK)
         return MST_EXIT_OK;
     mst_print_error("muster %s: %s\n", args->command->name, err.text);
@@ -234,7 +239,9 @@ static bool list_once(struct mst_live *live, const struct mst_args *args, struct
     mst_status_line_init(&r.progress, 0);
     if (r.progress.terminal)
         evtimer_add(r.timer, &(struct timeval){ .tv_sec = PATIENCE_MS / 1000 });
+    mst_login_set_progress(&r.progress);
     event_base_dispatch(live->loop);
+    mst_login_set_progress(NULL);
     event_free(r.timer);
     mst_status_line_done(&r.progress);
     *err = r.err;
@@ -283,7 +290,10 @@ int mst_live_read(struct mst_live *live, const struct mst_args *args, const stru
 void mst_live_done(struct mst_live *live)
 {
     mst_snapshot_free(live->snapshot);
-    mst_client_free(live->client);
+    if (live->client) {
+        mst_client_free(live->client);
+        mst_login_abandon();
+    }
     if (live->loop)
         event_base_free(live->loop);
     mst_arena_done(&live->arena);

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/time_text.h"
+#include "cli/login.h"
 
 #define DEFAULT_INTERVAL_NS (15 * MST_NS_PER_S)
 
@@ -17,15 +18,9 @@
 static void leave(int signal_number)
 {
     (void)signal_number;
+    /* NOLINTNEXTLINE(bugprone-signal-handler): calls only tcgetpgrp, getpgrp and tcsetattr */
+    mst_login_abandon();
     _exit(MST_EXIT_OK);
-}
-
-static bool reads_standard_input(const struct mst_args *args)
-{
-    MST_EACH_ITEM (given, args->given)
-        if (given->flag->file && strcmp(given->value, "-") == 0)
-            return true;
-    return false;
 }
 
 static void pause_for(int64_t ns)
@@ -46,7 +41,7 @@ int mst_watch(const struct mst_args *args, int (*answer)(const struct mst_args *
         return MST_EXIT_BAD_INPUT;
     if (interval_ns < MST_NS_PER_S)
         return mst_usage_error(args->command, "flag --interval: must be at least 1s");
-    if (reads_standard_input(args))
+    if (mst_args_use_stdin(args))
         return mst_usage_error(args->command, "flag --watch: standard input can be read only "
                                               "once; name a file or a cluster");
     signal(SIGINT, leave);

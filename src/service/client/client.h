@@ -23,6 +23,7 @@
 
 struct event_base;
 struct mst_client;
+struct mst_exec_cache;
 struct mst_exec_end;
 struct mst_request_handle;
 
@@ -56,7 +57,9 @@ struct mst_client_options {
      */
     void (*seen)(void *ctx, const struct mst_request_seen *seen);
     /* Each run of the connection's exec plug-in. Must not call the client. May be NULL. */
+    void (*plugin_starts)(void *ctx);
     void (*plugin_ended)(void *ctx, const struct mst_exec_end *end);
+    struct mst_exec_cache *plugin_cache; /* borrowed, outlives the client; NULL: none */
     /* Fencing: checked just before anything but a GET is sent. NULL: always allowed. */
     bool (*may_write)(void *ctx);
     /* Silent connections are probed after 20 ticks and closed after 35. 0: never. */

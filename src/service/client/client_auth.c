@@ -11,6 +11,7 @@
 
 #include "client/client_internal.h"
 #include "credentials/curl_help.h"
+#include "credentials/exec_cache.h"
 #include "credentials/pem.h"
 #include "credentials/small_file.h"
 
@@ -180,6 +181,20 @@ static void replace(struct mst_buf *buf, struct mst_str text)
     mst_buf_str(buf, text);
 }
 
+static void use_credentials(struct mst_auth *auth, const struct mst_exec_credentials *credentials)
+{
+    auth->have = true;
+    auth->expires_unix_s = credentials->expires_unix_s;
+    replace(&auth->token, credentials->token);
+    if (!mst_str_eq(mst_buf_span(&auth->cert), credentials->cert_pem) ||
+        !mst_str_eq(mst_buf_span(&auth->key), credentials->key_pem)) {
+        replace(&auth->cert, credentials->cert_pem);
+        replace(&auth->key, credentials->key_pem);
+        auth->tls_version++;
+    }
+    mst_auth_changed(auth);
+}
+
 static void on_credentials(void *ctx, const struct mst_exec_end *end,
                            const struct mst_exec_credentials *credentials, struct mst_str problem)
 {
@@ -189,18 +204,11 @@ static void on_credentials(void *ctx, const struct mst_exec_end *end,
         client->options.plugin_ended(client->options.seen_ctx, end);
     auth->run = NULL;
     replace(&auth->problem, problem);
-    auth->have = credentials != NULL;
-    if (credentials) {
-        auth->expires_unix_s = credentials->expires_unix_s;
-        replace(&auth->token, credentials->token);
-        if (!mst_str_eq(mst_buf_span(&auth->cert), credentials->cert_pem) ||
-            !mst_str_eq(mst_buf_span(&auth->key), credentials->key_pem)) {
-            replace(&auth->cert, credentials->cert_pem);
-            replace(&auth->key, credentials->key_pem);
-            auth->tls_version++;
-        }
-        mst_auth_changed(auth);
-    }
+    auth->have = false;
+    if (credentials)
+        use_credentials(auth, credentials);
+    if (credentials && client->options.plugin_cache)
+        mst_exec_cache_put(client->options.plugin_cache, client->options.connection, credentials);
     mst_client_credentials(client, credentials != NULL);
 }
 
@@ -211,6 +219,8 @@ static mst_auth_state exec_ready(struct mst_client *client)
         return MST_AUTH_WAIT;
     if (auth->have && now_unix_s() <= auth->expires_unix_s)
         return MST_AUTH_READY;
+    if (client->options.plugin_starts)
+        client->options.plugin_starts(client->options.seen_ctx);
     auth->run = mst_exec_start(client->options.loop, client->options.connection, EXEC_TIMEOUT_MS,
                                on_credentials, client);
     return MST_AUTH_WAIT;
@@ -249,6 +259,8 @@ void mst_auth_refused(struct mst_client *client, uint64_t version)
         return;
     auth->have = false;
     auth->read_ns = 0;
+    if (client->options.plugin_cache)
+        mst_exec_cache_done(client->options.plugin_cache);
     mst_cert_files_suspect(client, auth->tls_version);
 }
 
@@ -271,6 +283,10 @@ mst_rc mst_auth_init(struct mst_client *client, struct mst_err *err)
     mst_buf_str(&client->auth.token, c->token);
     client->auth.version = client->auth.tls_version = 1;
     mst_cert_files_init(client);
+    const struct mst_exec_cache *cache = client->options.plugin_cache;
+    const struct mst_exec_credentials *cached = cache ? mst_exec_cache_get(cache, c) : NULL;
+    if (cached)
+        use_credentials(&client->auth, cached);
     return rc;
 }
 

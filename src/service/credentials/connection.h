@@ -12,6 +12,21 @@
 #include "base/err.h"
 #include "base/mem.h"
 
+/* Whether a plug-in can have standard input, or why not. */
+typedef enum {
+    MST_EXEC_INPUT_DAEMON,
+    MST_EXEC_INPUT_REDIRECTED,
+    MST_EXEC_INPUT_TAKEN, /* The command reads a file from there. */
+    MST_EXEC_INPUT_TERMINAL,
+} mst_exec_input;
+
+/* What the process shares with a plug-in. Zero-initialised shares nothing, as the daemon does. */
+struct mst_exec_console {
+    mst_exec_input input;
+    bool shares_stderr; /* false: standard error is captured for the message of a failure */
+    bool attended;      /* A terminal exists: the plug-in may use /dev/tty, and has no timeout. */
+};
+
 /* A plug-in program that prints credentials (client.authentication.k8s.io). */
 struct mst_exec_plugin {
     struct mst_str command; /* absent: none */
@@ -21,6 +36,8 @@ struct mst_exec_plugin {
     struct mst_str install_hint;
     bool provide_cluster_info;
     struct mst_str cluster_config; /* JSON of the cluster's extension for plug-ins; absent: none */
+    struct mst_exec_console console;
+    bool interactive; /* The plug-in inherits standard input. */
 };
 
 /* Text lives in `arena`; absent text means not given. Zero-initialised is valid and empty. */
@@ -56,6 +73,7 @@ struct mst_connection_options {
     const char *master;  /* NULL: the kubeconfig's */
     /* In-cluster: where token, ca.crt and namespace are; NULL: where the kubelet puts them. */
     const char *service_account_dir;
+    struct mst_exec_console console;
 };
 
 /*

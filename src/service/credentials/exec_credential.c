@@ -55,7 +55,7 @@ void mst_exec_info(const struct mst_connection *connection, struct mst_buf *out)
     mst_jw_put_object(&w, "spec");
     if (connection->exec.provide_cluster_info)
         write_cluster(&w, connection);
-    mst_jw_put_bool(&w, "interactive", false);
+    mst_jw_put_bool(&w, "interactive", connection->exec.interactive);
     mst_jw_object_end(&w);
     mst_jw_object_end(&w);
 }

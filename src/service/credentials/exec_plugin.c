@@ -142,13 +142,20 @@ static int spawn(struct mst_exec *e, int out_fd, int complaints_fd)
     sigfillset(&every);
     sigemptyset(&none);
     posix_spawn_file_actions_init(&files);
-    posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    if (!plugin->interactive)
+        posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
     posix_spawn_file_actions_adddup2(&files, out_fd, STDOUT_FILENO);
-    posix_spawn_file_actions_adddup2(&files, complaints_fd, STDERR_FILENO);
+    if (!plugin->console.shares_stderr)
+        posix_spawn_file_actions_adddup2(&files, complaints_fd, STDERR_FILENO);
     posix_spawnattr_init(&attributes);
-    /* A group of its own, so that what it starts can be killed with it. */
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF |
-                                              POSIX_SPAWN_SETSIGMASK);
+    /*
+     * A group of its own lets us kill the plug-in with its children. But only our group can read
+     * the terminal, and gets Ctrl-C.
+     */
+    short flags = POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK;
+    if (!plugin->console.attended)
+        flags |= POSIX_SPAWN_SETPGROUP;
+    posix_spawnattr_setflags(&attributes, flags);
     posix_spawnattr_setpgroup(&attributes, 0);
     posix_spawnattr_setsigdefault(&attributes, &every);
     posix_spawnattr_setsigmask(&attributes, &none);
@@ -251,7 +258,7 @@ static void on_look(evutil_socket_t fd, short what, void *ctx)
         tell(e);
         return;
     }
-    if (--e->looks_left > 0)
+    if (e->connection->exec.console.attended || --e->looks_left > 0)
         return;
     e->too_long = true;
     tell(e);
@@ -294,7 +301,7 @@ void mst_exec_cancel(struct mst_exec *e)
     if (!e)
         return;
     if (e->pid > 0) {
-        kill(-e->pid, SIGKILL);
+        kill(e->connection->exec.console.attended ? e->pid : -e->pid, SIGKILL);
         while (waitpid(e->pid, &e->status, 0) < 0 && errno == EINTR)
             ;
     }

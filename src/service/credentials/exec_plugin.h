@@ -37,7 +37,8 @@ typedef void mst_exec_done_fn(void *ctx, const struct mst_exec_end *end,
 /*
  * Starts the connection's program, which must outlive the run.
  *
- * timeout_ms  after which the program and what it started are killed.
+ * timeout_ms  after which the program and what it started are killed, unless its console is
+ *             attended.
  */
 struct mst_exec *mst_exec_start(struct event_base *loop, const struct mst_connection *connection,
                                 int64_t timeout_ms, mst_exec_done_fn *done, void *ctx);

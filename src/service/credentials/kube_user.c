@@ -73,22 +73,35 @@ static mst_rc check_exec(const struct mst_kube_entry *exec, const struct mst_exe
                              MST_ARG(plugin->api_version));
     if (!mode.n && v1)
         return mst_kube_fail(exec, exec->value, err,
-                             "exec.interactiveMode: not given; want Never or IfAvailable");
-    if (mst_str_is(mode, "Always"))
-        return mst_kube_fail(exec, exec->value, err,
-                             "exec.interactiveMode: Always requires an interactive terminal; use "
-                             "Never or IfAvailable, or another user");
-    if (mode.n && !mst_str_is(mode, "Never") && !mst_str_is(mode, "IfAvailable"))
+                             "exec.interactiveMode: not given; want Never, IfAvailable or Always");
+    if (mode.n && !mst_str_is(mode, "Never") && !mst_str_is(mode, "IfAvailable") &&
+        !mst_str_is(mode, "Always"))
         return mst_kube_fail(exec, exec->value, err,
                              "exec.interactiveMode: \"%.*s\" is none of Never, IfAvailable, Always",
                              MST_ARG(mode));
     return MST_OK;
 }
 
+/* Returns why a plug-in cannot prompt, with the remedy, or NULL. */
+static const char *input_obstacle(mst_exec_input input)
+{
+    switch (input) {
+    case MST_EXEC_INPUT_DAEMON:
+        return "the scheduler never prompts; use Never or IfAvailable, or another user";
+    case MST_EXEC_INPUT_REDIRECTED:
+        return "standard input is not one; run the command in a terminal, or use IfAvailable";
+    case MST_EXEC_INPUT_TAKEN:
+        return "the command reads standard input; name a file in place of \"-\"";
+    case MST_EXEC_INPUT_TERMINAL: break;
+    }
+    return NULL;
+}
+
 static mst_rc read_exec(const struct mst_kube_entry *user, const struct mst_value *value,
-                        const struct mst_value *cluster, struct mst_exec_plugin *out,
+                        const struct mst_value *cluster, struct mst_connection *c,
                         struct mst_err *err)
 {
+    struct mst_exec_plugin *out = &c->exec;
     struct mst_kube_entry exec = *user;
     struct mst_str mode = MST_STR_NONE;
     if (value->type != MST_OBJECT)
@@ -112,6 +125,17 @@ static mst_rc read_exec(const struct mst_kube_entry *user, const struct mst_valu
         rc = check_exec(&exec, out, mode, err);
     if (rc)
         return rc;
+    /* As in client-go, any other credentials of the user take precedence. */
+    if (c->token.n || c->token_file.n || c->username.n || c->cert_pem.n) {
+        *out = (struct mst_exec_plugin){ 0 };
+        return MST_OK;
+    }
+    const char *obstacle = input_obstacle(out->console.input);
+    if (obstacle && mst_str_is(mode, "Always"))
+        return mst_kube_fail(
+            &exec, value, err,
+            "exec.interactiveMode: Always requires an interactive terminal, but %s", obstacle);
+    out->interactive = !obstacle && !mst_str_is(mode, "Never");
     /* A name without a slash is looked for in $PATH. */
     if (memchr(out->command.p, '/', out->command.n))
         out->command = mst_kube_path(user, out->command);
@@ -207,15 +231,37 @@ static mst_rc check_methods(const struct mst_kube_entry *user, const struct mst_
     return MST_OK;
 }
 
+static mst_rc refuse_provider(const struct mst_kube_entry *user, const struct mst_value *provider,
+                              struct mst_err *err)
+{
+    static const struct {
+        const char *name, *message;
+    } known[] = {
+        { "oidc", "kubectl supports this provider, but muster does not; install the exec plug-in "
+                  "oidc-login, which serves both, and follow \"kubectl oidc-login setup "
+                  "--oidc-issuer-url=URL --oidc-client-id=ID\"" },
+        { "gcp", "kubectl 1.26 removed this provider; install gke-gcloud-auth-plugin, and run "
+                 "\"gcloud container clusters get-credentials CLUSTER\"" },
+        { "azure", "kubectl 1.26 removed this provider; install Azure's kubelogin, and run "
+                   "\"kubelogin convert-kubeconfig\"" },
+    };
+    const struct mst_value *given = mst_value_get(provider, "name");
+    const struct mst_str name =
+        given && given->type == MST_STRING ? mst_value_str(given) : MST_STR("");
+    const char *message = "neither muster nor kubectl has this provider; use an exec plug-in";
+    for (size_t i = 0; i < MST_COUNT(known); i++)
+        if (mst_str_is(name, known[i].name))
+            message = known[i].message;
+    return mst_kube_fail(user, provider, err, "auth-provider \"%.*s\": %s", MST_ARG(name), message);
+}
+
 mst_rc mst_kube_user(const struct mst_kube_entry *user, const struct mst_value *cluster,
                      struct mst_connection *out, struct mst_err *err)
 {
     const struct mst_value *exec = mst_value_get(user->value, "exec");
     const struct mst_value *provider = mst_value_get(user->value, "auth-provider");
     if (provider && provider->type != MST_NULL)
-        return mst_kube_fail(user, provider, err,
-                             "auth-provider: Kubernetes 1.26 removed these; use an exec plug-in "
-                             "(gke-gcloud-auth-plugin, kubelogin, ...)");
+        return refuse_provider(user, provider, err);
     mst_rc rc = mst_kube_bytes(user, "client-certificate", &out->cert_pem, &out->cert_file, err);
     if (!rc)
         rc = mst_kube_bytes(user, "client-key", &out->key_pem, &out->key_file, err);
@@ -232,7 +278,7 @@ mst_rc mst_kube_user(const struct mst_kube_entry *user, const struct mst_value *
     if (!rc)
         rc = read_impersonation(user, out, err);
     if (!rc && exec && exec->type != MST_NULL)
-        rc = read_exec(user, exec, cluster, &out->exec, err);
+        rc = read_exec(user, exec, cluster, out, err);
     if (rc)
         return rc;
     out->token_file = mst_kube_path(user, out->token_file);

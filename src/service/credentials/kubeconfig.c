@@ -338,6 +338,7 @@ static void load_begin(struct load *load, const struct mst_connection_options *o
                            .scratch = scratch,
                            .out = out };
     out->namespace_ = MST_STR("default");
+    out->exec.console = options->console;
 }
 
 /* After the files were read, as `rc` says. */
