@@ -152,13 +152,13 @@ static const struct mst_flag flags[] = {
 
 const struct mst_command mst_command_status = {
     .name = "status",
-    .summary = "show the state of PodGroups and pending pods",
+    .summary = "show the state of gangs and pending pods",
     .usage = "[JOB] [-n NAMESPACE|-A] [flags]",
     .about =
-        "Prints one line per PodGroup with its member counts and state, then the pending\n"
-        "standalone pods. The state comes from the API objects; to run a scheduling attempt,\n"
-        "use muster explain. The team queues follow, or else the Volcano Queues whose\n"
-        "limits or state muster does not enforce.\n"
+        "Prints one line per gang or other group of pods, with its member counts and state,\n"
+        "then the pending standalone pods. The state comes from the API objects; to run a\n"
+        "scheduling attempt, use muster explain. The team queues follow, or else the Volcano\n"
+        "Queues whose limits or state muster does not enforce.\n"
         "\n"
         "  Running        all members are running\n"
         "  Scheduled      all members are bound\n"

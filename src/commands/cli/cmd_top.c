@@ -203,7 +203,7 @@ static const struct mst_flag flags[] = {
 
 const struct mst_command mst_command_top = {
     .name = "top",
-    .summary = "show resource requests by node, PodGroup, namespace or team queue",
+    .summary = "show resource requests by node, gang, namespace or team queue",
     .usage = "[nodes|groups|namespaces|queues|jobs] [flags]",
     .about =
         "Shows resource requests, which the scheduler counts, rather than actual usage.\n"

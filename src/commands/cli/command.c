@@ -148,7 +148,7 @@ void mst_help_plugin(struct mst_buf *out)
 
 static void print_overview(struct mst_buf *out)
 {
-    mst_buf_text(out, "muster is a workload-aware scheduler for Kubernetes.\n"
+    mst_buf_text(out, "muster is a gang scheduler for Kubernetes.\n"
                       "\n"
                       "usage: muster COMMAND [FLAG...]\n"
                       "\n"
