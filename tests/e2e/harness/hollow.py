@@ -214,6 +214,16 @@ class Hollow:
             return {self.names[uid]: nodes for uid, nodes in self.history.items() if len(nodes) > 1}
 
 
+class GracefulNodes(Hollow):
+    """A deleted pod fails before it goes, as under a kubelet. Some Jobs wait for that."""
+
+    def _terminate(self, pod):
+        if pod["status"]["phase"] in ("Failed", "Succeeded"):
+            super()._terminate(pod)
+        else:
+            report(self.api, pod, "Failed", False)
+
+
 def report(api, pod, phase, ready):
     """Writes the pod's status as its kubelet would."""
     meta = pod["metadata"]

@@ -9,7 +9,7 @@ from pathlib import Path
 from harness import procs
 from harness.controllers import OPERATORS, Controller, manifests
 from harness.env import PODS, Env, condition
-from harness.hollow import Hollow, node_object, report
+from harness.hollow import GracefulNodes, node_object
 from harness.kubelet import Kubelets
 
 from .workloads import GPU, RACK, URGENT
@@ -27,16 +27,6 @@ def loopback_only():
         fcntl.ioctl(s, siocsifflags, struct.pack("16sH22x", b"lo", iff_up))
 
 
-class Nodes(Hollow):
-    """A deleted pod fails before it goes, as under a kubelet. The Job of an MPI launcher waits for that."""
-
-    def _terminate(self, pod):
-        if pod["status"]["phase"] in ("Failed", "Succeeded"):
-            super()._terminate(pod)
-        else:
-            report(self.api, pod, "Failed", False)
-
-
 class Cluster(Env):
     racks = RACKS
 
@@ -49,7 +39,7 @@ class Cluster(Env):
             OPERATORS[name](Controller(self, addons, name))
         # After the CRDs: the garbage collector looks for new kinds only every 30 s.
         self.plane.controllers.start()
-        self.hollow = (Kubelets(self.plane) if kubelet else Nodes(self.api)).start()
+        self.hollow = (Kubelets(self.plane) if kubelet else GracefulNodes(self.api)).start()
         for rack, count in self.racks.items():
             self.hollow.add_nodes(count, rack, labels={RACK: rack}, **MACHINE)
         self.api.create("/apis/scheduling.k8s.io/v1/priorityclasses", URGENT)
