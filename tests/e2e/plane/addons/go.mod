@@ -152,7 +152,6 @@ require (
 	sigs.k8s.io/json v0.0.0-20250730193827-2d320260d730 // indirect
 	sigs.k8s.io/kustomize/api v0.21.1 // indirect
 	sigs.k8s.io/kustomize/kyaml v0.21.1 // indirect
-	sigs.k8s.io/kwok v0.8.0 // indirect
 	sigs.k8s.io/lws v0.10.0 // indirect
 	sigs.k8s.io/randfill v1.0.0 // indirect
 	sigs.k8s.io/scheduler-plugins v0.35.4-devel // indirect
@@ -231,7 +230,6 @@ tool (
 	github.com/kubeflow/mpi-operator/cmd/mpi-operator
 	github.com/ray-project/kuberay/ray-operator
 	sigs.k8s.io/jobset
-	sigs.k8s.io/kwok/cmd/kwok
 	sigs.k8s.io/lws/cmd
 )
 
