@@ -419,7 +419,7 @@ const struct mst_command mst_command_simulate = {
         "  simulate.muster/fail-bind: \"2\"   pods: the first two bindings fail\n"
         "  simulate.muster/fail-at: 1h      a pod, one pod of a workload, or a Node's pods fail\n"
         "  simulate.muster/unreachable-at: 1h   Nodes: the node stops answering\n"
-        "On a workload, run-for and fail-bind apply to each of its pods. docs/simulate.md also\n"
+        "On a workload, run-for and fail-bind apply to each of its pods. docs/labels.md also\n"
         "has exit-code, fail-reason, follow-peers-after and refuse-pods.\n"
         "\n"
         "Exit code 0: all eligible pods were bound. 3: a pod or workload stays unschedulable.\n"
