@@ -304,6 +304,7 @@ void mst_client_free(struct mst_client *client)
     mst_buf_done(&client->host_header);
     mst_buf_done(&client->user_agent);
     mst_buf_done(&client->proxy);
+    mst_authorities_done(&client->authorities);
     mst_free(client);
     curl_global_cleanup();
 }

@@ -10,6 +10,7 @@
 
 #include "client/client.h"
 #include "client/rate.h"
+#include "credentials/authorities.h"
 #include "credentials/exec_plugin.h"
 
 enum {
@@ -128,6 +129,7 @@ struct mst_client {
     bool tls, gzip;
     struct mst_buf base_url, host_header, user_agent, proxy;
     struct curl_slist *connect_to;
+    struct mst_authorities authorities;
 };
 
 /* ---- client.c ---- */

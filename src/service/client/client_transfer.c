@@ -153,6 +153,12 @@ static void init_tls(struct mst_request_handle *r)
     }
 }
 
+static bool has_tls_proxy(const struct mst_client *client)
+{
+    const struct mst_str scheme = MST_STR("https:");
+    return client->proxy.n > scheme.n && strncasecmp(client->proxy.p, scheme.p, scheme.n) == 0;
+}
+
 void mst_transfer_init(struct mst_request_handle *r)
 {
     const struct mst_client *client = r->client;
@@ -175,6 +181,8 @@ void mst_transfer_init(struct mst_request_handle *r)
     /* "" also keeps libcurl from looking at the environment: proxy.c did, as Go does. */
     mst_curl_set_text(easy, CURLOPT_PROXY, mst_buf_span(&client->proxy));
     MST_CURL_SET(easy, CURLOPT_NOPROXY, "");
+    if (has_tls_proxy(client))
+        mst_authorities_trust_for_proxy(&r->client->authorities, easy);
     MST_CURL_SET(easy, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
     MST_CURL_SET(easy, CURLOPT_BUFFERSIZE, (long)(r->stream ? STREAM_BUFFER_BYTES : BUFFER_BYTES));
     MST_CURL_SET(easy, CURLOPT_WRITEFUNCTION, take_body);
@@ -197,6 +205,8 @@ static void set_certificates(struct mst_request_handle *r)
     if (texts.ca.n) {
         mst_curl_only_given_authority(r->easy);
         mst_curl_set_blob(r->easy, CURLOPT_CAINFO_BLOB, texts.ca);
+    } else if (!r->client->options.connection->insecure) {
+        mst_authorities_trust_for_server(&r->client->authorities, r->easy);
     }
     mst_curl_set_blob(r->easy, CURLOPT_SSLCERT_BLOB, texts.cert);
     mst_curl_set_blob(r->easy, CURLOPT_SSLKEY_BLOB, texts.key);

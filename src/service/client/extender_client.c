@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "codec/base64.h"
+#include "credentials/authorities.h"
 #include "credentials/curl_help.h"
 
 enum { REDIRECTS_MAX = 10 };
@@ -22,6 +23,7 @@ struct peer {
 };
 
 struct mst_extender_client {
+    struct mst_authorities authorities;
     const struct mst_config *config;
     struct peer *peers; /* by index of the extender */
 };
@@ -66,7 +68,8 @@ static mst_rc set_tls_part(CURL *curl, struct mst_str data, struct mst_str file,
     return MST_OK;
 }
 
-static mst_rc set_tls(struct peer *peer, const struct mst_cfg_extender *e, struct mst_err *err)
+static mst_rc set_tls(struct peer *peer, const struct mst_cfg_extender *e,
+                      struct mst_authorities *system, struct mst_err *err)
 {
     const struct mst_cfg_tls *tls = &e->tls;
     CURL *curl = peer->curl;
@@ -77,6 +80,9 @@ static mst_rc set_tls(struct peer *peer, const struct mst_cfg_extender *e, struc
     MST_CURL_SET(curl, CURLOPT_SSL_VERIFYHOST, verify ? 2L : 0L);
     if (has_ca)
         mst_curl_only_given_authority(curl);
+    else if (verify)
+        mst_authorities_trust_for_server(system, curl);
+    mst_authorities_trust_for_proxy(system, curl);
     mst_rc rc =
         set_tls_part(curl, tls->ca_data, tls->ca_file, CURLOPT_CAINFO_BLOB, CURLOPT_CAINFO, err);
     if (!rc)
@@ -88,7 +94,8 @@ static mst_rc set_tls(struct peer *peer, const struct mst_cfg_extender *e, struc
     return rc;
 }
 
-static mst_rc set_up(struct peer *peer, const struct mst_cfg_extender *e, struct mst_err *err)
+static mst_rc set_up(struct peer *peer, const struct mst_cfg_extender *e,
+                     struct mst_authorities *system, struct mst_err *err)
 {
     peer->curl = curl_easy_init();
     mst_assert(peer->curl);
@@ -106,7 +113,7 @@ static mst_rc set_up(struct peer *peer, const struct mst_cfg_extender *e, struct
     MST_CURL_SET(curl, CURLOPT_PROXY_SSL_VERIFYPEER, 1L);
     if (e->timeout_ns > 0)
         MST_CURL_SET(curl, CURLOPT_TIMEOUT_MS, (long)MST_MAX(e->timeout_ns / 1000000, INT64_C(1)));
-    return set_tls(peer, e, err);
+    return set_tls(peer, e, system, err);
 }
 
 static void peer_done(struct peer *peer)
@@ -125,7 +132,8 @@ mst_rc mst_extender_client_new(const struct mst_config *config, struct mst_exten
     const CURLcode code = curl_global_init(CURL_GLOBAL_DEFAULT);
     mst_assert(code == CURLE_OK);
     for (uint32_t i = 0; i < config->extenders.n; i++) {
-        const mst_rc rc = set_up(&client->peers[i], &config->extenders.v[i], err);
+        const mst_rc rc =
+            set_up(&client->peers[i], &config->extenders.v[i], &client->authorities, err);
         if (rc) {
             mst_extender_client_free(client);
             return rc;
@@ -142,6 +150,7 @@ void mst_extender_client_free(struct mst_extender_client *client)
     for (uint32_t i = 0; i < client->config->extenders.n; i++)
         peer_done(&client->peers[i]);
     mst_free(client->peers);
+    mst_authorities_done(&client->authorities);
     mst_free(client);
     curl_global_cleanup();
 }
