@@ -7,6 +7,8 @@ SEED   ?= 1
 SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
+# The folder that `make dist` fills for this machine.
+DIST = $(abspath $(BUILD))/dist/muster-$(shell cat VERSION)-linux-$(shell dpkg --print-architecture)
 
 .PHONY: other-builds upgrade-test image-test deps-image agreement cluster kueue karpenter cluster-autoscaler operators volcano queue-seeds hold-seeds daemon-seeds device-brute-force queue-brute-force ui-test deps-ui brute-force remedies run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
@@ -43,7 +45,7 @@ lint: deps-build deps-tests deps-lint ## check formatting and run static analysi
 clean: ## remove everything that was built
 	@rm -rf $(BUILD)
 
-deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run deps-image deps-ui deps-containers: deps-%:
+deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run deps-image deps-ui deps-containers deps-oci deps-dist-test: deps-%:
 	@tools/deps --install $*
 
 help: ## list the targets
@@ -132,8 +134,8 @@ ifeq ($(ARGS),)
 endif
 
 .PHONY: containers deps-containers
-containers: release deps-e2e deps-containers ## test muster as a pod on real kubelets and containerd (as root, with cgroup v1; ARGS=WORD)
-	@MUSTER=$(abspath $(BUILD))/release/muster exec tests/e2e/containers $(ARGS)
+containers: dist deps-oci deps-e2e deps-containers ## test muster as a pod on real kubelets and containerd (as root, with cgroup v1; ARGS=WORD)
+	@MUSTER=$(DIST)/muster exec tests/e2e/containers --archive $(DIST).tar.gz $(ARGS)
 
 kueue: release deps-e2e ## test muster under the real Kueue and JobSet controllers (builds them once)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/kueue
@@ -173,6 +175,19 @@ compare: release deps-e2e ## benchmark muster and kube-scheduler end to end (one
 
 upgrade-test: release deps-e2e ## hand the Lease between an earlier release and this build (FROM=0d8e9b4f; ten minutes)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/upgrade $(if $(FROM),--from $(FROM))
+
+.PHONY: dist dist-source image dist-test deps-oci deps-dist-test
+dist: release ## build the static program and its archives in build/dist (needs Debian 12; ARCHS="amd64 arm64")
+	@BUILD='$(BUILD)' tools/dist $(ARCHS)
+
+dist-source: dist ## add the source of the linked glibc, which the LGPL asks you to offer with the program
+	@grep -h '^glibc=' $(BUILD)/dist/*/licenses/VERSIONS | sort -u | xargs -I{} tools/deps --source {} $(BUILD)/dist
+
+image: dist deps-oci ## pack the static program as an image, without Docker or root (PUSH=REGISTRY/muster, ARCHS)
+	@tools/image --output $(BUILD)/image.tar $(if $(PUSH),--push '$(PUSH)') $(ARGS) $(BUILD)/dist/muster-*.tar.gz
+
+dist-test: dist deps-oci deps-e2e deps-dist-test ## test the static program in a root without libraries (ARGS=WORD)
+	@MUSTER=$(DIST)/muster tests/e2e/dist --archive $(DIST).tar.gz $(ARGS)
 
 package: release deps-package ## build the Debian package
 	@cd $(BUILD)/release && cpack -G DEB

@@ -8,7 +8,7 @@ from harness import audit, procs
 from harness.env import PODS, SCHEDULER, Env, condition
 from harness.plane import Plane
 
-from . import dumps, images
+from . import dumps, images, registry
 from .node import API, DNS, Node, make_bridge
 
 NODES, GPUS, GPU = 3, 8, "nvidia.com/gpu"
@@ -56,7 +56,9 @@ def ending(pod: dict) -> tuple[int, str] | None:
 class Cluster(Env):
     plane_type = NodePlane
 
-    def start_nodes(self, runtime: Path, capture: bool) -> None:
+    def start_nodes(self, runtime: Path, capture: bool, archive: Path | None) -> None:
+        """The nodes pull muster from a registry if there is an archive, and otherwise import the program."""
+        self.archive, self.release = archive, Path(self.root, "VERSION").read_text().strip()
         self.capture, self.driver, self.version = capture, None, None
         make_bridge()
         self.nodes = {node.name: node for node in (Node(i + 1, self.plane, runtime) for i in range(NODES))}
@@ -68,22 +70,25 @@ class Cluster(Env):
         corefile.write_text(COREFILE.format(DNS, self.plane.kubeconfig))
         procs.Program("coredns", ["coredns", "-conf", corefile], self.plane.path("coredns.log")).start()
         packed = self._images(runtime)
+        if archive:
+            registry.publish(self.plane, archive)
+        else:
+            packed.append(images.pack(f"muster:{self.release}", {"muster": Path(self.command[0])}))
+        domain = registry.NAME if archive else images.DOMAIN
         for node in self.nodes.values():
             node.load(packed)
             node.kubelet.start()
         self._wait_nodes()
         self.api.create("/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": "high"}, "value": 1000})
         procs.run(["helm", "--kubeconfig", self.plane.kubeconfig, "install", "muster", f"{self.root}/deploy",
-                   "-n", "kube-system", "--set", f"image.repository={images.DOMAIN}/muster"], timeout=PATIENCE)
+                   "-n", "kube-system", "--set", f"image.repository={domain}/muster"], timeout=PATIENCE)
         self.until("both pods of muster are ready", lambda: [
             condition(pod, "Ready")[0] for pod in self.api.items(MUSTER_PODS)] == ["True"] * 2)
 
     def _images(self, runtime: Path) -> list[bytes]:
-        version = Path(self.root, "VERSION").read_text().strip()
         built = Path(self.binaries)
         return [images.pack("pause:1", {"pause": runtime / "debian/usr/bin/catatonit"},
                             Entrypoint=["pause", "-P"], User="65535:65535"),
-                images.pack(f"muster:{version}", {"muster": Path(self.command[0])}),
                 images.pack("drivers:1", {name: built / name for name in ("device-plugin", "dra-driver")}),
                 images.pack("rank:1", {"rank": built / "rank"}, Entrypoint=["rank"])]
 

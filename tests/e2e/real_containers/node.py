@@ -7,7 +7,7 @@ from pathlib import Path
 from harness import procs
 from harness.plane import Plane
 
-from . import machine
+from . import machine, registry
 from .images import DOMAIN
 
 BRIDGE, GATEWAY = "lan", "10.77.0.1"
@@ -76,7 +76,7 @@ class Node:
         self.containerd.start()
 
     def _configure(self, runtime: Path) -> None:
-        for name in ("lib", "log", "cni", f"hosts/{DOMAIN}"):
+        for name in ("lib", "log", "cni", f"hosts/{DOMAIN}", f"hosts/{registry.NAME}"):
             (self.directory / name).mkdir(parents=True)
         network = {"cniVersion": "1.0.0", "name": "pods", "plugins": [{
             "type": "bridge", "bridge": "pods", "isGateway": True,
@@ -84,6 +84,7 @@ class Node:
         for name, text in {
             "cni/10-pods.conflist": json.dumps(network), "kubelet.json": json.dumps(KUBELET),
             f"hosts/{DOMAIN}/hosts.toml": NO_PULLS,
+            f"hosts/{registry.NAME}/hosts.toml": f'server = "http://{GATEWAY}:{registry.PORT}"\n[host]\n',
             "containerd.toml": CONTAINERD.format(domain=DOMAIN, plugins=runtime / "conda/lib/cni",
                                                  directory=self.directory),
         }.items():
