@@ -26,13 +26,15 @@ jobs:
         - e2e-v138 GOTOOLCHAIN=go1.27.3
         - operators
         - kueue
+        - launchers
         - history
         - karpenter
         - other-builds first-run
         - image-test
+        - dist-test
         - arm64-test
         include:
-        - {targets: first-run image-test, runner: ubuntu-24.04-arm}
+        - {targets: first-run image-test dist-test, runner: ubuntu-24.04-arm}
     steps:
     - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
