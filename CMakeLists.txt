@@ -7,7 +7,7 @@
 cmake_minimum_required(VERSION 3.25)
 file(STRINGS VERSION version)
 project(muster VERSION ${version} LANGUAGES C
-        DESCRIPTION "A workload-aware scheduler for Kubernetes")
+        DESCRIPTION "A gang scheduler for Kubernetes")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS VERSION)
 
 set(MST_SANITIZE "" CACHE STRING "value of -fsanitize=, for example address,undefined")

@@ -39,6 +39,10 @@ coverage: deps-build deps-tests ## report line and branch coverage of the tests
 bench: deps-tests release ## run the benchmarks; prints one JSON line each
 	@bench/run
 
+.PHONY: tables
+tables: deps-tests release ## measure the simulated tables, and write them into the manual (DATA=FOLDER, ARGS=--help)
+	@MUSTER=$(abspath $(BUILD))/release/muster bench/tables $(DATA) $(ARGS)
+
 lint: deps-build deps-tests deps-lint ## check formatting and run static analysis on C, Python, shell and Go
 	@tools/lint
 
@@ -123,7 +127,7 @@ e2e: release deps-e2e ## run muster scheduler in a real control plane (builds it
 e2e-v138: release deps-e2e ## the same tests on Kubernetes v1.38 (builds it once; needs Go 1.27; ARGS=WORD)
 	@MUSTER=$(abspath $(BUILD))/release/muster E2E_KUBERNETES=1.38 K8S_BIN=$${K8S_BIN:+$$K8S_BIN/v1.38} tests/e2e/run $(ARGS)
 
-cluster: release deps-e2e ## a local playground with simulated GPU nodes in racks (ARGS=--help; needs Go 1.26)
+cluster: release deps-e2e ## a local playground with simulated GPU nodes in racks (ARGS=--help; needs micromamba or Go 1.26)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/playground $(ARGS)
 
 operators: release deps-e2e ## test muster under five real operators and the real kubelet (builds them once; ARGS=WORD)
@@ -173,7 +177,7 @@ compare: release deps-e2e ## benchmark muster and kube-scheduler end to end (one
 
 ### Release
 
-upgrade-test: release deps-e2e ## hand the Lease between an earlier release and this build (FROM=0d8e9b4f; ten minutes)
+upgrade-test: release deps-e2e ## hand the Lease between an earlier release and this build (FROM=a299657f; ten minutes)
 	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/upgrade $(if $(FROM),--from $(FROM))
 
 .PHONY: dist dist-source image dist-test deps-oci deps-dist-test
