@@ -132,6 +132,16 @@ static void set_concerned(struct mst_engine *engine, bool any)
     c->has_maintenance = any;
 }
 
+static void announce_openings(struct mst_engine *engine)
+{
+    if (!engine->maintenance->opened)
+        return;
+    const struct mst_cluster_event event =
+        mst_pod_event(MST_ON_WILDCARD, MST_ACT_ALL, "MaintenanceEnded", MST_ROW_NONE);
+    engine->maintenance->opened = false;
+    mst_queue_event(engine->queue, &event, engine->now_ns);
+}
+
 void mst_maintenance_review(struct mst_engine *engine)
 {
     const struct mst_nodes *nodes = &engine->cluster.nodes;
@@ -141,6 +151,7 @@ void mst_maintenance_review(struct mst_engine *engine)
         any |=
             review(engine, row, nodes->maintenance[row] & ~(MST_NODE_CLOSED | MST_NODE_REFUSING));
     set_concerned(engine, any);
+    announce_openings(engine);
 }
 
 static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_node *node,
@@ -185,15 +196,10 @@ static void take_over(struct mst_engine *engine)
 
 static void poll(struct mst_engine *engine)
 {
-    struct mst_maintenance *m = engine->maintenance;
-    if (m->due_s <= now_of(engine))
+    if (engine->maintenance->due_s <= now_of(engine))
         mst_maintenance_review(engine);
-    if (!m->opened)
-        return;
-    const struct mst_cluster_event event =
-        mst_pod_event(MST_ON_WILDCARD, MST_ACT_ALL, "MaintenanceEnded", MST_ROW_NONE);
-    m->opened = false;
-    mst_queue_event(engine->queue, &event, engine->now_ns);
+    else
+        announce_openings(engine);
 }
 
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
