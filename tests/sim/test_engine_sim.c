@@ -407,10 +407,13 @@ static void test_campaign_failures(struct mst_test *t)
         16896, /* A plan rested past the drain wait, which revived an overdue pod's end. */
     };
     static const uint64_t with_queues[] = {
-        6336,   /* The model overlooked a binding in flight of a pod without an owner. */
-        7559,   /* An explanation saw a passing order of users, which caused a round of plans. */
-        8151,   /* The holders of two teams overlooked each other in a cycle. */
-        8609,   /* The model saw no drain while the pods were still terminating. */
+        4385, /* A refusing node opened again, but woke the waiting pods a step later. */
+        4456, /* The model held no demand for a victim whose binding was cancelled. */
+        5329, /* An overlooked pod stayed on its node, and its teammate there did not plan again. */
+        6336, /* The model overlooked a binding in flight of a pod without an owner. */
+        7559, /* An explanation saw a passing order of users, which caused a round of plans. */
+        8151, /* The holders of two teams overlooked each other in a cycle. */
+        8609, /* The model saw no drain while the pods were still terminating. */
         700676, /* A gang stayed Broken while its minimum was one, and was then released. */
         701746, /* A gang that a new leader tried first planned over a higher priority. */
         702157, /* The model overlooked an eviction while the last member awaited its volume. */
@@ -418,6 +421,7 @@ static void test_campaign_failures(struct mst_test *t)
     };
     static const uint64_t with_holds[] = {
         800872, /* The model forgot that an only child has its parent's guarantee. */
+        133,    /* A holder moved to another team, and a job that now outranked it slept on. */
         857,    /* The model expected a basic group not to await terminating pods. */
         1693,   /* A reservation took the room that a move had cleared for another job. */
         2288,   /* No deadline ended the time in which a holder could pass reserved room. */

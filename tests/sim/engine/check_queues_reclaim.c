@@ -204,6 +204,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
                           mst_str_contains(e->note, "scheduler memory");
     for (int i = 0; i < SIM_PODS && preempts && s->attempted != SIM_NONE; i++)
         w->pods[i].evicted_others |= sim_together(w, i, s->attempted);
+    if (preempts)
+        w->queues.evicted_ns = s->now;
     if (!w->queues.on || e->kind != MST_EFFECT_EVICT || sim_is_release(e) || sim_is_move(e))
         return;
     const uint32_t cycle = s->cycles_before + e->cycle;

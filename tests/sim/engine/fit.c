@@ -238,7 +238,7 @@ bool sim_plan_place(const struct sim *s, struct sim_plan *plan, int pod, int nod
     const struct sim_load load = sim_load_of(w, p);
     struct sim_load used = { 0 };
     if (!sim_welcome(w, p, node) || sim_closes_early(w, pod, node) ||
-        sim_is_barred(w, p->charge.maybe, node))
+        s->now < w->nodes[node].refusing_until_ns || sim_is_barred(w, p->charge.maybe, node))
         return false;
     for (int i = 0; i < SIM_PODS; i++) {
         if (plan->at[i] != node && nomination_of(s, plan, pod, i) != node)

@@ -239,6 +239,8 @@ static void take(struct sim *s, const struct mst_effect *e)
         sim_trace(s, "  -> event %.*s %.*s\n", MST_ARG(e->name), MST_ARG(e->note));
         if (mst_str_is(e->reason, "FailedScheduling"))
             note_failure(s, e);
+        if (mst_str_is(e->reason, "NodeClosed"))
+            s->world.nodes[sim_index(e->name)].refusing_until_ns = s->now + 1800 * SIM_SECOND;
         break;
     case MST_EFFECT_BIND:
         sim_trace(s, "  -> bind %.*s %.*s\n", MST_ARG(e->name), MST_ARG(e->node));

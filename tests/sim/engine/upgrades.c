@@ -18,6 +18,7 @@ enum {
     NEW = 2
 };
 enum { WHOLE_WITHIN_S = 120, TICK_S = 10 };
+enum { EVICTS_AFTER_S = 720 }; /* A gang that lacks its node so long may evict the other gang. */
 enum way { RETURNS, REPLACED, SURGES, WAYS };
 
 struct upgrade {
@@ -185,7 +186,8 @@ static void upgrade_node(struct sim *s, struct upgrade *x, int node)
         sim_remove_node(s, node);
     if (x->way == SURGES)
         return;
-    pass(s, x, sim_draw(w, 720));
+    const int away_s = sim_draw(w, EVICTS_AFTER_S) / TICK_S * TICK_S;
+    pass(s, x, away_s);
     if (x->way == REPLACED) {
         add_node(s, successor, NEW);
         return;

@@ -29,8 +29,9 @@ struct sim_node {
     int64_t cpu, memory, pods; /* milli, bytes */
     int zone;
     int64_t created_s;
-    int64_t closes_s; /* This is its label for maintenance, or 0. */
-    bool silent;      /* If it is unschedulable, that is because it does not answer. */
+    int64_t closes_s;          /* This is its label for maintenance, or 0. */
+    int64_t refusing_until_ns; /* the end of the first pause after an Event NodeClosed */
+    bool silent;               /* If it is unschedulable, that is because it does not answer. */
     int lost_gpus;
     int kubelet;   /* its patch release; 0: it shows no version */
     bool draining; /* The node has the condition DrainInProgress. */
