@@ -6,6 +6,7 @@
 #include "consolidate/plan_internal.h"
 #include "context/context.h"
 #include "dra/renewal.h"
+#include "share/holds.h"
 #include "share/ledger.h"
 #include "share/report.h"
 
@@ -50,7 +51,8 @@ static bool queue_may_refuse(const struct mst_mover *m, uint32_t pod)
         mst_team_choose(mst_ledger_of(m->engine)->tree,
                         mst_queue_request_of(c, c->pods.v[pod].ns, mst_pod_queue_shown(c, pod)));
     return leaf != MST_TEAM_NONE &&
-           (m->full_queues[leaf] || next.leaf != leaf || next.hold != MST_TEAM_ADMITTED);
+           (m->full_queues[leaf] || next.leaf != leaf || next.hold != MST_TEAM_ADMITTED ||
+            mst_share_user_exceeds(m->engine, pod));
 }
 
 /* From when on; INT64_MAX: never. */

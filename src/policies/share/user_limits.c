@@ -129,6 +129,17 @@ bool mst_user_is_full(const struct mst_share *s, const struct mst_share_job *job
     return false;
 }
 
+bool mst_share_user_exceeds(const struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_share *s = engine->share;
+    const uint32_t leaf = mst_ledger_charge(&s->ledger, pod).leaf;
+    for (uint32_t r = 0; leaf != MST_TEAM_NONE && r < s->ledger.counters.n; r++)
+        if (usage_of(&s->user_usage, leaf, s->pods.v[pod].charged_user, r) >
+            s->ledger.accounts[leaf].of[r].user_limit)
+            return true;
+    return false;
+}
+
 void mst_user_usage_check(const struct mst_share *s)
 {
     MST_AUTO(mst_map) sums = { 0 };
