@@ -424,6 +424,8 @@ static void test_campaign_failures(struct mst_test *t)
         133,    /* A holder moved to another team, and a job that now outranked it slept on. */
         857,    /* The model expected a basic group not to await terminating pods. */
         1693,   /* A reservation took the room that a move had cleared for another job. */
+        1707,   /* A pod was moved although a lowered userLimit refused its replacement. */
+        1884,   /* A reservation changed between two equally good nodes in every round. */
         2288,   /* No deadline ended the time in which a holder could pass reserved room. */
         4288,   /* A plan was skipped although an overdue pod had changed the order of ends. */
         4914,   /* The model kept a restarting gang off the surge node of another. */
