@@ -29,6 +29,14 @@ class SmallGangs(Case):
     def test_they_get_the_tightest_node_that_holds_them(self):
         assert Run(used(7, 6, 3, 0), job("g", 4, gpus=1)).nodes["g"] == ["n2"] * 4
 
+    def test_a_preference_comes_before_many_tighter_nodes(self):
+        term = {"weight": 1, "preference": {"matchExpressions": [{"key": "fast", "operator": "Exists"}]}}
+        wish = {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [term]}}
+        cluster = used(*[4] * 20, 0, 2)
+        for liked in cluster[20:22]:
+            liked["metadata"].setdefault("labels", {})["fast"] = "true"
+        assert Run(cluster, job("g", 4, gpus=1, affinity=wish)).nodes["g"] == ["n21"] * 4
+
     def test_or_else_the_fewest_without_waiting(self):
         assert Run(used(7, 7, 6, 4), job("g", 6, gpus=1)).nodes["g"] == ["n2"] * 2 + ["n3"] * 4
 

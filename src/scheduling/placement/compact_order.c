@@ -150,16 +150,31 @@ static uint64_t slack_of(const struct mst_group_demand *demand,
     return (uint64_t)c->capacity - demand->member_count;
 }
 
+/* With a liking, each domain is a single node. */
+static bool is_worse(const struct mst_group_demand *demand, const struct mst_domain_candidate *a,
+                     const struct mst_domain_candidate *b)
+{
+    if (demand->liking && MST_MIN(a->capacity, b->capacity) >= demand->member_count) {
+        const int64_t x = demand->liking[a->nodes->rows[0]], y = demand->liking[b->nodes->rows[0]];
+        if (x != y)
+            return x < y;
+    }
+    return slack_of(demand, a) > slack_of(demand, b);
+}
+
 uint32_t mst_compact_shortlist(const struct mst_group_demand *demand,
                                struct mst_domain_candidate **v, uint32_t n)
 {
     uint32_t kept = 0;
-    if (n <= SHORTLIST_MAX || demand->liking)
+    if (n <= SHORTLIST_MAX)
         return n;
+    for (uint32_t i = 0; demand->liking && i < n; i++)
+        if (v[i]->nodes->n != 1)
+            return n;
     for (uint32_t i = 0; i < n; i++) {
         struct mst_domain_candidate *c = v[i];
         uint32_t at = kept;
-        for (; at && slack_of(demand, v[at - 1]) > slack_of(demand, c); at--)
+        for (; at && is_worse(demand, v[at - 1], c); at--)
             v[at] = v[at - 1];
         v[at] = c;
         kept += kept < SHORTLIST_MAX;
