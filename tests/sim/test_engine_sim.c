@@ -412,6 +412,7 @@ static void test_campaign_failures(struct mst_test *t)
         5329, /* An overlooked pod stayed on its node, and its teammate there did not plan again. */
         6336, /* The model overlooked a binding in flight of a pod without an owner. */
         7559, /* An explanation saw a passing order of users, which caused a round of plans. */
+        8052, /* The model renewed no hold when two gangs got their nodes in one step. */
         8151, /* The holders of two teams overlooked each other in a cycle. */
         8609, /* The model saw no drain while the pods were still terminating. */
         700676, /* A gang stayed Broken while its minimum was one, and was then released. */

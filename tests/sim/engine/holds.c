@@ -58,10 +58,17 @@ static bool awaits_victims(const struct sim_world *w, int job)
 void sim_prolong_holds(struct sim *s, const sim_holds *holds)
 {
     int homeless = 0;
+    unsigned groups = 0;
     MST_EACH_ITEM (h, *holds)
         homeless += !h->move && !h->dormant && h->node == SIM_NONE;
     MST_EACH_ITEM (h, *holds) {
-        if (h->move || h->dormant || h->node != SIM_NONE || h->group == SIM_NONE)
+        if (h->move || h->dormant || h->group == SIM_NONE)
+            continue;
+        /* A gang that gets its node in the same step as another has still lacked it then. */
+        const bool lacks = h->node == SIM_NONE;
+        const bool lacked = s->homeless_groups >> h->group & 1 && homeless + 1 < s->homeless_holds;
+        groups |= (unsigned)lacks << h->group;
+        if (!lacks && !lacked)
             continue;
         struct sim_hold_clock *clock = clock_of(s, h->group, 0);
         if (homeless < s->homeless_holds)
@@ -71,6 +78,7 @@ void sim_prolong_holds(struct sim *s, const sim_holds *holds)
         s->restart_holds_until_ns = MST_MAX(s->restart_holds_until_ns, clock->until_ns);
     }
     s->homeless_holds = homeless;
+    s->homeless_groups = groups;
 }
 
 int64_t sim_hold_deadline(struct sim *s, const struct sim_hold *h)

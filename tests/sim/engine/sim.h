@@ -285,6 +285,7 @@ struct sim {
     struct sim_hold_domain hold_domains[SIM_GROUPS];
     int64_t restart_holds_until_ns;    /* The run waits so long for all holds to end. */
     int homeless_holds;                /* the stand-ins without a node after the last step */
+    unsigned homeless_groups;          /* the groups of those stand-ins, as bits */
     int64_t waits_since_s[SIM_GROUPS]; /* 0: the job has no pending pod (check_growth.c) */
     int64_t takeover_s;
     struct mst_rng pry;
