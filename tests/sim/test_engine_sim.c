@@ -414,6 +414,7 @@ static void test_campaign_failures(struct mst_test *t)
         7559, /* An explanation saw a passing order of users, which caused a round of plans. */
         8052, /* The model renewed no hold when two gangs got their nodes in one step. */
         8151, /* The holders of two teams overlooked each other in a cycle. */
+        8505, /* An equal stopped pod hid a replacement that had room under the limit. */
         8609, /* The model saw no drain while the pods were still terminating. */
         700676, /* A gang stayed Broken while its minimum was one, and was then released. */
         701746, /* A gang that a new leader tried first planned over a higher priority. */

@@ -281,7 +281,7 @@ static int64_t runtime_of(const struct mst_share *s, uint32_t pod)
     return args->trusts_runtimes && !p->runtime.service ? args->assumed_runtime_ns : INT64_MAX;
 }
 
-/* Returns a hash of what decides, beside its amounts, whom it may evict. */
+/* Returns a hash of what decides, beside its amounts, whom it may evict and whose room it has. */
 static uint64_t add_pending(struct mst_share *s, uint32_t pod, struct mst_share_job *job)
 {
     const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
@@ -296,8 +296,9 @@ static uint64_t add_pending(struct mst_share *s, uint32_t pod, struct mst_share_
         job->id = mst_job_id(&s->engine->cluster, p->stand_in ? p->stand_in - 1 : pod);
     job->fixed |= s->pods.v[pod].fixed;
     job->runtime_ns = MST_MAX(job->runtime_ns, runtime_of(s, pod));
-    return (uint64_t)p->priority << 32 | p->profile << 2 | p->never_preempts << 1 |
-           p->non_preemptible;
+    const uint64_t rights =
+        (uint64_t)p->priority << 32 | p->profile << 2 | p->never_preempts << 1 | p->non_preemptible;
+    return p->stand_in ? mst_hash_mix(rights, p->stand_in) : rights;
 }
 
 static uint64_t shape_of(const struct mst_share *s, uint32_t slot, const struct mst_share_job *job,

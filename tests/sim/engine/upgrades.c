@@ -186,7 +186,7 @@ static void upgrade_node(struct sim *s, struct upgrade *x, int node)
         sim_remove_node(s, node);
     if (x->way == SURGES)
         return;
-    const int away_s = sim_draw(w, EVICTS_AFTER_S) / TICK_S * TICK_S;
+    const int away_s = sim_draw(w, EVICTS_AFTER_S - 2 * TICK_S); /* The drain has taken a tick. */
     pass(s, x, away_s);
     if (x->way == REPLACED) {
         add_node(s, successor, NEW);
