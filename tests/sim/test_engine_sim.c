@@ -415,6 +415,7 @@ static void test_campaign_failures(struct mst_test *t)
         8052, /* The model renewed no hold when two gangs got their nodes in one step. */
         8151, /* The holders of two teams overlooked each other in a cycle. */
         8505, /* An equal stopped pod hid a replacement that had room under the limit. */
+        8563, /* A group with a topology was planned on a set of nodes that was no domain. */
         8609, /* The model saw no drain while the pods were still terminating. */
         700676, /* A gang stayed Broken while its minimum was one, and was then released. */
         701746, /* A gang that a new leader tried first planned over a higher priority. */
