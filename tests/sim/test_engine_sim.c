@@ -430,6 +430,7 @@ static void test_campaign_failures(struct mst_test *t)
         1707,   /* A pod was moved although a lowered userLimit refused its replacement. */
         1884,   /* A reservation changed between two equally good nodes in every round. */
         2288,   /* No deadline ended the time in which a holder could pass reserved room. */
+        3398,   /* A placeholder without a user held its gang to the wrong userLimit. */
         4288,   /* A plan was skipped although an overdue pod had changed the order of ends. */
         4914,   /* The model kept a restarting gang off the surge node of another. */
     };

@@ -343,6 +343,9 @@ static bool names_user_before(const struct mst_share *s, uint32_t a, uint32_t b)
     const struct mst_pod_row *pods = s->engine->cluster.pods.v;
     if (mst_user_limit_concerns(s, a) != mst_user_limit_concerns(s, b))
         return mst_user_limit_concerns(s, a);
+    /* A template may lack the label that admission gives to its pods. */
+    if (pods[a].placeholder != pods[b].placeholder)
+        return pods[b].placeholder;
     return mst_str_cmp(pods[a].name, pods[b].name) < 0;
 }
 
