@@ -128,8 +128,10 @@ static void pod_added(struct sim *s, int pod)
                            .by_zone = model->by_zone,
                            .skew = model->skew };
     p->extras.movable = model->extras.movable;
-    if (model->uid) /* A replacement that declares a longer run time would get no hold. */
+    if (model->uid) { /* With a longer run time or another user, a replacement may have to wait. */
         p->extras.deadline_s = model->extras.deadline_s;
+        p->extras.user = model->extras.user;
+    }
     sim_trace(s, "  p%d has cpu %lld and the controller %u instead\n", pod, (long long)p->cpu,
               p->controller);
 }
