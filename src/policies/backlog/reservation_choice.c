@@ -1,0 +1,134 @@
+/*
+ * reservation_choice.c - chooses among a waiter's plans: by pool, and whole or in part.
+ *
+ * A gang that awaits new nodes takes a plan for only some members if that holds more free capacity.
+ * Without a sign of an autoscaler, it gets older nodes only by the ordinary rules.
+ *
+ * Source: spec/reservations.md 3, 4.1.
+ */
+#include "backlog/growth.h"
+#include "cluster/closing.h"
+#include "cluster/whatif.h"
+#include "cycle/pool_passes.h"
+
+enum { LATER_STARTS_MAX = 3 };
+
+/* A job that starts later also ends later, and may then outlast a node of its plan. */
+static struct mst_str plan_in_time(const struct mst_plan_trial *trial, struct mst_waiter *w,
+                                   bool partial, struct mst_start_plan *out)
+{
+    struct mst_cluster *c = &trial->engine->cluster;
+    const struct mst_stay now = c->stay;
+    struct mst_str reason = mst_plan_earliest(trial, w, partial, out);
+    for (uint32_t round = 0; now.needed_s; round++) {
+        struct mst_stay later = now;
+        bool outlasts = false;
+        out->valid_ns = 0; /* Time alone can change this plan. */
+        later.needed_s +=
+            out->start_ns / MST_NS_PER_S - mst_backlog_now(trial->engine) / MST_NS_PER_S;
+        for (uint32_t i = 0; i < out->holds.n; i++)
+            outlasts |= mst_closes_by(&c->nodes, mst_nodes_row(&c->nodes, out->holds.v[i].node),
+                                      later.needed_s);
+        if (!outlasts || round > LATER_STARTS_MAX)
+            break;
+        later.needed_s = round < LATER_STARTS_MAX ? later.needed_s : INT64_MAX;
+        (void)mst_stay_set(c, later);
+        mst_vec_done(&out->holds);
+        reason = mst_plan_earliest(trial, w, partial, out);
+    }
+    return reason;
+}
+
+static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                                bool partial, struct mst_start_plan *out)
+{
+    const struct mst_pool_list pools = mst_open_pools(engine, w->entity);
+    struct mst_str reason = MST_STR_NONE;
+    int64_t valid_ns = INT64_MAX; /* With time, any pool can become the best. */
+    *out = (struct mst_start_plan){ 0 };
+    for (uint32_t i = 0; i < pools.n; i++) {
+        struct mst_plan_trial trial;
+        struct mst_start_plan plan;
+        mst_pool_choose(engine, w->entity, pools.v[i]);
+        mst_plan_trial_begin(&trial, engine, w, alone);
+        reason = plan_in_time(&trial, w, partial, &plan);
+        mst_plan_trial_end(&trial);
+        const bool better =
+            !out->holds.n ||
+            (partial ? plan.holds.n > out->holds.n : plan.holds.n && plan.start_ns < out->start_ns);
+        mst_vec_done(better ? &out->holds : &plan.holds);
+        if (better)
+            *out = plan;
+        out->valid_ns = valid_ns = MST_MIN(valid_ns, plan.valid_ns);
+    }
+    mst_pool_choose(engine, w->entity, MST_POOL_ANY);
+    return reason;
+}
+
+uint32_t mst_start_plan_free_count(const struct mst_start_plan *plan)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < plan->holds.n; i++)
+        count += plan->holds.v[i].free;
+    return count;
+}
+
+/* Sets `kept` of the holds, and returns how many have it. */
+static uint32_t mark_kept(const struct mst_engine *engine, const struct mst_waiter *w,
+                          struct mst_start_plan *plan)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < plan->holds.n; i++) {
+        struct mst_member_hold *hold = &plan->holds.v[i];
+        const uint32_t row = mst_nodes_row(&engine->cluster.nodes, hold->node);
+        hold->kept = hold->free && mst_waiter_keeps(engine, w, row);
+        count += hold->kept;
+    }
+    return count;
+}
+
+/* Older nodes are hidden only if they were chosen, because that costs every cached verdict. */
+static void plan_part(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                      struct mst_start_plan *out)
+{
+    (void)plan_once(engine, w, alone, true, out);
+    if (!mst_waiter_keeps_new_only(w) || mark_kept(engine, w, out) == out->holds.n)
+        return;
+    struct mst_whatif whatif = { .cluster = &engine->cluster };
+    for (uint32_t row = 0; row < engine->cluster.nodes.count; row++)
+        if (!mst_waiter_keeps(engine, w, row))
+            mst_whatif_fill(&whatif, row);
+    mst_vec_done(&out->holds);
+    (void)plan_once(engine, w, alone, true, out);
+    mst_whatif_done(&whatif);
+    (void)mark_kept(engine, w, out);
+}
+
+struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                                    struct mst_start_plan *out)
+{
+    const struct mst_str reason = plan_once(engine, w, alone, false, out);
+    if (!w->kept.awaits_nodes || out->immediate)
+        return reason;
+    struct mst_start_plan part;
+    plan_part(engine, w, alone, &part);
+    const int64_t from_ns = mst_reservation_ordinary_from(engine, w);
+    const bool early = mst_waiter_keeps_new_only(w) && out->holds.n &&
+                       mst_backlog_now(engine) < from_ns &&
+                       (!mst_waiter_holds(w) || w->reservation.plan.partial);
+    if (early) {
+        part.review_ns = from_ns;
+        part.premature = !part.holds.n;
+    } else if (part.holds.n <= mst_start_plan_free_count(out)) {
+        out->ordinary = mst_waiter_keeps_new_only(w);
+        if (out->ordinary)
+            (void)mark_kept(engine, w, out);
+        mst_vec_done(&part.holds);
+        return reason;
+    }
+    mst_vec_done(&out->holds);
+    *out = part;
+    out->partial = true;
+    out->immediate = false;
+    return reason;
+}
