@@ -86,6 +86,12 @@ saw "$EVICT" ''
 queues 4 1 >in.yaml
 simulate 'a pod whose replacement would exceed its limit'
 saw "$EVICT" ''
+queues 4 1 | sed 's/name: b, limit/name: b, userLimit/' >in.yaml
+simulate "a pod whose replacement would exceed its user's limit"
+saw "$EVICT" ''
+{ queues 4 1 | sed 's/name: b, limit: {cpu/name: b, userLimit: {memory/'; runs hungry n3 '0, memory: 2' | in_queue b; } >in.yaml
+simulate 'a pod whose user has too much of another resource'
+saw "$EVICT" 60
 { queues 4 2; waits next 1 | in_queue b; } >in.yaml
 simulate 'a pod whose room another job of its queue would take'
 saw "$EVICT" ''

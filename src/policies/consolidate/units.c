@@ -6,7 +6,6 @@
 #include "consolidate/plan_internal.h"
 #include "context/context.h"
 #include "dra/renewal.h"
-#include "share/holds.h"
 #include "share/ledger.h"
 #include "share/report.h"
 

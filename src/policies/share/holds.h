@@ -15,7 +15,5 @@ uint32_t mst_charged_for(const struct mst_cluster *c, uint32_t nominee);
 bool mst_hold_yields_room(const struct mst_engine *engine, uint32_t stand_in, uint32_t pod);
 /* Returns whether a queue on its path is above the limit of something that it holds. */
 bool mst_hold_exceeds_limit(struct mst_engine *engine, uint32_t stand_in);
-/* Returns whether the running pod's user is above a userLimit, so that no hold would admit it. */
-bool mst_share_user_exceeds(const struct mst_engine *engine, uint32_t pod);
 
 #endif

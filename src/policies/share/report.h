@@ -70,6 +70,8 @@ uint32_t mst_share_leaf_of(struct mst_engine *engine, struct mst_ref entity);
 struct mst_str mst_share_leaf_name(struct mst_engine *engine, struct mst_ref entity);
 /* The same for a job without pods, whose template names `queue` or MST_SYM_EMPTY. */
 struct mst_str mst_share_leaf_name_for(struct mst_engine *engine, mst_sym ns, mst_sym queue);
+/* Returns whether the running pod's user is above the userLimit of something that the pod has. */
+bool mst_share_user_exceeds(const struct mst_engine *engine, uint32_t pod);
 
 /* A job's place among the waiting jobs of its leaf. Gated, held and exempt jobs have none. */
 struct mst_share_position {

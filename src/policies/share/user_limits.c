@@ -4,7 +4,7 @@
  * Invariants: the sums do not follow a trial, so no eviction gets a job past the limit.
  */
 #include "cluster/nominees.h"
-#include "share/holds.h"
+#include "share/report.h"
 #include "share/share_internal.h"
 
 static int64_t usage_of(const struct mst_map *sums, uint32_t leaf, mst_sym user, uint32_t counter)
@@ -134,8 +134,9 @@ bool mst_share_user_exceeds(const struct mst_engine *engine, uint32_t pod)
     const struct mst_share *s = engine->share;
     const uint32_t leaf = mst_ledger_charge(&s->ledger, pod).leaf;
     for (uint32_t r = 0; leaf != MST_TEAM_NONE && r < s->ledger.counters.n; r++)
-        if (usage_of(&s->user_usage, leaf, s->pods.v[pod].charged_user, r) >
-            s->ledger.accounts[leaf].of[r].user_limit)
+        if (mst_ledger_amounts(&s->ledger, pod)[r] &&
+            usage_of(&s->user_usage, leaf, s->pods.v[pod].charged_user, r) >
+                s->ledger.accounts[leaf].of[r].user_limit)
             return true;
     return false;
 }
