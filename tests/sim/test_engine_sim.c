@@ -395,7 +395,9 @@ static void test_past_failures(struct mst_test *t)
 static void test_campaign_failures(struct mst_test *t)
 {
     static const uint64_t plain[] = {
+        1935,  /* A stand-in counted on the end of a pod whose own stand-in had left the node. */
         2079,  /* The model counted from a binding's request, not from its arrival. */
+        2218,  /* The model overlooked an older pod of the moved pod's controller. */
         2803,  /* The model gave a pod the hold of a moved pod with the same name. */
         9941,  /* The model overlooked a hold that began in the same step. */
         12577, /* A plan rested although a stand-in's end had come within the horizon. */

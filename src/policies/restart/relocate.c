@@ -183,8 +183,11 @@ static bool needs_check(const struct mst_cluster *c, const struct mst_stand_in *
            (c->pods_matter ? c->nodes.stamps : c->nodes.stamp[row]) > s->stamp;
 }
 
-/* All old pods leave at once, or each stand-in of a large gang would cost a pass over the nodes. */
-static void check_nodes(struct mst_engine *engine, mst_stand_ins list)
+/*
+ * All old pods leave at once, or each stand-in of a large gang would cost a pass over the nodes.
+ * Returns whether all stand-ins stay. If not, the others may have counted on too many old pods.
+ */
+static bool check_nodes(struct mst_engine *engine, mst_stand_ins list)
 {
     struct mst_cluster *c = &engine->cluster;
     mst_stand_ins leaving = { .v = MST_NEW_N(&engine->arena, struct mst_stand_in *, list.n) };
@@ -210,6 +213,7 @@ static void check_nodes(struct mst_engine *engine, mst_stand_ins list)
     mst_txn_rollback(c, savepoint);
     EACH_STAND_IN (s, leaving)
         mst_stand_in_move(engine, s, MST_SYM_NONE);
+    return !leaving.n;
 }
 
 /* ---- where else it could be ---- */
@@ -493,9 +497,10 @@ bool mst_stand_ins_relocate(struct mst_engine *engine, mst_stand_ins list,
         before[i] =
             row_of(nodes, list.v[i]) == MST_ROW_NONE ? (mst_sym)MST_SYM_NONE : list.v[i]->node;
     }
-    /* A trial frees the devices of its pods, so the stand-ins that stay are not in the second. */
-    if (begin(engine, &r, list, needs_check)) {
-        check_nodes(engine, r.chosen);
+    /* A trial frees the devices of its pods, so the stand-ins that stay are not in the last. */
+    bool settled = false;
+    while (!settled && begin(engine, &r, list, needs_check)) {
+        settled = check_nodes(engine, r.chosen);
         end(engine, &r);
     }
     if (begin(engine, &r, list, needs_node)) {
