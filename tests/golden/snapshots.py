@@ -19,6 +19,7 @@ from builders import MUSTER
 from random_timeline import Timeline
 
 HANG_S, SAMPLE = 300, 16
+REGRESSIONS = {347}  # A gang ahead of the explained job has no pending pod left.
 ACTIVE = ("Pending", "Running")
 ANSWERED = (0, 3)
 # Each command runs as text and as JSON, and may have these exit codes.
@@ -154,7 +155,7 @@ def main():
 
     if args.seed is None:
         check_situations()
-    seeds = range(1, args.count + 1) if args.seed is None else [args.seed]
+    seeds = sorted({*range(1, args.count + 1), *REGRESSIONS}) if args.seed is None else [args.seed]
     with ThreadPoolExecutor(args.jobs) as pool:
         passed = [reached for reached in pool.map(attempt, seeds) if reached]
     seen = Counter()
