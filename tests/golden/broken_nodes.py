@@ -46,6 +46,12 @@ class Closing(Case):
     def test_a_pod_that_runs_ends_the_row(self):
         assert not closings(Run(full(), broken("x0", 2), broken("x0", 2, at=600), jobs(4)))
 
+    def test_a_brief_pod_ends_the_row(self):
+        brief = [job(f"j{at}", at=at, run=10) for at in (60, 660)]
+        run = Run(full(), broken("x0", 2), broken("x0", 2, at=600), brief)
+        assert run.text.count('"node":"x0"') == 6
+        assert not closings(run)
+
     def test_a_node_that_has_recovered_opens(self):
         run = Run(full(), broken("x0", 3), jobs(3, gpus=2))
         assert sorted(run.starts[f"j{i}"][-1] for i in range(3)) == [1860, 1920, 1920], run.starts

@@ -17,6 +17,7 @@
  *             else closes a node only once, and pauses grow only if the pods seem sound.
  */
 #include "api/conditions.h"
+#include "api/members.h"
 #include "api/refusal.h"
 #include "backlog/facts.h"
 #include "backlog/reservation.h"
@@ -296,10 +297,23 @@ static void count_refusal(struct mst_engine *engine, const struct mst_pod *pod,
         enter(engine, s, s->state == SUSPECT ? SUSPECT : OFFERED, engine->now_ns + FORGET_NS);
 }
 
+/* A pod that has run to its end was admitted, even if it was too brief for shows_health. */
+static void count_admission(struct mst_engine *engine, const struct mst_pod *pod)
+{
+    struct suspect *s = find(engine, pod->spec.node_name);
+    if (!s ||
+        !(mst_pod_facts(engine->syms, pod).succeeded || mst_pod_has_crashed(engine->syms, pod)))
+        return;
+    const struct binding binding = take_binding(engine, &pod->meta);
+    if (binding.uid && binding.at_ns >= s->refused_ns && (binding.cards || !s->of_cards))
+        s->refusals = 0;
+}
+
 /* ---- the policy ---- */
 
 static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
 {
+    count_admission(engine, pod);
     if (!mst_str_is(pod->status.reason, "UnexpectedAdmissionError") ||
         !mst_pod_was_refused(engine->syms, pod))
         return;
