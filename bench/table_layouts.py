@@ -70,10 +70,12 @@ def queues(*draws: Lines) -> Rows:
 
 
 def packing(cards: Lines, shares: Lines) -> Rows:
-    rows = [["Pods ask for", "Rules", "GPUs handed out"]]
-    for rules, name in ("muster", "default"), ("spreading", "spread"), ("MostAllocated", "most-allocated"):
-        rows.append(["whole GPUs", rules, percent(cards, "allocated_pct", configuration=name)])
-    return rows + [[f"fractions, list `{line['list']}`", "muster", f"{line['allocated_pct']:.1f} %"] for line in shares]
+    rows = [["Pods ask for", "List", "Rules", "GPUs handed out"]]
+    titles = {"default": "muster", "spread": "spreading", "most-allocated": "MostAllocated"}
+    for asked, lines in ("whole GPUs", cards), ("fractions", shares):
+        rows += [[asked, f"`{line['list']}`", titles[line["configuration"]], f"{line['allocated_pct']:.1f} %"]
+                 for line in lines]
+    return rows
 
 
 def compact(gangs: Lines, racks: Lines) -> Rows:
@@ -160,34 +162,36 @@ def gains(stream: Lines, unreserved: Lines, week: Lines, cards: Lines, *draws: L
         return f"{mean(line['gang_wait_min'] for line in where(lines, bench='gang-16')):.0f} min"
 
     runs = {name: percent(week, "job_runs_pct", configuration=name) for name in ("default", "no holds")}
-    used = {line["configuration"]: f"{line['allocated_pct']:.1f} %" for line in cards}
+    used = {line["configuration"]: f"{line['allocated_pct']:.1f} %" for line in where(cards, list="multigpu50")}
     return [["In simulations", "muster", "Compared with"],
             [link("Mean wait when 15 teams lend each other idle GPUs", "team-queues"), mean_wait(draws, "borrowing"),
              f"{mean_wait(draws, 'partitions')} in fixed partitions"],
-            [link("Wait for half of a cluster that is busy with short jobs", "a-full-cluster"), gang_wait(stream),
-             f"{gang_wait(unreserved)} without reservations"],
-            [link("Time that a large job runs while nodes fail", "restarts"), runs["default"],
+            [link("Wait of a job that needs half of a cluster full of short jobs", "a-full-cluster"),
+             gang_wait(stream), f"{gang_wait(unreserved)} without reservations"],
+            [link("Share of the time that a large job runs while nodes fail", "restarts"), runs["default"],
              f"{runs['no holds']} if it queues again"],
-            [link("GPUs that can be handed out", "packing"), used["default"],
+            [link("GPUs that can be handed out when many pods need several", "packing"), used["default"],
              f"{used['spread']} by kube-scheduler's rules, or {used['most-allocated']} if set to pack"]]
 
 
 STREAMS = ["backlog waits --only gang-*", "backlog waits --only gang-* --reserve-after Never"]
 SHARING = [f"queues philly DATA --seed {seed}" for seed in (42, 43, 44)]
+WEEK = "restarts"
+CARDS = "packing whole DATA --lists default multigpu50"
 TABLES = {
     "waits": Table(waits, ["waits DATA"]),
     "queues": Table(queues, SHARING),
     "full-cluster": Table(full_cluster, STREAMS),
     "bounds": Table(bounds, ["backlog bounds"]),
-    "packing": Table(packing, ["packing whole DATA", "packing shares DATA --lists default cpu250 --draws 3 --beside"]),
+    "packing": Table(packing, [CARDS, "packing shares DATA --lists default cpu250 --draws 3 --beside"]),
     "compact": Table(compact, [f"packing {load} --beside scattered" for load in ("gangs", "racks")]),
-    "restarts": Table(restarts, ["restarts", *(f"restarts --only default --repair 14400 --evict {when}"
-                                               for when in ("Never", "Always"))]),
+    "restarts": Table(restarts, [WEEK, *(f"restarts --only default --repair 14400 --evict {when}"
+                                         for when in ("Never", "Always"))]),
     "consolidation": Table(consolidation, ["packing philly DATA --beside consolidate"]),
-    "forecasts": Table(forecasts, ["forecast", "forecast --itp DATA --clusters 2 3 4 6 --days 14 28 42"]),
+    "forecasts": Table(forecasts, ["forecast", "forecast --itp DATA --clusters 1 2 3 4 6 --days 14 28 42"]),
     "time-limits": Table(time_limits, [f"waits DATA --loads 90 --draws 1 --peers --max-runtime {limit}"
                                        for limit in ("Never", "24h")]),
     "causes": Table(causes, ["causes"]),
     "notebooks": Table(notebooks, ["notebooks --json"], "docs/guide/launchers.md"),
-    "gains": Table(gains, [*STREAMS, "restarts", "packing whole DATA", *SHARING], "README.md"),
+    "gains": Table(gains, [*STREAMS, WEEK, CARDS, *SHARING], "README.md"),
 }
