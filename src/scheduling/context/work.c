@@ -13,8 +13,7 @@ void mst_work_begin(struct mst_engine *engine, mst_work_kind kind, const struct 
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_entity_meta meta = mst_ref_meta(c, popped->entity);
     mst_focus_on(engine, popped->entity);
-    mst_devices_begin_work(c->devices, kind, meta.ns,
-                           popped->pod_count ? c->pods.v[popped->pods[0]].profile : 0);
+    mst_devices_begin_work(c->devices, kind, meta.ns, mst_popped_profile(c, popped));
     if (engine->observer.works_on)
         engine->observer.works_on(engine->observer.ctx,
                                   &(struct mst_subject){ .work = names[kind],

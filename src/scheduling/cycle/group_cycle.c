@@ -22,12 +22,9 @@
 
 struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct mst_popped *popped)
 {
-    /* The callers that only look at a group may find no pending pod in it. */
-    const uint32_t profile =
-        popped->pod_count ? engine->cluster.pods.v[popped->pods[0]].profile : 0;
     struct mst_group_try t = {
         .group = popped->entity.row,
-        .fw = &engine->frameworks[profile],
+        .fw = &engine->frameworks[mst_popped_profile(&engine->cluster, popped)],
         .members = MST_NEW_N(&engine->arena, struct mst_member, popped->pod_count),
         .member_count = popped->pod_count,
     };

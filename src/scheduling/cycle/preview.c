@@ -63,7 +63,7 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
     engine->marks = NULL;
     engine->stats = NULL;
     engine->cycle++;
-    const uint32_t profile = popped->pod_count ? c->pods.v[popped->pods[0]].profile : 0;
+    const uint32_t profile = mst_popped_profile(c, popped);
     preview->placer = mst_engine_placer(engine, &engine->frameworks[profile]);
     struct mst_batch *batch = preview->placer.batch.batch;
     if (batch) {

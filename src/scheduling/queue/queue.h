@@ -48,6 +48,12 @@ struct mst_popped {
     uint32_t pod_count;
 };
 
+/* A group that is only looked at may have no pending pod, and then gets the first profile. */
+static inline uint32_t mst_popped_profile(const struct mst_cluster *c, const struct mst_popped *job)
+{
+    return job->pod_count ? c->pods.v[job->pods[0]].profile : 0;
+}
+
 /* A member that has been held for MST_HELD_NS by anything but its own scheduling gates. */
 struct mst_held {
     uint32_t pod;
