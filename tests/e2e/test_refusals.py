@@ -1,4 +1,6 @@
 """The scheduler learns of a kubelet's refusal, although its pod watch hides failed pods."""
+import time
+
 from harness import procs
 from harness.env import PODS, Env
 from harness.tap import Skip, test
@@ -46,6 +48,37 @@ def kubelet_refusal(env: Env) -> None:
         env.api.delete(f"{sets}/web")
 
 
+def wait_phase(env: Env, name: str, phase: str) -> None:
+    procs.until(f"{name} is {phase}", 30, lambda: env.pods(name)[0]["status"]["phase"] == phase)
+
+
+def submit_refused(env: Env, name: str, selector: dict[str, str]) -> None:
+    env.hollow.refused.add(f"{env.ns}/{name}")
+    env.pod(name, nodeSelector=selector)
+    wait_phase(env, name, "Failed")
+
+
+@test("a brief pod between refusals keeps the node open, although no watch shows its success")
+def brief_pod(env: Env) -> None:
+    if env.stand_in:
+        raise Skip("kube-scheduler ignores refusals")
+    env.namespace()
+    there = {"kubernetes.io/hostname": env.hollow.nodes[0]}
+    with env.scheduler():
+        for name in "ab":
+            submit_refused(env, name, there)
+        time.sleep(2)  # Start times count in whole seconds.
+        env.pod("short", nodeSelector=there)
+        wait_phase(env, "short", "Running")
+        time.sleep(1)
+        env.api.patch(f"{PODS.format(env.ns)}/short/status", {"status": {"phase": "Succeeded"}})
+        for name in "cd":
+            submit_refused(env, name, there)
+        env.pod("next", nodeSelector=there)
+        env.wait_bound(1, "next")
+        assert "NodeClosed" not in str(env.pods())
+
+
 @test("a node that keeps refusing pods is closed, also for a new leader, until it is uncordoned")
 def refusing_node(env: Env) -> None:
     if env.stand_in:
@@ -54,15 +87,9 @@ def refusing_node(env: Env) -> None:
     bad = env.hollow.nodes[0]
     there = {"kubernetes.io/hostname": bad}
 
-    def has_phase(name: str, phase: str) -> bool:
-        return env.pods(name)[0]["status"]["phase"] == phase
-
     with env.scheduler():
         for name in "abc":
-            env.pod(name, nodeSelector=there)
-            procs.until(f"{name} runs", 30, lambda name=name: has_phase(name, "Running"))
-            env.api.patch(f"{PODS.format(env.ns)}/{name}/status",
-                          {"status": {"phase": "Failed", "reason": "UnexpectedAdmissionError"}})
+            submit_refused(env, name, there)
         procs.until("the closure is stored", 30, lambda: "NodeClosed" in str(env.pods("c")))
     with env.scheduler() as scheduler:
         env.pod("next", nodeSelector=there)

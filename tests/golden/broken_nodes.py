@@ -52,6 +52,10 @@ class Closing(Case):
         assert run.text.count('"node":"x0"') == 6
         assert not closings(run)
 
+    def test_a_pod_that_has_just_started_ends_the_row(self):
+        made = [job(f"j{i}", at=60 + 5 * (i // 3), run=HOUR, gpus=1) for i in range(6)]
+        assert not closings(Run(full(), broken("x0", 2), broken("x0", 2, at=63), made))
+
     def test_a_node_that_has_recovered_opens(self):
         run = Run(full(), broken("x0", 3), jobs(3, gpus=2))
         assert sorted(run.starts[f"j{i}"][-1] for i in range(3)) == [1860, 1920, 1920], run.starts

@@ -17,7 +17,6 @@
  *             else closes a node only once, and pauses grow only if the pods seem sound.
  */
 #include "api/conditions.h"
-#include "api/members.h"
 #include "api/refusal.h"
 #include "backlog/facts.h"
 #include "backlog/reservation.h"
@@ -192,12 +191,17 @@ static struct binding take_binding(struct mst_engine *engine, const struct mst_m
     return taken;
 }
 
+/* A refused pod gets a start time too, but ends in the same moment. */
+static bool was_admitted(const struct mst_engine *engine, const struct mst_pod_row *p)
+{
+    return p->assigned && p->start_time.set && p->start_time.unix_s < engine->now_ns / MST_NS_PER_S;
+}
+
 /* Returns whether the kubelet has admitted a like pod since the last refusal. */
 static bool shows_health(const struct mst_engine *engine, const struct suspect *s, uint32_t pod)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
-    const int64_t start_ns = mst_runtime_start(&engine->cluster, pod, engine->now_ns);
-    return p->assigned && start_ns >= s->refused_ns && start_ns + ADMISSION_NS <= engine->now_ns &&
+    return was_admitted(engine, p) && p->start_time.unix_s >= s->refused_ns / MST_NS_PER_S &&
            (!s->of_cards || mst_job_pod_cards(engine, pod));
 }
 
@@ -217,8 +221,7 @@ static void compare_with_others(const struct mst_engine *engine, struct suspect 
     const struct mst_cluster *c = &engine->cluster;
     for (uint32_t pod = 0; pod < c->pods.n && !(s->confirmed && s->at_fault); pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];
-        if (!p->live || !p->assigned || p->node_name == s->node || !p->start_time.set ||
-            p->start_time.unix_s >= engine->now_ns / MST_NS_PER_S ||
+        if (!p->live || !was_admitted(engine, p) || p->node_name == s->node ||
             mst_job_pod_cards(engine, pod) != cards)
             continue;
         s->confirmed |= p->lineage == s->lineage;
@@ -297,23 +300,10 @@ static void count_refusal(struct mst_engine *engine, const struct mst_pod *pod,
         enter(engine, s, s->state == SUSPECT ? SUSPECT : OFFERED, engine->now_ns + FORGET_NS);
 }
 
-/* A pod that has run to its end was admitted, even if it was too brief for shows_health. */
-static void count_admission(struct mst_engine *engine, const struct mst_pod *pod)
-{
-    struct suspect *s = find(engine, pod->spec.node_name);
-    if (!s ||
-        !(mst_pod_facts(engine->syms, pod).succeeded || mst_pod_has_crashed(engine->syms, pod)))
-        return;
-    const struct binding binding = take_binding(engine, &pod->meta);
-    if (binding.uid && binding.at_ns >= s->refused_ns && (binding.cards || !s->of_cards))
-        s->refusals = 0;
-}
-
 /* ---- the policy ---- */
 
 static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
 {
-    count_admission(engine, pod);
     if (!mst_str_is(pod->status.reason, "UnexpectedAdmissionError") ||
         !mst_pod_was_refused(engine->syms, pod))
         return;

@@ -51,6 +51,7 @@ class Hollow:
         self.names = {}     # uid: "namespace/name"
         self.ends = []      # (time, uid, namespace, name)
         self.seen = set()   # uid of pods that were told to run
+        self.refused = set()  # "namespace/name" of pods that fail their admission
         self.stopping = threading.Event()
         self.threads = [threading.Thread(target=work, daemon=True)
                         for work in (self._heartbeats, self._follow, self._finish)]
@@ -146,7 +147,9 @@ class Hollow:
                     self.launcher.end(pod)
                 self._terminate(pod)
             elif pod["status"].get("phase") == "Pending" and uid not in self.seen:
-                if self.launcher and self.launcher.takes(pod):
+                if self.names[uid] in self.refused:
+                    self._refuse(pod)
+                elif self.launcher and self.launcher.takes(pod):
                     self.launcher.begin(pod)
                 else:
                     self._run(pod)
@@ -160,6 +163,11 @@ class Hollow:
         """By UID: a StatefulSet may already have created the next pod of this name."""
         meta = pod["metadata"]
         self.api.delete(f"/api/v1/namespaces/{meta['namespace']}/pods/{meta['name']}", 0, meta["uid"])
+
+    def _refuse(self, pod):
+        meta = pod["metadata"]
+        status = {"phase": "Failed", "reason": "UnexpectedAdmissionError", "startTime": now()}
+        self.api.patch(f"/api/v1/namespaces/{meta['namespace']}/pods/{meta['name']}/status", {"status": status})
 
     def _run(self, pod):
         report(self.api, pod, "Running", True)

@@ -69,12 +69,14 @@ static void run_broken_node(struct sim *s)
     add_nodes(s, nodes);
     for (int i = 1; i < nodes; i++)
         (void)sim_start_on(s, whole_node(SIM_NONE), i);
+    w->nodes[0].refuses = true;
     (void)sim_submit(s, whole_node(SIM_NONE));
     if (refuse_for(s, MINUTE_S, 0) != 3 || refuse_for(s, 28 * MINUTE_S, 1))
         sim_fail(s, "a node does not stay closed after three refusals");
     if (refuse_for(s, 5 * MINUTE_S, 0) != 1)
         sim_fail(s, "a closed node does not get exactly one trial");
     maybe_fail_over(s, 50);
+    w->nodes[0].refuses = false;
     for (int cordoned = 1; cordoned >= 0; cordoned--) {
         w->nodes[0].unschedulable = cordoned;
         sim_changed(s, 0, SIM_NONE);

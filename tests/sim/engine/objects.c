@@ -251,7 +251,8 @@ static void sim_pod_status(struct sim_world *w, const struct sim_pod *p,
                            struct mst_pod_status *status)
 {
     status->phase = sim_sym(w, "Pending");
-    status->start_time = (struct mst_time){ .unix_s = p->started_s, .set = p->started_s > 0 };
+    if (p->node == SIM_NONE || !w->nodes[p->node].refuses)
+        status->start_time = (struct mst_time){ .unix_s = p->started_s, .set = p->started_s > 0 };
     if (p->nominated != SIM_NONE)
         status->nominated_node_name = sim_node_sym(w, p->nominated);
     status->conditions.v = MST_NEW_N(&w->event, struct mst_condition, 2 + SIM_CARRIED);

@@ -31,6 +31,7 @@ struct sim_node {
     int64_t created_s;
     int64_t closes_s;          /* This is its label for maintenance, or 0. */
     int64_t refusing_until_ns; /* the end of the first pause after an Event NodeClosed */
+    bool refuses;              /* The kubelet starts no pod. */
     bool silent;               /* If it is unschedulable, that is because it does not answer. */
     int lost_gpus;
     int kubelet;   /* its patch release; 0: it shows no version */
