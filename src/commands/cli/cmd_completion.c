@@ -93,11 +93,13 @@ static void print_bash(struct mst_buf *out)
 
 /* ---- zsh ---- */
 
-/* The first line of a help text, made safe for a specification in single quotes. */
+/* A help text on one line, made safe for a specification in single quotes. */
 static void zsh_help(struct mst_buf *out, const char *help)
 {
-    for (; *help && *help != '\n'; help++) {
-        if (*help == '\'')
+    for (; *help; help++) {
+        if (*help == '\n')
+            mst_buf_char(out, ' ');
+        else if (*help == '\'')
             mst_buf_text(out, "'\\''");
         else if (strchr("[]:\\", *help))
             mst_buf_printf(out, "\\%c", *help);
