@@ -60,6 +60,39 @@ saw "$EVICT" 60
 saw 'default/one.*MovedByScheduler.*moving to node b' 60
 saw '"op":"bind".*"a[12]"' '90 90'
 
+# ---- older pods of the moved pod's controller ----
+
+# sibling NAME ANNOTATIONS SPEC [METADATA] [STATUS]
+sibling() {
+    object v1 Pod "name: $1, annotations: {$MARK, $2}, ownerReferences: [{apiVersion: example.com/v1,
+  kind: Worker, name: small, uid: small, controller: true}], ${4-}" "$(spec 2 "$3"), status: {${5-}}"
+}
+OLD="creationTimestamp: '2026-01-01T00:00:00Z'"
+# moving SPEC - a new leader finds the pod small on its way to n2
+moving() {
+    node n1 a; node n2 a; runs fixed n2 2; runs full n1 4
+    sibling small '' "nodeName: n1, $1" "uid: s, resourceVersion: '1', $OLD,
+  deletionTimestamp: '2026-01-01T01:00:30Z', deletionGracePeriodSeconds: 30" \
+        "phase: Running, conditions: [{type: DisruptionTarget, status: 'True', reason: MovedByScheduler,
+  lastTransitionTime: '2026-01-01T01:00:00Z', message: 'default-scheduler: moving to node n2 to make room'}]"
+    waits rival 2 '' "$AT: 5s"
+}
+{ moving ''; sibling older '' 'nodeSelector: {rack: z}' "$OLD"; sibling new "$AT: 35s" ''; } >in.yaml
+simulate 'a new leader does not take an older pod for the replacement'
+saw '"op":"bind".*/new"' 35
+{ moving ''; sibling new '' '' "creationTimestamp: '2026-01-01T01:00:00Z'"; } >in.yaml
+simulate 'a new leader knows a replacement that exists already'
+saw '"op":"bind".*/new"' 0
+IN_GROUP='schedulingGroup: {podGroupName: g}'
+{
+    gang g 1 | sed 's/gang: {minCount: 1}/basic: {}/'
+    moving "$IN_GROUP"; sibling older '' "$IN_GROUP" "$OLD"; sibling new "$AT: 35s" "$IN_GROUP"
+} >in.yaml
+simulate 'an older pod of the group takes the destination'
+saw '"op":"bind".*/older"' 35
+expect 3 rival simulate -f in.yaml --config config.yaml --until 40s --explain
+absent 'move for'
+
 # ---- team queues ----
 
 # queues LIMIT_OF_THE_JOB LIMIT_OF_THE_MOVABLE_POD
@@ -89,9 +122,11 @@ saw "$EVICT" ''
 queues 4 1 | sed 's/name: b, limit/name: b, userLimit/' >in.yaml
 simulate "a pod whose replacement would exceed its user's limit"
 saw "$EVICT" ''
-{ queues 4 1 | sed 's/name: b, limit: {cpu/name: b, userLimit: {memory/'; runs hungry n3 '0, memory: 2' | in_queue b; } >in.yaml
-simulate 'a pod whose user has too much of another resource'
-saw "$EVICT" 60
+for limit in limit userLimit; do
+    { queues 4 1 | sed "s/name: b, limit: {cpu/name: b, $limit: {memory/"; runs hungry n3 '0, memory: 2' | in_queue b; } >in.yaml
+    simulate "a pod above the $limit of a resource that it does not request"
+    saw "$EVICT" 60
+done
 { queues 4 2; waits next 1 | in_queue b; } >in.yaml
 simulate 'a pod whose room another job of its queue would take'
 saw "$EVICT" ''

@@ -201,9 +201,16 @@ static void finish_gang(struct mst_engine *engine, uint32_t moved)
                                   MST_STR("moving with the other pods of its group"));
 }
 
+/* Returns the earliest second at which the pod can have been evicted, by the API server's clock. */
+static int64_t evicted_from(const struct mst_pod_row *p)
+{
+    return p->runtime.deleted_s - MST_USUAL_GRACE_S - p->runtime.long_grace_s;
+}
+
 void mst_move_take_over(struct mst_engine *engine)
 {
     const struct mst_cluster *c = &engine->cluster;
+    int64_t began_s = INT64_MAX; /* An older pod is no replacement. */
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const mst_sym node = destination_of(engine, &c->pods.v[pod]);
         if (node == MST_SYM_NONE)
@@ -213,13 +220,16 @@ void mst_move_take_over(struct mst_engine *engine)
         /* A pod that is stuck in termination must not hold a node under every leader. */
         if (c->pods.v[pod].disruption.last_transition.unix_s >
                 engine->now_ns / MST_NS_PER_S - MST_MOVE_GRACE_MAX_S &&
-            mst_mover_can_place(engine, pod))
+            mst_mover_can_place(engine, pod)) {
+            began_s = MST_MIN(began_s, evicted_from(&c->pods.v[pod]));
             add_hold(engine, pod, node);
+        }
     }
     EACH_HOLD(h, engine->consolidation)
     h->anchored = true; /* Other replacements may run already. */
     for (uint32_t pod = 0; engine->consolidation->holds.n && pod < c->pods.n; pod++)
-        if (c->pods.v[pod].live && !c->pods.v[pod].assigned)
+        if (c->pods.v[pod].live && !c->pods.v[pod].assigned &&
+            c->pods.v[pod].created.unix_s >= began_s)
             mst_move_pod_added(engine, pod);
 }
 
@@ -338,19 +348,32 @@ static void use_hold(struct mst_engine *engine, struct mst_move_hold *hold)
     h->anchored |= h->gang == hold->gang;
 }
 
+/* A group's pods are tried together, so an equal pod can take a replacement's destination. */
+static bool takes_destination(const struct mst_engine *engine, const struct mst_move_hold *hold,
+                              uint32_t pod)
+{
+    const struct mst_pod_row *pods = engine->cluster.pods.v;
+    const uint32_t replacement = pod_of(engine, hold);
+    if (!hold->owner || replacement == MST_ROW_NONE || pods[pod].group == MST_ROW_NONE)
+        return false;
+    return pods[pod].group == pods[replacement].group &&
+           pods[pod].usage == pods[replacement].usage && pods[pod].node_name == hold->stand_in.node;
+}
+
 void mst_move_pod_assumed(struct mst_engine *engine, uint32_t pod)
 {
+    struct mst_move_hold *used = NULL;
     EACH_HOLD(h, engine->consolidation)
     {
         if (h->owner)
             mst_stand_in_contest(engine, &h->stand_in, pod);
-        if (pod_of(engine, h) != pod)
-            continue;
-        if (h->owner)
-            use_hold(engine, h);
-        else
-            end_job(engine, MST_MOVE_STARTED);
+        if (pod_of(engine, h) == pod || (!used && takes_destination(engine, h, pod)))
+            used = h;
     }
+    if (used && used->owner)
+        use_hold(engine, used);
+    else if (used)
+        end_job(engine, MST_MOVE_STARTED);
 }
 
 static bool forget_victim(struct mst_consolidation *s, uint32_t pod)

@@ -23,7 +23,7 @@ bool mst_mover_can_place(const struct mst_engine *engine, uint32_t pod)
 
 /* ---- who may move ---- */
 
-/* The team queues that might not admit a replacement, or give its room to another job. */
+/* The team queues that are closed, or might give a replacement's room to another job. */
 static bool *find_full_queues(struct mst_engine *engine, struct mst_arena *arena)
 {
     const struct mst_share_report report = mst_share_report(engine, arena);
@@ -33,8 +33,7 @@ static bool *find_full_queues(struct mst_engine *engine, struct mst_arena *arena
         full[i] =
             q->team->closed || (i && full[q->team->parent]) || (q->team->leaf && q->stopped_jobs);
         for (uint32_t r = 0; r < report.resources.n; r++)
-            full[i] |= q->amounts[r].limit != MST_TEAM_UNLIMITED &&
-                       (q->stopped_jobs || q->amounts[r].usage > q->amounts[r].limit);
+            full[i] |= q->amounts[r].limit != MST_TEAM_UNLIMITED && q->stopped_jobs;
     }
     return full;
 }
@@ -51,7 +50,7 @@ static bool queue_may_refuse(const struct mst_mover *m, uint32_t pod)
                         mst_queue_request_of(c, c->pods.v[pod].ns, mst_pod_queue_shown(c, pod)));
     return leaf != MST_TEAM_NONE &&
            (m->full_queues[leaf] || next.leaf != leaf || next.hold != MST_TEAM_ADMITTED ||
-            mst_share_user_exceeds(m->engine, pod));
+            mst_share_team_exceeds(m->engine, pod) || mst_share_user_exceeds(m->engine, pod));
 }
 
 /* From when on; INT64_MAX: never. */

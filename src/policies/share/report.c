@@ -128,6 +128,17 @@ struct mst_str mst_share_leaf_name_for(struct mst_engine *engine, mst_sym ns, ms
     return mst_sym_str(engine->syms, engine->share->teams[leaf].name);
 }
 
+bool mst_share_team_exceeds(const struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_ledger *l = &engine->share->ledger;
+    MST_EACH_ANCESTOR (team, engine->share, mst_ledger_charge(l, pod).leaf)
+        for (uint32_t r = 0; r < l->counters.n; r++)
+            if (mst_ledger_amounts(l, pod)[r] &&
+                l->accounts[team].of[r].usage > l->accounts[team].of[r].limit)
+                return true;
+    return false;
+}
+
 struct mst_str mst_share_leaf_name(struct mst_engine *engine, struct mst_ref entity)
 {
     const uint32_t leaf = mst_share_leaf_of(engine, entity);

@@ -72,6 +72,8 @@ struct mst_str mst_share_leaf_name(struct mst_engine *engine, struct mst_ref ent
 struct mst_str mst_share_leaf_name_for(struct mst_engine *engine, mst_sym ns, mst_sym queue);
 /* Returns whether the running pod's user is above the userLimit of something that the pod has. */
 bool mst_share_user_exceeds(const struct mst_engine *engine, uint32_t pod);
+/* Returns the same for the limits of the queues on the pod's path. */
+bool mst_share_team_exceeds(const struct mst_engine *engine, uint32_t pod);
 
 /* A job's place among the waiting jobs of its leaf. Gated, held and exempt jobs have none. */
 struct mst_share_position {
