@@ -68,14 +68,14 @@ sibling() {
   kind: Worker, name: small, uid: small, controller: true}], ${4-}" "$(spec 2 "$3"), status: {${5-}}"
 }
 OLD="creationTimestamp: '2026-01-01T00:00:00Z'"
-# moving SPEC - a new leader finds the pod small on its way to n2
+# moving SPEC - a new leader finds the pod small on its way to n2, and a rival that is first in line
 moving() {
     node n1 a; node n2 a; runs fixed n2 2; runs full n1 4
     sibling small '' "nodeName: n1, $1" "uid: s, resourceVersion: '1', $OLD,
   deletionTimestamp: '2026-01-01T01:00:30Z', deletionGracePeriodSeconds: 30" \
         "phase: Running, conditions: [{type: DisruptionTarget, status: 'True', reason: MovedByScheduler,
   lastTransitionTime: '2026-01-01T01:00:00Z', message: 'default-scheduler: moving to node n2 to make room'}]"
-    waits rival 2 '' "$AT: 5s"
+    object v1 Pod "name: rival, creationTimestamp: '2025-12-31T00:00:00Z'" "$(spec 2)"
 }
 { moving ''; sibling older '' 'nodeSelector: {rack: z}' "$OLD"; sibling new "$AT: 35s" ''; } >in.yaml
 simulate 'a new leader does not take an older pod for the replacement'
@@ -87,11 +87,11 @@ IN_GROUP='schedulingGroup: {podGroupName: g}'
 {
     gang g 1 | sed 's/gang: {minCount: 1}/basic: {}/'
     moving "$IN_GROUP"; sibling older '' "$IN_GROUP" "$OLD"; sibling new "$AT: 35s" "$IN_GROUP"
+    node n3 a "$AT: 50s" | sed 's/cpu: "4"/cpu: "2"/'
 } >in.yaml
 simulate 'an older pod of the group takes the destination'
 saw '"op":"bind".*/older"' 35
-expect 3 rival simulate -f in.yaml --config config.yaml --until 40s --explain
-absent 'move for'
+saw '"op":"bind".*/rival"' 50
 
 # ---- team queues ----
 
