@@ -44,11 +44,6 @@ def wait_unschedulable(env, count):
         c.get("reason") == "Unschedulable" for p in env.pods() for c in p["status"].get("conditions", [])))
 
 
-def refuse(env, name, at):
-    env.api.patch(f"{PODS.format(env.ns)}/{name}/status",
-                  {"status": {"phase": "Failed", "reason": "UnexpectedAdmissionError", "startTime": at}})
-
-
 @contextlib.contextmanager
 def gpu_node(env):
     def offer(count):
@@ -101,7 +96,7 @@ def race(env, gang):
     excess = last_bound(env, version) if env.bound("rival") and env.bound(gang) else None
     if excess:
         wait_running(env, excess, 1)
-        refuse(env, excess, hollow.now())
+        hollow.refuse(env.api, env.ns, excess, hollow.now())
     remove_pod(env, "rival")
     wait_running(env, gang, 2)
     env.api.call("DELETE", f"{JOBS.format(env.ns)}/{gang}", {"propagationPolicy": "Background"})
@@ -131,7 +126,7 @@ def shared_node_refusal(env):
         add_gang(env, "gang")
         member = wait_running(env, "gang", 2)[0]["metadata"]["name"]
         add_pod(env, "rival", 1, nodeName=NODE)
-        refuse(env, member, wait_running(env, "rival", 1)[0]["status"]["startTime"])
+        hollow.refuse(env.api, env.ns, member, wait_running(env, "rival", 1)[0]["status"]["startTime"])
         wait_unschedulable(env, 1)
         for command in ("doctor", "explain"):
             said = procs.run([env.command[0], command, "job/gang", "-n", env.ns,

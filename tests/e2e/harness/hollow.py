@@ -148,7 +148,7 @@ class Hollow:
                 self._terminate(pod)
             elif pod["status"].get("phase") == "Pending" and uid not in self.seen:
                 if self.names[uid] in self.refused:
-                    self._refuse(pod)
+                    refuse(self.api, meta["namespace"], meta["name"], now())
                 elif self.launcher and self.launcher.takes(pod):
                     self.launcher.begin(pod)
                 else:
@@ -163,11 +163,6 @@ class Hollow:
         """By UID: a StatefulSet may already have created the next pod of this name."""
         meta = pod["metadata"]
         self.api.delete(f"/api/v1/namespaces/{meta['namespace']}/pods/{meta['name']}", 0, meta["uid"])
-
-    def _refuse(self, pod):
-        meta = pod["metadata"]
-        status = {"phase": "Failed", "reason": "UnexpectedAdmissionError", "startTime": now()}
-        self.api.patch(f"/api/v1/namespaces/{meta['namespace']}/pods/{meta['name']}/status", {"status": status})
 
     def _run(self, pod):
         report(self.api, pod, "Running", True)
@@ -230,6 +225,12 @@ class GracefulNodes(Hollow):
             super()._terminate(pod)
         else:
             report(self.api, pod, "Failed", False)
+
+
+def refuse(api, namespace, name, at):
+    """Fails the pod's admission as its kubelet would."""
+    api.patch(f"/api/v1/namespaces/{namespace}/pods/{name}/status",
+              {"status": {"phase": "Failed", "reason": "UnexpectedAdmissionError", "startTime": at}})
 
 
 def report(api, pod, phase, ready):
