@@ -91,7 +91,6 @@ CURLcode curl_easy_getinfo(CURL *easy, CURLINFO info, ...)
     case CURLINFO_PRIVATE: *va_arg(args, void **) = t->owner; break;
     case CURLINFO_RESPONSE_CODE: *va_arg(args, long *) = t->opened ? t->exchange->status : 0; break;
     case CURLINFO_CONTENT_TYPE: *va_arg(args, const char **) = "application/json"; break;
-    case CURLINFO_OS_ERRNO: *va_arg(args, long *) = 0; break;
     default: mst_assert(!"information that the model has");
     }
     va_end(args);

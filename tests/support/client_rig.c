@@ -39,9 +39,15 @@ void rig_answer(struct rig *rig, struct bufferevent *bev, const char *request, s
         if (strcmp(rig->answers[i].path, path) == 0)
             answer = &rig->answers[i];
     mst_assert(answer);
+    const bool kept = !rig->new_connection;
+    rig->new_connection = false;
+    if (answer->then == RIG_ECHO_ONCE && kept) {
+        rig_close(rig, bev);
+        return;
+    }
     if (answer->text)
         bufferevent_write(bev, answer->text, strlen(answer->text));
-    if (answer->then == RIG_ECHO)
+    if (answer->then == RIG_ECHO || answer->then == RIG_ECHO_ONCE)
         rig_echo(bev, request, n);
     for (int i = 0; answer->then == RIG_FLOOD && i < 40000; i++)
         bufferevent_write(bev, "X-Flood: 0123456789012345678901234567890123456789\r\n", 51);
@@ -93,6 +99,7 @@ void rig_accept(struct evconnlistener *listener, evutil_socket_t fd, struct sock
     bufferevent_enable(bev, EV_READ | EV_WRITE);
     mst_vec_push(&rig->open, bev);
     rig->connections++;
+    rig->new_connection = true;
 }
 
 void rig_begin(struct rig *rig, const struct rig_answer *answers, size_t count)

@@ -19,8 +19,11 @@
 
 enum { RIG_GUARD_S = 30, RIG_PATH_MAX = 64 };
 
-/* How the server goes on after it said its text. */
-typedef enum { RIG_KEEP, RIG_CLOSE, RIG_HANG, RIG_ECHO, RIG_FLOOD } rig_then;
+/*
+ * How the server goes on after it said its text. RIG_ECHO_ONCE echoes on a new connection, and
+ * closes a kept one without an answer.
+ */
+typedef enum { RIG_KEEP, RIG_CLOSE, RIG_HANG, RIG_ECHO, RIG_ECHO_ONCE, RIG_FLOOD } rig_then;
 
 struct rig_answer {
     const char *path, *text;
@@ -33,6 +36,7 @@ struct rig {
     const struct rig_answer *answers;
     size_t answer_count;
     uint32_t connections, requests; /* so far */
+    bool new_connection;            /* no request since the last connection */
     struct mst_buf log;             /* the requests */
     char url[64];
     struct mst_connection connection;

@@ -9,6 +9,7 @@
 static const struct rig_answer answers[] = {
     { "/ok", OK "2\r\n\r\n{}", RIG_KEEP },
     { "/echo", NULL, RIG_ECHO },
+    { "/once", NULL, RIG_ECHO_ONCE },
     { "/created", "HTTP/1.1 201 Created\r\nContent-Length: 1\r\n\r\nx", RIG_KEEP },
     { "/empty", "HTTP/1.1 204 No Content\r\n\r\n", RIG_KEEP },
     { "/404",
@@ -182,7 +183,7 @@ static void test_transfer_breaks(struct mst_test *t)
         { "/half", MST_NET_BROKEN, "GET http:" },
         { "/half-head", MST_NET_BROKEN, "headers are truncated" },
         { "/rubbish", MST_NET_BROKEN, "" },
-        { "/flood", MST_NET_BROKEN, "oo large" },
+        { "/flood", MST_NET_BROKEN, "the response is too large" },
     };
     struct rig rig;
     rig_begin(&rig, answers, MST_COUNT(answers));
@@ -247,21 +248,50 @@ static void close_at_once(struct evconnlistener *listener, evutil_socket_t fd,
     evutil_closesocket(fd);
 }
 
+static void answer_hello(evutil_socket_t fd, short what, void *text)
+{
+    char hello[16384];
+    (void)what;
+    const bool answered =
+        recv(fd, hello, sizeof(hello), 0) > 0 && send(fd, text, strlen(text), 0) >= 0;
+    mst_assert(answered);
+    evutil_closesocket(fd);
+}
+
+static void close_after_hello(struct evconnlistener *listener, evutil_socket_t fd,
+                              struct sockaddr *address, int n, void *text)
+{
+    (void)address, (void)n;
+    event_base_once(evconnlistener_get_base(listener), fd, EV_READ, answer_hello, text, NULL);
+}
+
 /* A server that stops while TLS is set up: nothing was carried out, no certificate is wrong. */
 static void test_transfer_stops_at_handshake(struct mst_test *t)
 {
-    for (int reset = 0; reset < 2; reset++) {
+    static const struct {
+        const char *name;
+        evconnlistener_cb accept;
+        const char *text;
+        mst_net net;
+    } cases[] = {
+        { "closed", close_at_once, NULL, MST_NET_REFUSED },
+        { "reset", close_at_once, "", MST_NET_REFUSED },
+        { "closed after the hello", close_after_hello, "", MST_NET_REFUSED },
+        { "another protocol", close_after_hello, "HTTP/1.1 400 No\r\n\r\n", MST_NET_TLS },
+    };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct rig rig;
         struct rig_reply r = { 0 };
+        t_case(t, cases[i].name);
         rig_begin(&rig, answers, MST_COUNT(answers));
         memmove(rig.url + 5, rig.url + 4, strlen(rig.url + 4) + 1);
         rig.url[4] = 's';
         rig.connection.server = mst_str_of(rig.url);
-        evconnlistener_set_cb(rig.listener, close_at_once, reset ? &rig : NULL);
+        evconnlistener_set_cb(rig.listener, cases[i].accept, (void *)cases[i].text);
         rig_client(&rig);
         rig_get(&rig, "/ok", &r);
-        t_int(t, r.net, MST_NET_REFUSED);
-        t_ok(t, !rig_has(&r.problem, "certificate"));
+        t_int(t, r.net, cases[i].net);
+        t_bool(t, rig_has(&r.problem, "certificate"), cases[i].net == MST_NET_TLS);
         rig_reply_done(&r);
         rig_end(&rig);
     }
@@ -335,6 +365,53 @@ static void test_transfer_sends_once(struct mst_test *t)
     }
 }
 
+/* Each fault meets a write on a kept connection, which libcurl would like to send again. */
+static void test_transfer_after_a_failed_write(struct mst_test *t)
+{
+    static const char *const faults[] = { "/nothing", "/half", "/half-head", "/rubbish", "/500" };
+    const struct mst_request_spec echo = { .method = MST_POST,
+                                           .path = MST_STR("/echo"),
+                                           .body = MST_STR("later") };
+    struct rig rig;
+    rig_begin(&rig, answers, MST_COUNT(answers));
+    rig_client(&rig);
+    for (size_t i = 0; i < MST_COUNT(faults); i++) {
+        struct rig_reply r = { 0 };
+        t_case(t, faults[i]);
+        rig_get(&rig, "/ok", &r);
+        rig_reply_done(&r);
+        rig_ask(&rig,
+                (struct mst_request_spec){
+                    .method = MST_POST, .path = mst_str_of(faults[i]), .body = MST_STR("failed") },
+                &r);
+        t_ok(t, r.problem.n > 0);
+        rig_reply_done(&r);
+        rig_get(&rig, "/ok", &r);
+        t_int(t, r.status, 200);
+        rig_reply_done(&r);
+        rig_ask(&rig, echo, &r);
+        t_ok(t, rig_has(&r.body, "\r\n\r\nlater"));
+        rig_reply_done(&r);
+    }
+    rig_end(&rig);
+}
+
+/* Older versions of libcurl allow five new connections in a handle's life, not for each request. */
+static void test_transfer_after_many_closed_connections(struct mst_test *t)
+{
+    struct rig rig;
+    rig_begin(&rig, answers, MST_COUNT(answers));
+    rig_client(&rig);
+    for (int i = 0; i < 20; i++) {
+        struct rig_reply r = { 0 };
+        rig_get(&rig, "/once", &r);
+        t_int(t, r.status, 200);
+        rig_reply_done(&r);
+    }
+    t_int(t, rig.connections, 20);
+    rig_end(&rig);
+}
+
 static void test_transfer_through_proxy(struct mst_test *t)
 {
     static const struct rig_answer via[] = { { "http://example.invalid:8080/x", NULL, RIG_ECHO } };
@@ -355,4 +432,5 @@ static void test_transfer_through_proxy(struct mst_test *t)
 MST_TEST_MAIN(T(test_transfer_ok), T(test_transfer_sends), T(test_transfer_large_body),
               T(test_transfer_refusals), T(test_transfer_breaks), T(test_transfer_nobody_listens),
               T(test_transfer_stops_at_handshake), T(test_transfer_streams),
-              T(test_transfer_sends_once), T(test_transfer_through_proxy))
+              T(test_transfer_sends_once), T(test_transfer_after_a_failed_write),
+              T(test_transfer_after_many_closed_connections), T(test_transfer_through_proxy))

@@ -1,6 +1,9 @@
-/* Calls that never reach anybody: what is said of them. The others are in golden/extenders.sh. */
+/* Calls that fail, and the calls after them. The others are in golden/extenders.sh. */
+#include <pthread.h>
+#include <stdatomic.h>
+
 #include "client/extender_client.h"
-#include "tap.h"
+#include "client_rig.h"
 
 struct peer {
     struct mst_config config;
@@ -64,4 +67,68 @@ static void test_client_files(struct mst_test *t)
     mst_extender_client_free(NULL);
 }
 
-MST_TEST_MAIN(T(test_client_refusals), T(test_client_files))
+/* A call blocks, so the server has a thread. */
+struct server {
+    struct rig rig;
+    atomic_bool stop;
+};
+
+static void *serve(void *ctx)
+{
+    struct server *server = ctx;
+    while (!server->stop) {
+        event_base_loopexit(server->rig.loop, &(struct timeval){ .tv_usec = 10000 });
+        event_base_dispatch(server->rig.loop);
+    }
+    return NULL;
+}
+
+/* Returns whether the call's own body came back. */
+static bool echoes(struct peer *p, const struct server *server, const char *path, int number)
+{
+    const struct mst_extender_call call = { .extender = &p->extender, .verb = MST_VERB_FILTER };
+    MST_AUTO(mst_buf) text = { 0 };
+    char url[128], body[32];
+    snprintf(url, sizeof(url), "%s%s", server->rig.url, path);
+    snprintf(body, sizeof(body), "[%d]", number);
+    return mst_extender_client_send(p->client, &call, mst_str_of(url), mst_str_of(body), &text) &&
+           rig_has(&text, body);
+}
+
+static void test_client_after_faults(struct mst_test *t)
+{
+    static const struct rig_answer answers[] = {
+        { "/echo", NULL, RIG_ECHO },
+        { "/once", NULL, RIG_ECHO_ONCE },
+        { "/nothing", NULL, RIG_CLOSE },
+    };
+    static const struct {
+        const char *name, *fault, *path;
+        uint32_t connections;
+    } cases[] = {
+        { "a sound connection is kept", NULL, "/echo", 1 },
+        { "each kept connection is closed", NULL, "/once", 20 },
+        { "every second answer is lost", "/nothing", "/echo", 40 },
+    };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        struct server server = { 0 };
+        struct peer p;
+        pthread_t thread;
+        t_case(t, cases[i].name);
+        rig_begin(&server.rig, answers, MST_COUNT(answers));
+        start(&p, (struct mst_cfg_tls){ .insecure = true });
+        t_int(t, pthread_create(&thread, NULL, serve, &server), 0);
+        for (int n = 1; n <= 20; n++) {
+            t_ok(t, echoes(&p, &server, cases[i].path, n));
+            if (cases[i].fault)
+                t_ok(t, !echoes(&p, &server, cases[i].fault, -n));
+        }
+        server.stop = true;
+        pthread_join(thread, NULL);
+        t_int(t, server.rig.connections, cases[i].connections);
+        mst_extender_client_free(p.client);
+        rig_end(&server.rig);
+    }
+}
+
+MST_TEST_MAIN(T(test_client_refusals), T(test_client_files), T(test_client_after_faults))

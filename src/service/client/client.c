@@ -91,7 +91,7 @@ void mst_request_drop(struct mst_request_handle *r)
     empty_buffer(&r->upload);
     empty_buffer(&r->body);
     mst_request_move(r, MST_REQ_FREE);
-    if (r->stream || r->client->lists[MST_REQ_FREE].count > MST_CLIENT_POOL_MAX)
+    if (r->stream || r->spent || r->client->lists[MST_REQ_FREE].count > MST_CLIENT_POOL_MAX)
         free_request(r);
 }
 

@@ -45,6 +45,8 @@ struct mst_request_handle {
     mst_request_state state;
     bool stream; /* has `data`: not for the pool */
     CURL *easy;
+    bool spent; /* `easy` has begun a transfer that did not leave it reusable */
+    uint32_t attempts;
     uint64_t tls_version;  /* of the certificates that `easy` has */
     uint64_t auth_version; /* of the credentials it was sent with */
     struct mst_headers *headers;

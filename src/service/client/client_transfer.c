@@ -9,7 +9,10 @@
  */
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <openssl/err.h>
+#include <openssl/sslerr.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/socket.h>
 
 #include "client/answer.h"
@@ -22,8 +25,8 @@ enum {
     CONNECT_TIMEOUT_MS = 30000, /* of one that waits for ever */
     STREAM_BUFFER_BYTES = 512 << 10,
     BUFFER_BYTES = 64 << 10,
-    HEADER_BYTES_MAX = 1 << 20,
-    REFUSAL_BYTES_MAX = 1 << 20, /* of an answer that is no 2xx, what is kept */
+    HEADER_BYTES_MAX = 128 << 10, /* below the limits that only some versions of libcurl have */
+    REFUSAL_BYTES_MAX = 1 << 20,  /* of an answer that is no 2xx, what is kept */
     /* A peer that is gone is noticed within about 45 s, as by Go's client. */
     KEEPALIVE_IDLE_S = 30,
     KEEPALIVE_EVERY_S = 5,
@@ -168,7 +171,8 @@ void mst_transfer_init(struct mst_request_handle *r)
     MST_CURL_SET(easy, CURLOPT_PRIVATE, r);
     MST_CURL_SET(easy, CURLOPT_ERRORBUFFER, r->error);
     MST_CURL_SET(easy, CURLOPT_NOSIGNAL, 1L);
-    MST_CURL_SET(easy, CURLOPT_PROTOCOLS_STR, "http,https");
+    mst_curl_only_http(easy);
+    mst_curl_count_attempts(easy, &r->attempts);
     MST_CURL_SET(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_2TLS);
     /* Rather wait for the first connection than open one each: it may be shared. */
     MST_CURL_SET(easy, CURLOPT_PIPEWAIT, client->tls ? 1L : 0L);
@@ -274,6 +278,8 @@ void mst_transfer_start(struct mst_request_handle *r)
     struct mst_client *client = r->client;
     const struct mst_request_spec *spec = &r->spec;
     CURL *easy = r->easy;
+    r->spent = true;
+    r->attempts = 0;
     r->uploaded = r->header_bytes = 0;
     r->head_whole = r->retry_after = r->enough = r->too_large = r->idle_too_long = false;
     r->error[0] = '\0';
@@ -324,16 +330,26 @@ static mst_net net_of(CURLcode code)
     }
 }
 
+/* Only OpenSSL's number, in the format of ERR_error_string, is the same in every version. */
+static bool names_tls_error(const char *message)
+{
+    static const char mark[] = "error:";
+    for (const char *at = strstr(message, mark); at; at = strstr(at + 1, mark)) {
+        char *end;
+        const unsigned long error = strtoul(at + strlen(mark), &end, 16);
+        if (*end == ':' && error && !ERR_SYSTEM_ERROR(error))
+            return ERR_GET_REASON(error) != SSL_R_UNEXPECTED_EOF_WHILE_READING;
+    }
+    return false;
+}
+
 /*
  * What became of a transfer. A connection that ends while TLS is set up has not carried anything
  * out, and has nothing wrong with its certificates: a server that starts or stops does that.
  */
 static mst_net net_of_transfer(const struct mst_request_handle *r, CURLcode code)
 {
-    long os_error = 0;
-    (void)curl_easy_getinfo(r->easy, CURLINFO_OS_ERRNO, &os_error);
-    if (code == CURLE_SSL_CONNECT_ERROR &&
-        (os_error || strstr(r->error, "SSL_ERROR_SYSCALL") || strstr(r->error, "unexpected eof")))
+    if (code == CURLE_SSL_CONNECT_ERROR && !names_tls_error(r->error))
         return MST_NET_REFUSED;
     return net_of(code);
 }
@@ -389,6 +405,7 @@ void mst_transfer_finish(struct mst_request_handle *r, CURLcode code)
     /* libcurl takes what there is of a head for all of it. */
     if (code == CURLE_OK && !r->head_whole)
         code = CURLE_PARTIAL_FILE;
+    r->spent = !mst_curl_is_reusable(r->easy, code, r->attempts);
     mst_arena_reset(&r->client->scratch);
     reply.net = net_of_transfer(r, code);
     reply.opened = r->head_whole;

@@ -2,7 +2,7 @@
  * extender_client.c - calls to HTTP extenders, carried out with libcurl.
  *
  * Owns:       one handle per extender, so that connections are kept; decoded TLS data.
- * Invariants: a handle is set up once with everything that does not change between calls.
+ * Invariants: `model` has everything that does not change between calls, and never sends one.
  */
 #include "client/extender_client.h"
 
@@ -18,7 +18,9 @@ enum { REDIRECTS_MAX = 10 };
 #define RESPONSE_BYTES_MAX MST_DOCUMENT_BYTES_MAX
 
 struct peer {
-    CURL *curl;
+    CURL *model;
+    CURL *curl; /* a copy of `model`, kept while it is reusable */
+    uint32_t attempts;
     struct curl_slist *headers, *connect_to;
 };
 
@@ -72,7 +74,7 @@ static mst_rc set_tls(struct peer *peer, const struct mst_cfg_extender *e,
                       struct mst_authorities *system, struct mst_err *err)
 {
     const struct mst_cfg_tls *tls = &e->tls;
-    CURL *curl = peer->curl;
+    CURL *curl = peer->model;
     const bool has_ca = tls->ca_file.n || tls->ca_data.n;
     const long verify = !(tls->insecure || (e->https && !has_ca));
     MST_CURL_SET(curl, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
@@ -97,16 +99,16 @@ static mst_rc set_tls(struct peer *peer, const struct mst_cfg_extender *e,
 static mst_rc set_up(struct peer *peer, const struct mst_cfg_extender *e,
                      struct mst_authorities *system, struct mst_err *err)
 {
-    peer->curl = curl_easy_init();
-    mst_assert(peer->curl);
-    CURL *curl = peer->curl;
+    peer->model = curl_easy_init();
+    mst_assert(peer->model);
+    CURL *curl = peer->model;
     mst_curl_add_line(&peer->headers, MST_STR("Content-Type: application/json"));
     mst_curl_add_line(&peer->headers, MST_STR("Expect:")); /* the body follows at once */
     MST_CURL_SET(curl, CURLOPT_NOSIGNAL, 1L);
     MST_CURL_SET(curl, CURLOPT_USERAGENT, "muster");
     MST_CURL_SET(curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-    MST_CURL_SET(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-    MST_CURL_SET(curl, CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
+    mst_curl_only_http(curl);
+    mst_curl_count_attempts(curl, &peer->attempts);
     MST_CURL_SET(curl, CURLOPT_FOLLOWLOCATION, 1L);
     MST_CURL_SET(curl, CURLOPT_MAXREDIRS, (long)REDIRECTS_MAX);
     MST_CURL_SET(curl, CURLOPT_ACCEPT_ENCODING, "gzip");
@@ -119,6 +121,7 @@ static mst_rc set_up(struct peer *peer, const struct mst_cfg_extender *e,
 static void peer_done(struct peer *peer)
 {
     curl_easy_cleanup(peer->curl);
+    curl_easy_cleanup(peer->model);
     curl_slist_free_all(peer->headers);
     curl_slist_free_all(peer->connect_to);
 }
@@ -297,6 +300,9 @@ bool mst_extender_client_send(struct mst_extender_client *client,
     MST_AUTO(mst_url) parts = { 0 };
     const struct sending s = { peer, call, url, &parts, ret_text };
     ret_text->n = 0;
+    if (!peer->curl)
+        peer->curl = curl_easy_duphandle(peer->model);
+    mst_assert(peer->curl);
     if (!set_url(&s))
         return false;
     MST_CURL_SET(peer->curl, CURLOPT_HTTPHEADER, peer->headers);
@@ -305,7 +311,13 @@ bool mst_extender_client_send(struct mst_extender_client *client,
     MST_CURL_SET(peer->curl, CURLOPT_WRITEFUNCTION, take_bytes);
     MST_CURL_SET(peer->curl, CURLOPT_WRITEDATA, ret_text);
     MST_AUTO(mst_buf) raw = { 0 };
-    const bool ok = finish(&s, curl_easy_perform(peer->curl));
+    peer->attempts = 0;
+    const CURLcode code = curl_easy_perform(peer->curl);
+    const bool ok = finish(&s, code);
+    if (!mst_curl_is_reusable(peer->curl, code, peer->attempts)) {
+        curl_easy_cleanup(peer->curl);
+        peer->curl = NULL;
+    }
     raw = *ret_text;
     *ret_text = (struct mst_buf){ 0 };
     mst_utf8_clean(mst_buf_span(&raw), ret_text);

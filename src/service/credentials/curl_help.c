@@ -29,6 +29,39 @@ void mst_curl_only_given_authority(CURL *curl)
     MST_CURL_SET(curl, CURLOPT_CAPATH, NULL);
 }
 
+void mst_curl_only_http(CURL *curl)
+{
+#if LIBCURL_VERSION_NUM >= 0x075500 /* 7.85 deprecates the options below */
+    MST_CURL_SET(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+    MST_CURL_SET(curl, CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
+#else
+    MST_CURL_SET(curl, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
+    MST_CURL_SET(curl, CURLOPT_REDIR_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
+#endif
+}
+
+static int count_attempt(void *ctx, char *remote_ip, char *local_ip, int remote_port,
+                         int local_port)
+{
+    uint32_t *attempts = ctx;
+    (void)remote_ip, (void)local_ip, (void)remote_port, (void)local_port;
+    *attempts += 1;
+    return CURL_PREREQFUNC_OK;
+}
+
+void mst_curl_count_attempts(CURL *curl, uint32_t *attempts)
+{
+    MST_CURL_SET(curl, CURLOPT_PREREQFUNCTION, count_attempt);
+    MST_CURL_SET(curl, CURLOPT_PREREQDATA, attempts);
+}
+
+bool mst_curl_is_reusable(CURL *curl, CURLcode code, uint32_t attempts)
+{
+    long status = 0;
+    (void)curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    return code == CURLE_OK && attempts <= 1 && status / 100 == 2;
+}
+
 void mst_curl_add_line(struct curl_slist **list, struct mst_str line)
 {
     char *copy = copy_of(line);

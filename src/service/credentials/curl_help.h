@@ -8,7 +8,7 @@
 
 #include "base/mem.h"
 
-/* Every option is one that libcurl 7.85 knows; failing to set one is a bug or no memory. */
+/* Every option is one that libcurl 7.81 knows; failing to set one is a bug or no memory. */
 #define MST_CURL_SET(curl, option, value)                                                          \
     do {                                                                                           \
         const CURLcode set_code_ = curl_easy_setopt((curl), (option), (value));                    \
@@ -24,6 +24,16 @@ void mst_curl_set_blob(CURL *curl, CURLoption option, struct mst_str bytes);
  * does: libcurl alone would go on believing the system's directory of authorities as well.
  */
 void mst_curl_only_given_authority(CURL *curl);
+/* Allows only HTTP and HTTPS, also after a redirect. */
+void mst_curl_only_http(CURL *curl);
+/* Adds one to `attempts` whenever libcurl is about to send the request. */
+void mst_curl_count_attempts(CURL *curl, uint32_t *attempts);
+/*
+ * Whether a handle whose transfer has ended with `code` may serve another request: only after a
+ * success at the first attempt. Depending on its version, libcurl otherwise keeps a pending rewind
+ * of the body, a count of retries or an errno, and fails later requests for them.
+ */
+bool mst_curl_is_reusable(CURL *curl, CURLcode code, uint32_t attempts);
 /* Appends a line; `list` may start as NULL. */
 void mst_curl_add_line(struct curl_slist **list, struct mst_str line);
 
