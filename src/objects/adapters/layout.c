@@ -148,6 +148,7 @@ uint32_t mst_layout_find(const struct mst_layout *l, struct mst_str name)
 
 void mst_layout_assign(struct mst_layout *l, const char *key)
 {
+    mst_assert(key);
     for (uint32_t i = 0; i < l->member_count; i++) {
         struct mst_gang_member *m = l->members[i];
         const struct mst_str name = mst_member_text(l->syms, m, key);

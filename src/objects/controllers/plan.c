@@ -135,6 +135,8 @@ struct mst_str mst_plan_text(struct mst_planner *p, const struct mst_value *v, c
 bool mst_plan_either(struct mst_planner *p, const struct mst_value *v, const char *path,
                      const char *usual, const char *other)
 {
+    mst_assert(usual);
+    mst_assert(other);
     const struct mst_str text = mst_plan_text(p, v, path);
     if (text.n && !mst_str_is(text, usual) && !mst_str_is(text, other))
         mst_plan_fail(p, mst_value_at(v, path), NULL,
