@@ -48,7 +48,9 @@ PLAIN = [node("n0", {}), node("n1", {})]
 
 class Views(unittest.TestCase):
     def file(self, *documents: Object | str) -> str:
-        path = Path(self.enterContext(tempfile.TemporaryDirectory()), "input")
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        path = Path(folder.name, "input")
         path.write_text("\n---\n".join(d if isinstance(d, str) else "# YAML\n" + json.dumps(d) for d in documents))
         return str(path)
 

@@ -73,7 +73,8 @@ class Sources(unittest.TestCase):
             url = next(found for line in output if (found := re.search(r"(http://[\d.:]+/[^?\s]*)(\S*)", line)))
             with urllib.request.urlopen(f"{url[1]}state{url[2]}") as reply:
                 now_ms = int(re.search(r'"now":(\d+)', reply.read().decode())[1])
-        self.assertAlmostEqual(now_ms / 1000, datetime.fromisoformat(at(41)).timestamp(), delta=60)
+        newest = datetime.fromisoformat(at(41).replace("Z", "+00:00"))
+        self.assertAlmostEqual(now_ms / 1000, newest.timestamp(), delta=60)
 
     def test_an_absurd_date_is_ignored(self):
         with cluster(waiting_for_an_hour(), date="Fri, 31 Dec 9999 00:00:00 GMT") as live:

@@ -19,7 +19,7 @@ from timeline import CLASSES, HOUR, job, main, node, nodes, service, team
 
 MIG = "nvidia.com/mig-1g.10gb"
 USER = "scheduling.muster/user"
-NEW_MONTH = datetime.fromisoformat("2026-06-01T08:00:00Z").timestamp()  # once the clock is set back by eight hours
+NEW_MONTH = datetime.fromisoformat("2026-06-01T08:00:00+00:00").timestamp()  # with the clock set back by eight hours
 SEEDS = range(*map(int, os.environ.get("SEEDS", "0:100").split(":")))
 
 
