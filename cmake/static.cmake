@@ -4,11 +4,14 @@
 add_library(static_start OBJECT src/commands/cli/static_start.c)
 target_link_libraries(static_start PRIVATE mst_flags PkgConfig::pkg_credentials)
 
+# OpenSSL's own dependencies differ between distributions.
+pkg_check_modules(tls REQUIRED libssl libcrypto)
+
 add_executable(muster-static EXCLUDE_FROM_ALL
   ${all_objects} $<TARGET_OBJECTS:muster> $<TARGET_OBJECTS:static_start>)
 target_link_libraries(muster-static PRIVATE
   ${PROJECT_BINARY_DIR}/curl/build/lib/libcurl.a
-  nghttp2 z event_openssl event ssl crypto pcre2-8 yaml m)
+  nghttp2 z event_openssl event ${tls_STATIC_LIBRARIES} pcre2-8 yaml m)
 # tools/licenses reads the map.
 target_link_options(muster-static PRIVATE
   -static-pie -Wl,-z,relro,-z,now,--gc-sections -Wl,-Map=muster-static.map)
