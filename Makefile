@@ -7,20 +7,23 @@ SEED   ?= 1
 SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
+# Quoted for the shell, because the checkout's path may have spaces.
+BUILD_PATH = "$(abspath $(BUILD))"
 # The folder that `make dist` fills for this machine.
-DIST = $(abspath $(BUILD))/dist/muster-$(shell cat VERSION)-linux-$(shell dpkg --print-architecture)
+DIST = $(BUILD_PATH)/dist/muster-$(shell cat VERSION)-linux-$(shell dpkg --print-architecture)
 
 .PHONY: other-builds upgrade-test image-test deps-image agreement cluster kueue karpenter cluster-autoscaler operators volcano queue-seeds hold-seeds daemon-seeds device-brute-force queue-brute-force ui-test deps-ui brute-force remedies run test seeds e2e failover alerts package compare coverage bench lint install conformance clean help deps-build deps-tests deps-lint deps-e2e deps-package deps-first-run first-run fuzz cel-conformance release
 
 ### Daily work
 
 run: release ## build muster and run a short demo (the default)
-	@MUSTER=$(abspath $(BUILD))/release/muster REPORT=$(BUILD)/report.html tools/tour
+	@MUSTER=$(BUILD_PATH)/release/muster REPORT=$(BUILD)/report.html tools/tour
 
 release: deps-build
 	@tools/build release $(BUILD)/release muster
 
-test: deps-build deps-tests ## build with every assertion on, run all tests
+test: ## build with every assertion on, run all tests
+	@tools/deps --install build tests
 	@tools/build debug $(BUILD)/debug
 	@ctest --test-dir $(BUILD)/debug --output-on-failure --parallel $(JOBS) --no-tests=error; \
 	status=$$?; tools/tally $(BUILD)/debug && exit $$status
@@ -41,7 +44,7 @@ bench: deps-tests release ## run the benchmarks; prints one JSON line each
 
 .PHONY: tables
 tables: deps-tests release ## measure the simulated tables, and write them into the manual (DATA=FOLDER, ARGS=--help)
-	@MUSTER=$(abspath $(BUILD))/release/muster bench/tables $(DATA) $(ARGS)
+	@MUSTER=$(BUILD_PATH)/release/muster bench/tables $(DATA) $(ARGS)
 
 lint: deps-build deps-tests deps-lint ## check formatting and run static analysis on C, Python, shell and Go
 	@tools/lint
@@ -94,22 +97,22 @@ brute-force: deps-build deps-tests ## compare group placement with brute force (
 	@MST_CLUSTERS=$(or $(CLUSTERS),2000) $(BUILD)/debug/test_search_random
 
 device-brute-force: release deps-tests ## compare preemption for devices with brute force (CLUSTERS=1000)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/golden/devices/brute_force.py $(or $(CLUSTERS),1000)
+	@MUSTER=$(BUILD_PATH)/release/muster tests/golden/devices/brute_force.py $(or $(CLUSTERS),1000)
 
 queue-brute-force: release deps-tests ## check the guarantees of team queues by brute force (CLUSTERS=2000)
 	@tests/golden/guarantees_brute_force.py $(BUILD)/release/muster --count $(or $(CLUSTERS),2000)
 
 agreement: release deps-tests ## compare status, explain, doctor and the web view on seeded dumps (DUMPS=500)
-	@MUSTER=$(abspath $(BUILD))/release/muster python3 tests/golden/agreement.py --count $(or $(DUMPS),500)
+	@MUSTER=$(BUILD_PATH)/release/muster python3 tests/golden/agreement.py --count $(or $(DUMPS),500)
 
 .PHONY: snapshots equivalence
 snapshots: deps-build deps-tests ## run the commands on snapshots of random timelines with node losses (TIMELINES=750)
 	@tools/build debug $(BUILD)/debug muster
-	@MUSTER=$(abspath $(BUILD))/debug/muster PYTHONPATH=tests/support python3 -B tests/golden/snapshots.py \
+	@MUSTER=$(BUILD_PATH)/debug/muster PYTHONPATH=tests/support python3 -B tests/golden/snapshots.py \
 		--count $(or $(TIMELINES),750) --jobs $(JOBS) $(ARGS)
 
 equivalence: release deps-tests ## compare random timelines with a device plugin and with claims (TIMELINES=300)
-	@MUSTER=$(abspath $(BUILD))/release/muster PYTHONPATH=tests/support python3 -B tests/golden/equivalence.py \
+	@MUSTER=$(BUILD_PATH)/release/muster PYTHONPATH=tests/support python3 -B tests/golden/equivalence.py \
 		--count $(or $(TIMELINES),300) --jobs $(JOBS) $(ARGS)
 
 remedies: release deps-tests ## apply the remedies of muster explain and simulate them (SITUATIONS=1000)
@@ -121,20 +124,20 @@ fuzz: deps-build deps-tests deps-lint ## fuzz all decoders, or those in FUZZ, fo
 ### Real control planes
 
 e2e: release deps-e2e ## run muster scheduler in a real control plane (builds it once; needs Go 1.26)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/run
+	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/run
 
 .PHONY: e2e-v138
 e2e-v138: release deps-e2e ## the same tests on Kubernetes v1.38 (builds it once; needs Go 1.27; ARGS=WORD)
-	@MUSTER=$(abspath $(BUILD))/release/muster E2E_KUBERNETES=1.38 K8S_BIN=$${K8S_BIN:+$$K8S_BIN/v1.38} tests/e2e/run $(ARGS)
+	@MUSTER=$(BUILD_PATH)/release/muster E2E_KUBERNETES=1.38 K8S_BIN=$${K8S_BIN:+$$K8S_BIN/v1.38} tests/e2e/run $(ARGS)
 
 cluster: release deps-e2e ## a local playground with simulated GPU nodes in racks (ARGS=--help; needs micromamba or Go 1.26)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/playground $(ARGS)
+	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/playground $(ARGS)
 
 operators: release deps-e2e ## test muster under five real operators and the real kubelet (builds them once; ARGS=WORD)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/operators $(ARGS)
+	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/operators $(ARGS)
 ifeq ($(ARGS),)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/operators --kubelet preemption
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/kubelet
+	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/operators --kubelet preemption
+	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/kubelet
 endif
 
 .PHONY: containers deps-containers
@@ -142,7 +145,7 @@ containers: dist deps-oci deps-e2e deps-containers ## test muster as a pod on re
 	@MUSTER=$(DIST)/muster exec tests/e2e/containers --archive $(DIST).tar.gz $(ARGS)
 
 kueue: release deps-e2e ## test muster under the real Kueue and JobSet controllers (builds them once)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/kueue
+	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/kueue
 
 .PHONY: launchers
 launchers: $(if $(MUSTER),,release) deps-e2e ## test the recipes for JupyterHub, SkyPilot and Airflow (installs them once; MUSTER=PROGRAM, ARGS=WORD)
@@ -151,37 +154,37 @@ launchers: $(if $(MUSTER),,release) deps-e2e ## test the recipes for JupyterHub,
 
 .PHONY: history
 history: release deps-e2e ## replay real jobs from their objects, Prometheus and the log (builds kube-state-metrics once)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/history
+	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/history
 
 .PHONY: history-memory
 history-memory: release deps-e2e ## measure what the guide's export costs Prometheus (needs 3 GB)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/history-memory
+	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/history-memory
 
 karpenter: release deps-e2e ## test muster with the real Karpenter (builds it once; needs Go 1.26.11)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/karpenter
+	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/karpenter
 
 cluster-autoscaler: release deps-e2e ## test muster with the real Cluster Autoscaler (AUTOSCALER=FOLDER; see tests/e2e/README.md)
-	@MUSTER=$(abspath $(BUILD))/release/muster AUTOSCALER='$(AUTOSCALER)' tests/e2e/cluster-autoscaler
+	@MUSTER=$(BUILD_PATH)/release/muster AUTOSCALER='$(AUTOSCALER)' tests/e2e/cluster-autoscaler
 
 volcano: release deps-e2e ## test muster behind Volcano's real controllers (VOLCANO=FOLDER; see tests/e2e/README.md)
-	@MUSTER=$(abspath $(BUILD))/release/muster VOLCANO='$(VOLCANO)' tests/e2e/volcano
+	@MUSTER=$(BUILD_PATH)/release/muster VOLCANO='$(VOLCANO)' tests/e2e/volcano
 
 failover: release deps-e2e ## kill or pause the leader in mid-gang (ROUNDS=100, SEED=1; about 2 s a round)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/run --rounds $(or $(ROUNDS),100) --seed $(SEED) failover_campaign
+	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/run --rounds $(or $(ROUNDS),100) --seed $(SEED) failover_campaign
 
 ui-test: release deps-e2e deps-ui ## check the web view with tsc, ESLint and headless Chromium
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/ui/run
+	@MUSTER=$(BUILD_PATH)/release/muster tests/ui/run
 
 compare: release deps-e2e ## benchmark muster and kube-scheduler end to end (one to two hours; shorter: bench/compare --quick)
-	@MUSTER=$(abspath $(BUILD))/release/muster bench/compare
+	@MUSTER=$(BUILD_PATH)/release/muster bench/compare
 
 ### Release
 
 upgrade-test: release deps-e2e ## hand the Lease between an earlier release and this build (FROM=a299657f; ten minutes)
-	@MUSTER=$(abspath $(BUILD))/release/muster tests/e2e/upgrade $(if $(FROM),--from $(FROM))
+	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/upgrade $(if $(FROM),--from $(FROM))
 
 .PHONY: dist dist-source image dist-test deps-oci deps-dist-test
-dist: release ## build the static program and its archives in build/dist (needs Debian 12; ARCHS="amd64 arm64")
+dist: release ## build the static program and its archives in build/dist (needs Debian or Ubuntu; ARCHS="amd64 arm64")
 	@BUILD='$(BUILD)' tools/dist $(ARCHS)
 
 dist-source: dist ## add the source of the linked glibc, which the LGPL asks you to offer with the program
@@ -198,6 +201,10 @@ package: release deps-package ## build the Debian package
 
 first-run: deps-first-run ## test `make run` and the Debian package in a minimal Debian root (as root)
 	@tests/first-run
+
+.PHONY: platforms
+platforms: deps-first-run deps-e2e ## build and test on Debian 12 and 13, and with old and new versions (as root; two hours; ARGS=--help)
+	@tests/first-run $(or $(ARGS),--all)
 
 other-builds: deps-build deps-tests deps-lint ## build with clang; run the threaded tests under ThreadSanitizer, and the long ones under AddressSanitizer
 	@.ci/run clang tsan asan-long

@@ -30,6 +30,7 @@ jobs:
         - history
         - karpenter
         - other-builds first-run
+        - platforms
         - image-test
         - dist-test
         - arm64-test

@@ -39,3 +39,19 @@ jobs:
         path: |
           build/ci-*.log
           build/fuzz/failed-*
+  ubuntu:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-22.04, ubuntu-24.04]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with:
+        persist-credentials: false
+    # Without a terminal, make does not offer to use sudo.
+    - run: sudo tools/deps --install build tests package dist oci
+    - run: make run
+    - run: make test
+    - run: make package image

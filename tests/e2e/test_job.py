@@ -1,4 +1,7 @@
-"""Jobs with spec.scheduling, through Kubernetes' own Job controller."""
+"""Jobs that are gangs, through Kubernetes' own Job controller."""
+import re
+from pathlib import Path
+
 from harness import procs
 from harness.api import GROUPS
 from harness.tap import test
@@ -74,3 +77,24 @@ def job_too_large(env):
         procs.until("a smaller Job passes it", 60,
                     lambda: status_of(env, "small").get("succeeded") == 3)
     env.check_binds()
+
+
+@test("the README's Job starts no pod on three GPU nodes, and all on four")
+def readme_gang(env):
+    env.namespace()
+    manifest = re.search(r"```yaml\n(# job.yaml\n.*?)```", Path(env.root, "README.md").read_text(), re.S)[1]
+    gpus = {"nvidia.com/gpu": "8"}
+    nodes = env.hollow.add_nodes(3, prefix="readme", extended=gpus)
+    try:
+        with env.scheduler():
+            env.plane.kubectl("-n", env.ns, "apply", "-f", "-", input=manifest)
+            procs.until("the pods say what is missing", 60, lambda: any(
+                "3 of 4 required pods fit" in str(pod["status"]) for pod in env.pods("train-")))
+            assert not env.bound()
+            nodes += env.hollow.add_nodes(1, prefix="readme-late", extended=gpus)
+            env.wait_bound(4, "train-")
+            assert sorted(pod["spec"]["nodeName"] for pod in env.bound()) == sorted(nodes)
+        env.check_binds()
+    finally:
+        for name in nodes:
+            env.api.delete(f"/api/v1/nodes/{name}")

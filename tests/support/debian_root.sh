@@ -12,7 +12,7 @@ quietly() {
     "$@" >"$work/log" 2>&1 || { tail -n 40 "$work/log"; fail "failed: $*"; }
 }
 
-# bootstrap FOLDER [OPTION...] - this machine's Debian release
+# bootstrap FOLDER [OPTION...] - the Debian release that SUITE names, or else this machine's
 bootstrap() {
     local suite mirror
     suite=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
@@ -20,7 +20,7 @@ bootstrap() {
     # shellcheck disable=SC2016 # apt expands it
     mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' "Codename: $suite" | sed -n 1p)
     [ -n "$mirror" ] || fail "no apt source for Debian $suite is configured"
-    quietly debootstrap --variant=minbase "${@:2}" "$suite" "$1" "$mirror"
+    quietly debootstrap --variant=minbase "${@:2}" "${SUITE:-$suite}" "$1" "$mirror"
     apt-config dump | grep -E '^Acquire::(https?|Check-)' >"$1/etc/apt/apt.conf.d/host" || true
     echo force-unsafe-io >"$1/etc/dpkg/dpkg.cfg.d/temporary"
 }

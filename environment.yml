@@ -1,0 +1,26 @@
+# What `make run` and `make test` need, on any Linux with glibc and without root:
+#
+#   micromamba create -f environment.yml && micromamba activate muster
+#   conda env create -f environment.yml && conda activate muster
+name: muster
+channels: [conda-forge, nodefaults]
+dependencies:
+- gcc>=11
+- conda-gcc-specs # makes programs find the environment's libraries
+- cmake>=3.22
+- ninja>=1.10
+- make
+- pkg-config
+- yaml>=0.2.2
+- xxhash>=0.8
+- libcurl>=7.81
+- libevent>=2.1.10
+- openssl>=3.0
+- pcre2>=10.37
+- zlib # named by libcurl's file for pkg-config
+# Only for the tests. Minimal systems lack the last three.
+- jansson
+- python>=3.10
+- diffutils
+- findutils
+- gawk
