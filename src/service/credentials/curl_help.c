@@ -31,13 +31,12 @@ void mst_curl_only_given_authority(CURL *curl)
 
 void mst_curl_only_http(CURL *curl)
 {
-#if LIBCURL_VERSION_NUM >= 0x075500 /* 7.85 deprecates the options below */
-    MST_CURL_SET(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-    MST_CURL_SET(curl, CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
-#else
+    /* The successors of these options need libcurl 7.85, also where a package is installed. */
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
     MST_CURL_SET(curl, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
     MST_CURL_SET(curl, CURLOPT_REDIR_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
-#endif
+#pragma GCC diagnostic pop
 }
 
 static int count_attempt(void *ctx, char *remote_ip, char *local_ip, int remote_port,
