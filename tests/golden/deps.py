@@ -91,6 +91,10 @@ class Installation(unittest.TestCase):
         self.libraries(curl="7.81.0")
         self.expect(0, groups=["build"])
 
+    def test_a_library_without_a_version_gets_its_chance(self):
+        self.libraries(curl="")
+        self.expect(0, groups=["build"])
+
     def test_apt_installs_an_old_version(self):
         self.apt()
         self.command("cc", "test -e installed && echo 9")
