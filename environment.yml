@@ -7,6 +7,7 @@ channels: [conda-forge, nodefaults]
 dependencies:
 - gcc>=11
 - conda-gcc-specs # makes programs find the environment's libraries
+- binutils
 - cmake>=3.22
 - ninja>=1.10
 - make
