@@ -38,9 +38,10 @@ static mst_rc emit(struct writer *w, yaml_event_t *event, int made)
 static mst_rc emit_scalar(struct writer *w, struct mst_str text, yaml_scalar_style_t style)
 {
     yaml_event_t event;
-    int made = yaml_scalar_event_initialize(&event, NULL, NULL,
-                                            (const yaml_char_t *)(text.n ? text.p : ""),
-                                            (int)text.n, 1, 1, style);
+    /* libyaml copies the text, but version 0.2.2 does not declare it const. */
+    int made =
+        yaml_scalar_event_initialize(&event, NULL, NULL, (yaml_char_t *)(text.n ? text.p : ""),
+                                     (int)text.n, 1, 1, style);
     return emit(w, &event, made);
 }
 
