@@ -47,8 +47,9 @@ static struct mst_wait_summary shared_waits(const struct mst_trace *trace,
     return summary;
 }
 
+/* `shared` has the waits before and after. */
 static struct mst_wait_change change_of(const struct mst_comparison *c,
-                                        const struct mst_wait_summary shared[2], uint32_t group)
+                                        const struct mst_wait_summary *shared, uint32_t group)
 {
     struct mst_wait_change change = {
         .jobs = waits_of(&shared[0], group)->started,
