@@ -49,7 +49,7 @@ def safety_blocked_engine(env):
     path = env.plane.path(f"{env.ns}.fifo")
     os.mkfifo(path)
     with open(os.open(path, os.O_RDONLY | os.O_NONBLOCK), "rb", buffering=0) as pipe:
-        fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, 1 << 20)
+        fcntl.fcntl(pipe, 1031, 1 << 20)  # F_SETPIPE_SZ, which some builds of Python lack
         first = env.add_scheduler(flags=(*QUICK, "--record", path), supervised=False)
         first.wait_logged(ACQUIRED)
         leader = holder(env)

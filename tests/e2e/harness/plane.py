@@ -50,7 +50,8 @@ def make_certificates(directory, address="127.0.0.1"):
                 "extendedKeyUsage=serverAuth\n")
     key = ["-newkey", "rsa:2048", "-nodes"]
     procs.run(["openssl", "req", "-x509", *key, "-keyout", at("ca.key"), "-out", at("ca.crt"),
-               "-days", "2", "-subj", "/CN=e2e-ca"])
+               "-days", "2", "-subj", "/CN=e2e-ca",
+               "-addext", "keyUsage=critical,keyCertSign"])  # Python 3.13 demands that of a CA.
     procs.run(["openssl", "req", *key, "-keyout", at("server.key"), "-out", at("server.csr"),
                "-subj", "/CN=e2e"])
     procs.run(["openssl", "x509", "-req", "-in", at("server.csr"), "-CA", at("ca.crt"), "-CAkey",
