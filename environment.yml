@@ -1,7 +1,9 @@
 # What `make run` and `make test` need, on any Linux with glibc and without root:
 #
-#   micromamba create -f environment.yml && micromamba activate muster
-#   conda env create -f environment.yml && conda activate muster
+#   micromamba create -f environment.yml && micromamba run -n muster make run
+#   conda env create -f environment.yml && conda activate muster && make run
+#
+# The system must have bash, coreutils, sed and grep, and for the tests gzip and util-linux.
 name: muster
 channels: [conda-forge, nodefaults]
 dependencies:

@@ -46,12 +46,13 @@ class Installation(unittest.TestCase):
         self.command("apt-get", f"{first}; test $2 = update || : >installed")
         self.command("sudo", 'exec "$@"')
 
-    def expect(self, status, *texts, answer="y", groups=("build", "tests")):
+    def expect(self, status, *texts, answer="y", groups=("build", "tests"), **env):
         keyboard, terminal = os.openpty()
         self.addCleanup(os.close, keyboard)
         self.addCleanup(os.close, terminal)
         os.write(keyboard, f"{answer}\n".encode())
-        done = subprocess.run([ROOT / "tools/deps", "--install", *groups], env={"PATH": str(self.home / "bin")},
+        env["PATH"] = str(self.home / "bin")
+        done = subprocess.run([ROOT / "tools/deps", "--install", *groups], env=env,
                               cwd=self.home, stdin=terminal, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               text=True, check=False)
         self.assertEqual(done.returncode, status, done.stdout)
@@ -99,6 +100,12 @@ class Installation(unittest.TestCase):
         self.apt()
         self.command("cc", "test -e installed && echo 9")
         self.expect(1, "installing: gcc", "gcc: found 9", CONDA)
+
+    def test_another_compiler(self):
+        self.expect(1, "CC=clang does not run", CC="clang")
+        self.command("clang", "echo 14.0.6")
+        self.command("cc", "echo 9")
+        self.expect(0, groups=["build"], CC="clang")
 
     def test_libcurl_needs_openssl(self):
         self.command("curl-config", "echo GnuTLS")

@@ -47,9 +47,7 @@ bare() {
 
 # inside SHELL_COMMAND - in the clone, as the platform's user and with its tools
 inside() {
-    # shellcheck disable=SC2016 # The root's shell expands it.
-    local activate='eval "$(micromamba shell hook --shell bash)"; micromamba activate muster;'
-    bare "$user" "${conda:+$activate} ${cflags:+export CFLAGS=$cflags;} $1"
+    bare "$user" "${cflags:+CFLAGS=$cflags} ${conda:+micromamba run -n muster} bash -ec $(printf %q "$1")"
 }
 
 # copy_bare_root FOLDER - of the platform's Debian release, with make and a user

@@ -1,4 +1,5 @@
 """`muster ui` against a mock API server: it watches, and lists only when it has to."""
+import contextlib
 import json
 import os
 import subprocess
@@ -35,9 +36,11 @@ class WatchTest(unittest.TestCase):
             self.api.put(node(name))
 
     def serve(self):
-        kubeconfig = self.enterContext(tempfile.NamedTemporaryFile("w"))
+        stack = contextlib.ExitStack()
+        self.addCleanup(stack.close)
+        kubeconfig = stack.enter_context(tempfile.NamedTemporaryFile("w"))
         print(self.api.kubeconfig(), file=kubeconfig, flush=True)
-        server = self.enterContext(subprocess.Popen(
+        server = stack.enter_context(subprocess.Popen(
             [os.environ["MUSTER"], "ui", "--kubeconfig", kubeconfig.name, "--refresh", "1s"],
             stdout=subprocess.PIPE, text=True))
         self.addCleanup(lambda: self.assertEqual(server.wait(), 0))
