@@ -89,7 +89,7 @@ def readme_gang(env):
         with env.scheduler():
             env.plane.kubectl("-n", env.ns, "apply", "-f", "-", input=manifest)
             procs.until("the pods say what is missing", 60, lambda: any(
-                "3 of 4 required pods fit" in str(pod["status"]) for pod in env.pods("train-")))
+                "hold 3 of the 4 pods" in str(pod["status"]) for pod in env.pods("train-")))
             assert not env.bound()
             nodes += env.hollow.add_nodes(1, prefix="readme-late", extended=gpus)
             env.wait_bound(4, "train-")
