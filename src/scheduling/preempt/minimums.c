@@ -210,7 +210,9 @@ static void drop_included(const struct mst_cluster *c, struct mst_units *victims
     uint32_t kept = 0;
     for (uint32_t i = 0; i < victims->n; i++) {
         const struct mst_unit *whole = &victims->v[i];
-        for (uint32_t k = 0; whole->rank == MST_UNIT_COMPOSITE && k < victims->n; k++)
+        if (whole->group == MST_ROW_NONE || !c->groups.v[whole->group].composite)
+            continue;
+        for (uint32_t k = 0; k < victims->n; k++)
             if (k != i && includes(c, whole, &victims->v[k]))
                 victims->v[k].n = 0;
     }

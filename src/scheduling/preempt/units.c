@@ -105,8 +105,12 @@ static inline struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod,
     };
     unit.rank = unit.group != MST_ROW_NONE ? MST_UNIT_GROUP : MST_UNIT_POD;
     unit.upstream_rank = c->pods.v[pod].group != MST_ROW_NONE ? MST_UNIT_GROUP : MST_UNIT_POD;
-    if (unit.group != MST_ROW_NONE && c->groups.v[unit.group].composite)
-        unit.rank = unit.upstream_rank = MST_UNIT_COMPOSITE;
+    if (unit.group != MST_ROW_NONE && c->groups.v[unit.group].composite) {
+        unit.upstream_rank = MST_UNIT_COMPOSITE;
+        /* Kubernetes spares a declared CompositePodGroup. An adapter's tree is just a gang. */
+        if (!c->groups.v[unit.group].adapted)
+            unit.rank = MST_UNIT_COMPOSITE;
+    }
     collect_pods(x, pod, &unit);
     for (uint32_t i = 0; i < unit.n; i++) {
         int64_t start_ns = mst_start_ns(x, unit.pods[i]);
