@@ -7,6 +7,7 @@
  * Invariants: afterwards the loads are as before. Pods that the trial has started are charged by
  *             the ledger's next update.
  */
+#include "cluster/elastic.h"
 #include "cluster/job_queue.h"
 #include "share/share_internal.h"
 
@@ -128,7 +129,7 @@ bool mst_job_takes_turns(const struct mst_share *s, struct mst_ref entity)
 {
     const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(entity));
     return entity.kind == MST_ENTITY_GROUP && job && job->leaf != MST_TEAM_NONE &&
-           !job->nominated && mst_group_starts_in_parts(&s->engine->cluster.groups.v[entity.row]);
+           !job->nominated && mst_job_starts_in_parts(&s->engine->cluster, entity.row);
 }
 
 /* Returns how many members start whatever the share, or 0 for all that fit. */

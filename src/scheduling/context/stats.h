@@ -116,6 +116,7 @@ struct mst_stats {
     struct mst_stat_searches searches;
     uint32_t device_budgets_spent;
     uint32_t missed_retries;
+    uint32_t eviction_loops;   /* suspensions for MST_SETBACK_LOOP */
     uint32_t claim_creates[2]; /* by whether they failed */
     MST_VEC(struct mst_stat_device_wait) device_waits;
     MST_VEC(mst_code) group_preemptions; /* how each search for a group ended */

@@ -8,6 +8,7 @@
  */
 #include "api/installation.h"
 #include "cluster/affinity.h"
+#include "cluster/elastic.h"
 #include "context/counts.h"
 #include "context/engine_marks.h"
 #include "context/work.h"
@@ -334,7 +335,7 @@ static void submit_failure(struct mst_engine *engine, struct mst_group_try *t,
 static uint32_t turn_of(struct mst_engine *engine, const struct mst_group_try *t)
 {
     uint32_t members = t->member_count;
-    if (mst_group_starts_in_parts(&engine->cluster.groups.v[t->group]))
+    if (mst_job_starts_in_parts(&engine->cluster, t->group))
         MST_CALL_HOOKS(limit_turn, engine, t, &members);
     return members < t->member_count ? members : 0;
 }
