@@ -315,7 +315,7 @@ SCHEMA(running, mst_container_status, NULL);
 static const struct mst_field terminated_fields[] = {
     FIELD(INT32, mst_container_status, exit_code, "exitCode"),
     SKIP("signal"),
-    SKIP("reason"),
+    FIELD(STR, mst_container_status, terminated_reason, "reason"),
     SKIP("message"),
     SKIP("startedAt"),
     SKIP("finishedAt"),

@@ -232,7 +232,7 @@ typedef MST_LIST(struct mst_group_claim_status) mst_claim_statuses;
 
 struct mst_container_status {
     struct mst_str name;
-    struct mst_str waiting_reason;
+    struct mst_str waiting_reason, terminated_reason;
     int64_t restarts, exit_code; /* The code is 0 unless the container is terminated now. */
     bool running;
     bool allocated_set, resources_set;
