@@ -1,18 +1,20 @@
 """A gang waits while nodes come back, and evicts younger jobs for a drained node that does not."""
 
+from dra_forms import claimed
 from timeline_dumps import dump, forecast
 from timeline import HOUR, Case, Run, job, main, members, node, pod, service, team
 
 LOSS = 10 * HOUR
 DUE = LOSS + 720
+JOINED = 8 * HOUR
 
 
-def lose_node(young, *more, failed=False, **args):
+def lose_node(young, *more, failed=False, joined=JOINED, **args):
     """The young job has taken the new node, as in an upgrade on AKS."""
     lost = node("n1", delete=LOSS)
     if failed:
         lost["metadata"]["annotations"]["simulate.muster/unreachable-at"] = f"{LOSS - 120}s"
-    return Run(node("n0"), lost, node("m0", at=HOUR), job("a/train", 2), young, *more, **args)
+    return Run(node("n0"), lost, node("m0", at=joined), job("a/train", 2), young, *more, **args)
 
 
 def young(name="a/young", at=9 * HOUR, spec=None, **how):
@@ -33,7 +35,7 @@ class Evicting(Case):
         self.expect(run, {"young": [DUE]}, train=[0, DUE + 1200], next=[])
 
     def test_a_higher_priority_goes_first_and_the_gang_evicts_again(self):
-        more = node("m1", at=HOUR), young("a/second"), job("a/urgent", rank="meek", at=LOSS - 600)
+        more = node("m1", at=JOINED), young("a/second"), job("a/urgent", rank="meek", at=LOSS - 600)
         run = lose_node(young(), *more)
         assert run.starts["urgent"] == [DUE + 30] and run.starts["train"] == [0, DUE + 60], run.starts
 
@@ -47,9 +49,44 @@ class Evicting(Case):
 
     def test_other_jobs_stay(self):
         at = 9 * HOUR
-        for other in (pod("a/young", at=at), young(spec={"backoffLimit": 0}), young(rank="high"), young(at=2 * HOUR),
+        for other in (pod("a/young", at=at), young(spec={"backoffLimit": 0}), young(rank="high"),
                       young(size=4, gpus=2), service("StatefulSet", "a/young", 1, at=at)):
             self.expect(lose_node(other), train=[0])
+            self.expect(lose_node(other, joined=HOUR, evictForRestart="Always"), train=[0])
+
+    def test_only_always_evicts_on_a_node_that_is_not_new(self):
+        for teams in (), [team("a")]:
+            self.expect(lose_node(young(), joined=HOUR, teams=teams), train=[0])
+            for other, when in (young(), {"young": [DUE]}), (young(at=2 * HOUR), None):
+                self.expect(lose_node(other, joined=HOUR, teams=teams, evictForRestart="Always"), when)
+
+    def test_a_reboot_evicts_no_bystander(self):
+        run = lose_node(young(), node("n1", at=LOSS + 840), joined=1)
+        self.expect(run, train=[0, LOSS + 840])
+
+    def test_a_gang_with_one_member_on_the_new_node_is_evicted_whole(self):
+        for teams in (), [team("a")]:
+            run = lose_node(young(size=2), node("m1", at=HOUR), teams=teams)
+            self.expect(run, {"young": [DUE]}, train=[0, DUE + 30])
+            assert run.text.count('"op":"delete"') == 2
+
+    def test_no_victim_has_more_accelerators(self):
+        cluster = node("x0", delete=LOSS), *(node(f"m{i}", at=JOINED) for i in range(4))
+        for form, when in (list, "AfterDrain"), (list, "Always"), (claimed, "AfterDrain"):
+            for own, other, evicts in (0, 8, False), (1, 8, False), (1, 2, False), (2, 2, True):
+                jobs = job("a/train", 4, gpus=own, cpu=8), young(size=4, gpus=other, cpu=60)
+                run = Run(form([*cluster, *jobs]), evictForRestart=when)
+                assert run.evictions == ({"young": [DUE]} if evicts else {}), (form, when, own, other)
+
+    def test_a_single_pod_may_be_too_large(self):
+        cluster = node("x0", delete=LOSS), node("m0", at=JOINED)
+        for gpus, evicted in (3, None), (4, {"young": [DUE]}):
+            self.expect(Run(*cluster, job("a/train", 2, gpus=gpus), young()), evicted)
+
+    def test_a_task_of_a_large_sweep_counts_alone(self):
+        more = [node(f"m{i}", at=JOINED) for i in (1, 2)]
+        run = lose_node(young(spec={"parallelism": 3, "completions": 3}), more)
+        self.expect(run, {"young": [DUE]}, train=[0, DUE + 30])
 
     def test_a_failure_policy_decides_whether_a_job_returns(self):
         for action, retries in ("FailJob", 6), ("Ignore", 0):
@@ -58,7 +95,7 @@ class Evicting(Case):
             assert bool(run.evictions) == (action == "Ignore")
 
     def test_an_elastic_gang_evicts_only_for_what_it_has_lost(self):
-        others = [o for i in range(4) for o in (node(f"m{i}", at=HOUR), young(f"a/y{i}"))]
+        others = [o for i in range(4) for o in (node(f"m{i}", at=JOINED), young(f"a/y{i}"))]
         gang = members("a/train", 2), members("a/train", 2, range(2, 6), at=LOSS + 5)
         assert len(Run(node("n0"), node("n1", delete=LOSS), others, *gang).evictions) == 1
 
@@ -69,6 +106,7 @@ class Evicting(Case):
     def test_a_new_leader_knows_how_the_node_was_lost(self):
         assert forecast(dump(lose_node(young()), LOSS + 300))["train"] == DUE + 30
         assert forecast(dump(lose_node(young(), failed=True), LOSS + 300))["train"] > LOSS + 900
+        assert forecast(dump(lose_node(young(), joined=HOUR), LOSS + 300))["train"] > LOSS + 900
 
 
 class Waiting(Case):

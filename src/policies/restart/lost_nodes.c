@@ -1,19 +1,19 @@
 /*
  * lost_nodes.c - how long a gang waits for the nodes that it has lost, and when it evicts for them.
  *
- * Owns:       the group row's `displaces_after_s`, which cluster/victims.h reads.
+ * Owns:       the group row's `displaces`, by which yielding.c selects the candidates.
  * Invariants: a hold outlasts the gang's last loss or gain of a node by at most PROGRESS_MAX_NS
  *             and its credit.
  */
-#include "adapters/inference.h"
-#include "codec/doc.h"
+#include "cluster/members.h"
+#include "cluster/tree.h"
 #include "config/gang_options.h"
+#include "effects/job_log.h"
 #include "restart/restart.h"
 
 #define DISPLACE_AFTER_NS (720 * MST_NS_PER_S) /* A Job may back off for ten minutes. */
 #define YOUNG_NS (6 * 3600 * MST_NS_PER_S)
 #define PROGRESS_MAX_NS (2 * 3600 * MST_NS_PER_S)
-enum { DEFAULT_BACKOFF_LIMIT = 6 };
 
 static uint32_t lacking_for(const struct mst_restart_gang *gang, mst_node_loss loss)
 {
@@ -81,14 +81,38 @@ void mst_restart_await_victims(const struct mst_engine *engine, struct mst_resta
     }
 }
 
+static mst_evicts_for evicts_for(const struct mst_engine *engine,
+                                 const struct mst_restart_gang *gang)
+{
+    const uint32_t profile = engine->cluster.pods.v[gang->holds.v->stand_in.row].profile;
+    return engine->gang_options[profile].evicts_for_restart;
+}
+
 static bool may_displace(const struct mst_engine *engine, const struct mst_restart_gang *gang)
 {
     if (!gang->first_left_ns || !mst_restart_lost_nodes(gang))
         return false;
-    const uint32_t profile = engine->cluster.pods.v[gang->holds.v->stand_in.row].profile;
-    const mst_evicts_for when = engine->gang_options[profile].evicts_for_restart;
+    const mst_evicts_for when = evicts_for(engine, gang);
     return when == MST_EVICTS_ALWAYS ||
            (when == MST_EVICTS_AFTER_DRAIN && !lacking_for(gang, MST_LOSS_FAILED));
+}
+
+/* A gang's size is what it runs and holds, so that pending pods earn it no larger victims. */
+static struct mst_displacement displacement_of(const struct mst_engine *engine,
+                                               const struct mst_restart_gang *gang, uint32_t root)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    int64_t after_ns = MST_MAX(gang->first_left_ns - YOUNG_NS, MST_NS_PER_S), cards = 0;
+    MST_EACH_RESTART_HOLD (h, gang) {
+        after_ns = MST_MAX(after_ns, c->pods.v[h->stand_in.row].runtime.first_start_ns);
+        cards += mst_job_pod_cards(engine, h->stand_in.row);
+    }
+    MST_EACH_TREE_POD (pod, c, root)
+        if (mst_member_is_live(c, pod) && !c->pods.v[pod].stand_in)
+            cards += mst_job_pod_cards(engine, pod);
+    return (struct mst_displacement){ .after_s = after_ns / MST_NS_PER_S,
+                                      .cards = cards,
+                                      .anywhere = evicts_for(engine, gang) == MST_EVICTS_ALWAYS };
 }
 
 void mst_restart_review_rights(struct mst_engine *engine, struct mst_restart_gang *gang,
@@ -97,55 +121,13 @@ void mst_restart_review_rights(struct mst_engine *engine, struct mst_restart_gan
     struct mst_cluster *c = &engine->cluster;
     const bool may = may_displace(engine, gang);
     const int64_t due_ns = gang->first_left_ns + DISPLACE_AFTER_NS;
-    int64_t after_ns = 0;
-    if (may && engine->now_ns < due_ns) {
+    const struct mst_displacement old = c->groups.v[root].displaces;
+    struct mst_displacement next = { 0 };
+    if (may && engine->now_ns < due_ns)
         gang->overdue_ns = MST_MIN(gang->overdue_ns, due_ns);
-    } else if (may) {
-        after_ns = MST_MAX(gang->first_left_ns - YOUNG_NS, MST_NS_PER_S);
-        MST_EACH_RESTART_HOLD (h, gang)
-            after_ns = MST_MAX(after_ns, c->pods.v[h->stand_in.row].runtime.first_start_ns);
-    }
-    if (c->groups.v[root].displaces_after_s == after_ns / MST_NS_PER_S)
-        return;
-    c->groups.v[root].displaces_after_s = after_ns / MST_NS_PER_S;
-    mst_queue_activate(engine->queue, mst_group_ref(c, root), engine->now_ns);
-}
-
-static bool ignores_disruption(const struct mst_value *rule)
-{
-    const struct mst_value *patterns = mst_value_at(rule, "onPodConditions");
-    if (!patterns || patterns->type != MST_ARRAY ||
-        !mst_str_is(mst_value_text(rule, "action"), "Ignore"))
-        return false;
-    MST_EACH_ELEMENT (pattern, patterns)
-        if (mst_str_is(mst_value_text(pattern, "type"), "DisruptionTarget"))
-            return true;
-    return false;
-}
-
-/* Each evicted pod may count as a failure, and may end with any exit code. */
-static bool outlives_eviction(const struct mst_value *job)
-{
-    const struct mst_value *rules = mst_value_at(job, "spec.podFailurePolicy.rules");
-    if (rules && rules->type == MST_ARRAY)
-        MST_EACH_ELEMENT (rule, rules) {
-            if (ignores_disruption(rule))
-                return true;
-            if (mst_str_has_prefix(mst_value_text(rule, "action"), "Fail"))
-                return false;
-        }
-    const int64_t per_index = mst_value_int_at(job, "spec.backoffLimitPerIndex", -1);
-    const int64_t limit = mst_value_int_at(job, "spec.backoffLimit",
-                                           per_index < 0 ? DEFAULT_BACKOFF_LIMIT : INT32_MAX);
-    const __int128 failed = mst_value_int_at(job, "status.failed", 0);
-    return per_index != 0 && failed + mst_value_int_at(job, "spec.parallelism", 1) <= limit;
-}
-
-void mst_restart_note_job(struct mst_engine *engine, const struct mst_object *job, bool exists)
-{
-    const uint64_t key[] = { job->u.meta.namespace_, mst_restart_hash(job->u.meta.name) };
-    if (exists && mst_workload_replicas(job) && outlives_eviction(job->source))
-        mst_map_set(&engine->restarts->retrying_jobs, MST_KEY(key), 0);
-    else
-        mst_map_delete(&engine->restarts->retrying_jobs, MST_KEY(key));
+    else if (may)
+        next = displacement_of(engine, gang, root);
+    c->groups.v[root].displaces = next;
+    if (next.after_s != old.after_s || next.cards != old.cards)
+        mst_queue_activate(engine->queue, mst_group_ref(c, root), engine->now_ns);
 }

@@ -219,7 +219,8 @@ static bool init(struct mst_engine *engine)
          i++)
         on |= engine->gang_options[i].hold_for_restart_ns > 0;
     engine->restarts = on ? mst_calloc(1, sizeof(*engine->restarts)) : NULL;
-    engine->cluster.retrying_jobs = on ? &engine->restarts->retrying_jobs : NULL;
+    engine->cluster.yields_to_restart = mst_restart_pod_yields;
+    engine->cluster.restart_ctx = engine;
     engine->cluster.members_keep_class = on;
     return on;
 }

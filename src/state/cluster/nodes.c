@@ -41,6 +41,7 @@ enum { CHANGES_MIN = 4096 };
     X(lost_devices)                                                                                \
     X(maintenance)                                                                                 \
     X(closes_s)                                                                                    \
+    X(joined_s)                                                                                    \
     X(kubelet)                                                                                     \
     X(overhead_once)                                                                               \
     X(taint_set)                                                                                   \
@@ -313,6 +314,7 @@ void mst_nodes_update(struct mst_nodes *nodes, uint32_t row, const struct mst_no
     const struct mst_condition *ready = mst_condition_find(&node->conditions, "Ready");
     nodes->unready[row] = ready && !mst_str_is(ready->status, "True");
     nodes->lost_devices[row] = count_lost_devices(nodes, row, &node->capacity);
+    nodes->joined_s[row] = node->meta.created.set ? node->meta.created.unix_s : 0;
     nodes->overhead_once[row] = mst_kubernetes_minor(node->kubelet_version) >= 38;
     nodes->taint_set[row] = mst_nodes_intern_taints(nodes, node->taints.v, node->taints.n);
     nodes->feature_set[row] = mst_nodes_intern_features(nodes, &node->declared_features);

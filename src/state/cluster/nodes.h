@@ -132,6 +132,7 @@ struct mst_nodes {
     uint32_t *lost_devices; /* accelerators that are in its capacity, but not allocatable */
     uint8_t *overhead_once; /* The kubelet is v1.38 or later; see mst_usage_mode. */
     uint64_t *kubelet;      /* A newer version is larger; 0: unknown (restart/upgrades.c). */
+    int64_t *joined_s;      /* the Unix time of the Node's creation; 0: unknown */
     uint8_t *maintenance;   /* See closing.h. */
     int64_t *closes_s;      /* It closes for maintenance at this Unix time; 0: none is known. */
     uint32_t *taint_set, *label_set, *feature_set;

@@ -23,34 +23,10 @@ uint32_t mst_job_team(const struct mst_cluster *cluster, struct mst_ref job)
     return started_in;
 }
 
-static uint32_t size_of(const struct mst_cluster *cluster, uint32_t root)
-{
-    uint32_t pods = 0;
-    for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(cluster, root, g))
-        if (!cluster->groups.v[g].composite)
-            pods += (uint32_t)cluster->groups.v[g].min_count;
-    return pods;
-}
-
-static bool is_recreated(const struct mst_cluster *cluster, const struct mst_pod_row *p)
-{
-    const uint64_t key[] = { p->ns, p->runtime.job };
-    if (p->runtime.kubeflow_restart != MST_SYM_NONE) /* With Never, a failed pod fails its job. */
-        return !mst_str_is(mst_sym_str(cluster->syms, p->runtime.kubeflow_restart), "Never");
-    return mst_map_has(cluster->retrying_jobs, MST_KEY(key));
-}
-
 bool mst_yields_to_restart(const struct mst_cluster *cluster, struct mst_ref gang, uint32_t pod)
 {
-    const struct mst_pod_row *p = &cluster->pods.v[pod];
-    if (!mst_is_displaced(cluster, gang) || !p->known_profile ||
-        !(p->deleting || is_recreated(cluster, p)) || mst_pod_root(cluster, pod) == gang.row ||
-        mst_pod_victim_priority(cluster, pod) > mst_preemptor_priority(cluster, gang))
-        return false;
-    if (size_of(cluster, mst_pod_root(cluster, pod)) > size_of(cluster, gang.row))
-        return false;
-    return mst_runtime_first_start(cluster, pod, INT64_MAX) / MST_NS_PER_S >
-           cluster->groups.v[gang.row].displaces_after_s;
+    return mst_is_displaced(cluster, gang) &&
+           cluster->yields_to_restart(cluster->restart_ctx, gang.row, pod);
 }
 
 int64_t mst_evictable_from(const struct mst_cluster *cluster, struct mst_ref preemptor,

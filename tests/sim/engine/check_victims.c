@@ -123,7 +123,21 @@ static void check_alternatives(struct sim *s, int victim)
     }
 }
 
-/* A gang that lacks a node may evict a job that a controller recreates. */
+/* Returns whether the victim, or a peer, runs on a node that has joined during the run. */
+static bool has_new_node(const struct sim *s, const struct sim_pod *victim)
+{
+    const struct sim_world *w = &s->world;
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++) {
+        const bool is_peer = p->live && p->group != SIM_NONE && victim->group != SIM_NONE &&
+                             sim_job_of(w, p->group) == sim_job_of(w, victim->group);
+        const int node = sim_node_of(s, (int)(p - w->pods));
+        if ((p == victim || is_peer) && node != SIM_NONE && w->nodes[node].created_s > SIM_START_S)
+            return true;
+    }
+    return false;
+}
+
+/* A gang that lacks a node may evict a job that will be recreated, by default on new nodes. */
 static bool yields_to_restart(const struct sim *s, const struct sim_pod *victim)
 {
     const int group = s->world.pods[s->attempted].group;
@@ -131,7 +145,7 @@ static bool yields_to_restart(const struct sim *s, const struct sim_pod *victim)
     MST_EACH_ITEM (h, s->holds)
         lacks |= group != SIM_NONE && h->group == sim_job_of(&s->world, group) && !h->move &&
                  h->node == SIM_NONE;
-    return lacks && victim->owned;
+    return lacks && victim->owned && (s->world.evicts_always || has_new_node(s, victim));
 }
 
 static void effect(struct sim *s, const struct mst_effect *e)

@@ -4,7 +4,7 @@
  */
 #include "script.h"
 
-enum { CPU = 4000, EIGHT_GPUS = 45, JOB = 1, TICK_S = 10, MINUTE_S = 60 };
+enum { CPU = 4000, FOUR_GPUS = 25, EIGHT_GPUS = 45, JOB = 1, TICK_S = 10, MINUTE_S = 60 };
 
 static void configure(struct sim *s, struct mst_buf *args)
 {
@@ -12,6 +12,9 @@ static void configure(struct sim *s, struct mst_buf *args)
     s->world.queues.on = sim_chance(&s->world, 40) && !s->o.without;
     if (s->world.queues.on)
         mst_buf_text(args, "queues: {source: ConfigMap}, ");
+    s->world.evicts_always = sim_chance(&s->world, 40);
+    if (s->world.evicts_always)
+        mst_buf_text(args, "evictForRestart: Always, ");
 }
 
 static struct sim_pod whole_node(int group)
@@ -121,8 +124,10 @@ static void run_impatient_pod(struct sim *s)
 
 /* ---- a gang whose node does not return ---- */
 
-static void add_job(struct sim *s, int group, int size)
+static void add_job(struct sim *s, int group, int size, int64_t gpus)
 {
+    struct sim_pod shape = whole_node(group);
+    shape.memory = gpus;
     s->world.groups[group] = (struct sim_group){ .form = SIM_OWNER,
                                                  .owner_kind = JOB,
                                                  .live = true,
@@ -131,7 +136,7 @@ static void add_job(struct sim *s, int group, int size)
                                                  .zone = SIM_NONE };
     sim_send_group(s, group);
     for (int i = 0; i < size; i++)
-        (void)sim_submit(s, whole_node(group));
+        (void)sim_submit(s, shape);
     sim_wait(s, MINUTE_S * SIM_SECOND);
 }
 
@@ -139,10 +144,14 @@ static void run_lost_node(struct sim *s)
 {
     struct sim_world *w = &s->world;
     const int size = 2 + sim_draw(w, 2), other = 2 + sim_draw(w, 2);
-    const bool failed = sim_chance(w, 30);
-    add_nodes(s, size + other);
-    add_job(s, 0, size);
-    add_job(s, 1, other);
+    const bool failed = sim_chance(w, 30), joined = sim_chance(w, 60), small = sim_chance(w, 25);
+    const int old_nodes = joined ? size : size + other;
+    w->grows = true; /* Nodes then show when they were created. */
+    add_nodes(s, old_nodes);
+    add_job(s, 0, size, small ? FOUR_GPUS : EIGHT_GPUS);
+    for (int i = old_nodes; i < size + other; i++)
+        sim_add_plain_node(s, i, CPU);
+    add_job(s, 1, other, EIGHT_GPUS);
     const int node = w->pods[0].node;
     if (failed)
         sim_silence_node(s, node);
@@ -158,7 +167,8 @@ static void run_lost_node(struct sim *s)
         sim_wait(s, 2 * SIM_SECOND);
         maybe_fail_over(s, 8);
     }
-    const bool evicts = !failed && other <= size;
+    const bool has_right = w->evicts_always || (joined && !failed);
+    const bool evicts = has_right && other <= size && !small;
     if (sim_running(w, 0) != size - !evicts || sim_running(w, 1) != (evicts ? 0 : other))
         sim_fail(s, "a gang that has lost a node %s", evicts ? "does not restart" : "evicts");
     s->counts[SIM_COUNT_DISPLACED] += evicts;

@@ -319,6 +319,7 @@ struct sim_world {
     bool racks;         /* See gen_racks.c. */
     bool survival;      /* See survival.c. */
     bool gpus;          /* see sim_gpus */
+    bool evicts_always; /* evictForRestart: Always */
     bool nvidia;        /* see sim_cards_are_gpus */
     bool success_watch; /* succeeded pods arrive as they do in the daemon */
     struct sim_group composites[SIM_COMPOSITES];
