@@ -22,6 +22,14 @@ class Figures(Case):
         got = {name: (round(o.wait, 1), o.unstarted, round(o.lost)) for name, o in sites.outcomes(month, lives).items()}
         assert got == {"old": (2, 0, 8), "late": (0.5, 1, 0), "urgent": (0, 0, 0)}, got
         assert round(sites.idle_hours(month, lives)) == 4
+        assert [o.evictions for o in sites.outcomes(month, lives).values()] == [1, 0, 0]
+        assert sites.crowding(month, lives) == 75
+
+    def test_limits_of_the_worst_node(self):
+        month = SimpleNamespace(jobs={"b": Job(Kind("build", "array", 1, (), cpu_limit=32), 1, 1)}, site=SITES["batch"])
+        stays = [("n0", 0, 10), ("n0", 5, 20), ("n0", 6, 8), ("n0", 8, 30), ("n1", 0, 30)]
+        lives = [sites.Life("b", 0, begin, end, node=node) for node, begin, end in stays]
+        assert sites.crowding(month, lives) == 150
 
     def test_marks(self):
         cases = [([5] * 7 + [9], "worse", 7), ([-9] + [-5] * 7, "better", 0), ([5] * 7, "", None),
