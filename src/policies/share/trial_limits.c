@@ -41,6 +41,8 @@ static void count_member(struct mst_share *s, uint32_t pod, int sign)
     for (uint32_t r = 0; r < s->ledger.counters.n; r++)
         s->trial.placed[r] += sign * amounts[r];
     s->trial.members += sign;
+    if (s->trial.turn)
+        s->trial.lacking.v[s->engine->cluster.pods.v[pod].group] -= sign;
     s->trial.tasks += needs_own_slot(s, pod) ? sign : 0;
 }
 
@@ -71,14 +73,19 @@ static void moved(void *ctx, uint32_t pod, int sign)
 }
 
 /* `sum` includes the member, which is not placed yet. */
-static bool is_deferred(const struct mst_share *s, const int64_t *sum, const int64_t *own)
+static bool is_deferred(const struct mst_share *s, uint32_t pod, const int64_t *sum,
+                        const int64_t *own)
 {
     const struct mst_ledger *l = &s->ledger;
-    if (!s->trial.turn || s->trial.members < s->trial.turn)
+    if (!s->trial.turn || s->trial.lacking.v[s->engine->cluster.pods.v[pod].group] > 0)
         return false;
     if (s->jobs.v[s->trial.slot].repairs) /* its next attempt is refused */
         return true;
     if (s->trial.victims)
+        return false;
+    if (s->trial.members < s->trial.missing) /* The minimums of the other groups come first. */
+        return true;
+    if (!s->trial.members) /* One member starts whatever the share. */
         return false;
     const struct mst_balance *of = l->accounts[s->jobs.v[s->trial.slot].leaf].of;
     for (uint32_t r = 0; r < l->counters.n; r++)
@@ -113,34 +120,38 @@ static bool admit(void *ctx, uint32_t pod, struct mst_str *why)
     }
     if (stop.kind != MST_STOP_NONE && why)
         *why = mst_stop_text(s, s->trial.slot, &stop, &s->engine->arena);
-    if (stop.kind != MST_STOP_NONE || !adds || !is_deferred(s, sum, own))
+    if (stop.kind != MST_STOP_NONE || !adds || !is_deferred(s, pod, sum, own))
         return stop.kind == MST_STOP_NONE;
     if (why)
         *why = MST_STR(MST_DEFERRED_TEXT);
     return false;
 }
 
-static int64_t members_needed(const struct mst_group_row *g)
-{
-    return MST_MAX(g->min_count - g->scheduled_count, (int64_t)1);
-}
-
 bool mst_job_takes_turns(const struct mst_share *s, struct mst_ref entity)
 {
     const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(entity));
-    return entity.kind == MST_ENTITY_GROUP && job && job->leaf != MST_TEAM_NONE &&
-           !job->nominated && mst_job_starts_in_parts(&s->engine->cluster, entity.row);
+    return mst_ref_is_group(entity) && job && job->leaf != MST_TEAM_NONE && !job->nominated &&
+           mst_job_starts_in_parts(&s->engine->cluster, entity.row);
 }
 
-/* Returns how many members start whatever the share, or 0 for all that fit. */
-static int64_t turn_of(const struct mst_share *s, struct mst_ref entity,
-                       const struct mst_share_job *job)
+static bool has_turn(const struct mst_share *s, struct mst_ref entity,
+                     const struct mst_share_job *job)
 {
-    if (entity.kind != MST_ENTITY_GROUP || job->leaf == MST_TEAM_NONE)
-        return 0;
-    return job->repairs || (s->contested && mst_job_takes_turns(s, entity))
-               ? members_needed(&s->engine->cluster.groups.v[entity.row])
-               : 0;
+    if (!mst_ref_is_group(entity) || job->leaf == MST_TEAM_NONE)
+        return false;
+    return job->repairs || (s->contested && mst_job_takes_turns(s, entity));
+}
+
+static void begin_turn(struct mst_share *s, uint32_t root, uint32_t leaf)
+{
+    const struct mst_cluster *c = &s->engine->cluster;
+    while (s->trial.lacking.n < c->groups.n)
+        mst_vec_push(&s->trial.lacking, 0);
+    for (uint32_t at = root; at != MST_ROW_NONE; at = mst_tree_next(c, root, at))
+        s->trial.lacking.v[at] = mst_group_missing(&c->groups.v[at]);
+    s->trial.missing = mst_job_missing(c, root);
+    for (uint32_t r = 0; r < s->ledger.counters.n; r++)
+        s->trial.due[r] = mst_due_of(s, leaf, r);
 }
 
 void mst_trial_limits_begin(struct mst_share *s, struct mst_ref entity, bool attempt)
@@ -150,12 +161,12 @@ void mst_trial_limits_begin(struct mst_share *s, struct mst_ref entity, bool att
     mst_assert(s->trial.open && !c->txn_depth);
     if (!job || c->limits)
         return;
-    s->trial.turn = attempt ? turn_of(s, entity, job) : 0;
+    s->trial.turn = attempt && has_turn(s, entity, job);
     if (job->leaf != MST_TEAM_NONE && job->hold == MST_TEAM_ADMITTED && !job->fixed &&
         !s->teams[job->leaf].bounded && !s->trial.turn)
         return;
-    for (uint32_t r = 0; s->trial.turn && r < s->ledger.counters.n; r++)
-        s->trial.due[r] = mst_due_of(s, job->leaf, r);
+    if (s->trial.turn)
+        begin_turn(s, entity.row, job->leaf);
     s->trial.members = s->trial.victims = s->trial.tasks = 0;
     s->trial.slot = mst_entity_slot(entity);
     s->trial.limits = (struct mst_limits){ moved, admit, s, mst_job_slots(s, job) };

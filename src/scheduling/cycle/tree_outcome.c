@@ -25,6 +25,12 @@ static const struct mst_group_try *cause_of(const struct mst_group_try *child,
     return own ? child : parent_cause;
 }
 
+/* A deferred member gets no condition, which is right only if its group starts. */
+static bool has_own_reason(const struct mst_member *m)
+{
+    return m->state == MST_MEMBER_REJECTED && !mst_str_is(m->pick.message, MST_DEFERRED_TEXT);
+}
+
 /* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
 static void drop_overruled(struct mst_group_try *t, const struct mst_group_try *cause,
                            bool keep_rejections)
@@ -34,7 +40,7 @@ static void drop_overruled(struct mst_group_try *t, const struct mst_group_try *
     if (t->child_count || cause == t)
         return;
     for (uint32_t i = 0; i < t->member_count; i++)
-        if (!keep_rejections || t->members[i].state != MST_MEMBER_REJECTED)
+        if (!keep_rejections || !has_own_reason(&t->members[i]))
             t->members[i].state = MST_MEMBER_UNTRIED;
 }
 

@@ -6,6 +6,7 @@
 #include "placement/compact.h"
 
 #include "base/sort.h"
+#include "cluster/elastic.h"
 
 /* ---- building an attempt ---- */
 
@@ -129,6 +130,29 @@ static struct mst_group_try *next_child(const struct mst_cluster *c, const struc
     }
 }
 
+/* Returns how many members the group's turn leaves beyond all minimums below it. */
+static int64_t spare_turn(const struct mst_placer *placer, const struct mst_group_try *t)
+{
+    if (!placer->turn || placer->turn == MST_TURN_SPENT)
+        return 0;
+    return placer->turn - mst_job_missing(placer->cluster, t->group);
+}
+
+/* As mst_place_child. The children of one group share its `spare` members. */
+static bool place_child_in_turn(const struct mst_placer *placer, struct mst_group_try *child,
+                                struct mst_scope scope, int64_t *spare)
+{
+    if (!placer->turn)
+        return mst_place_child(placer, child, scope);
+    const int64_t missing = mst_job_missing(placer->cluster, child->group);
+    struct mst_placer own = *placer;
+    own.turn = *spare > 0 ? (uint32_t)(missing + *spare) : MST_TURN_SPENT;
+    if (!mst_place_child(&own, child, scope))
+        return false;
+    *spare -= child->placed - missing;
+    return true;
+}
+
 void mst_place_children(const struct mst_placer *placer, struct mst_group_try *t,
                         struct mst_scope scope)
 {
@@ -136,13 +160,14 @@ void mst_place_children(const struct mst_placer *placer, struct mst_group_try *t
     mst_group_try_reset(t, scope.nodes);
     struct mst_progress progress = { .remaining = t->child_count };
     uint32_t discarded = 0, at = 0;
+    int64_t spare = spare_turn(placer, t);
     for (;;) {
         const bool reachable = mst_place_feasible(placer, t, progress);
         if (!progress.remaining || t->code == MST_ERROR || (!reachable && !scope.keep_going))
             break;
         struct mst_group_try *child = next_child(placer->cluster, t, scope.levels != NULL, &at);
         progress.remaining--;
-        const bool placed = mst_place_child(placer, child, scope);
+        const bool placed = place_child_in_turn(placer, child, scope, &spare);
         t->waits = child->waits;
         if (t->waits)
             return;

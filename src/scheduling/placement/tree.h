@@ -14,6 +14,9 @@
 /* kube-scheduler v1.37 also schedules five levels, one more than its API allows. */
 enum { MST_ATTEMPT_DEPTH_MAX = MST_TREE_DEPTH_MAX };
 
+/* The mst_placer.turn of a child that may place only what its minimum needs. */
+#define MST_TURN_SPENT UINT32_MAX
+
 /*
  * Sorts the members of a root composite into tree order and builds its children. The pods of one
  * PodGroup keep their order. A tree that is too deep gets no children.

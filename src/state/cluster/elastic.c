@@ -19,7 +19,7 @@ static bool starts_at_once(const struct mst_group_row *g, const struct mst_group
         return true;
     if (g->disrupted_whole && !root->whole_below_min)
         return true;
-    return g->composite;
+    return g->composite && (g->policy != MST_POLICY_GANG || g->min_count < g->tree.child_count);
 }
 
 bool mst_job_starts_in_parts(const struct mst_cluster *cluster, uint32_t root)

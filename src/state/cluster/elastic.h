@@ -14,7 +14,7 @@ static inline int64_t mst_group_missing(const struct mst_group_row *g)
     return MST_MAX(g->min_count - g->scheduled_count, (int64_t)0);
 }
 
-/* Returns the sum of mst_group_missing over the job's PodGroups. O(groups of the job). */
+/* Returns the sum of mst_group_missing over the PodGroups at or below `root`. */
 int64_t mst_job_missing(const struct mst_cluster *cluster, uint32_t root);
 
 /*
