@@ -125,7 +125,8 @@ static void read_roles(struct reading *r, const char *field, int64_t workers, in
     const int64_t given = count_at(r->spec, "runPolicy.schedulingPolicy.minAvailable", needed);
     r->out.min = capped(MST_MIN(given, all));
     r->members = capped(all);
-    if (given == needed && needed < all)
+    r->out.elastic = given == needed && needed < all;
+    if (r->out.elastic)
         r->out.masters = capped(masters);
 }
 
@@ -423,6 +424,7 @@ static void read_ray_cluster(struct reading *r)
     r->out.wanted =
         mst_str_is(mst_value_text(mst_value_get(labels, MST_RAY_GANG_LABEL), ""), "true");
     r->out.min = members_of(r, mst_value_at(r->spec, "headGroupSpec.template"), 1);
+    r->out.elastic = autoscales;
     r->out.masters = autoscales ? r->out.min : 0;
     if (!groups || groups->type != MST_ARRAY)
         return;

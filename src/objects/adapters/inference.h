@@ -63,6 +63,7 @@ struct mst_inference {
     /* Roles with exclusive topology. Each of their Jobs is a gang, or a leaf of one. */
     MST_LIST(struct mst_later_role) exclusive;
     int64_t jobs, finished_jobs;  /* These are the sums over those that do not wait. */
+    bool elastic;                 /* The workload declares that it can run with fewer workers. */
     bool per_job;                 /* The annotation keeps them from starting together. */
     struct mst_late_members late; /* They are not in `min`. */
     bool leader_first;  /* a replica's workers are created only after its leader has a node */

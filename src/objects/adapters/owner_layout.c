@@ -319,6 +319,7 @@ void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
         return;
     mst_owner_annotations(gang, l);
     l->parts.v[0].min = minimum_of(owner, l);
+    l->elastic = owner->elastic && !owner->masters; /* A flat gang could lose its master. */
     const struct mst_later_role *role = mst_owner_role_of(owner, &l->newest->workload);
     if (owner->kind == MST_KIND_JOB_SET && has_current_status(owner, l))
         l->parts.v[0].finished = (uint32_t)(role ? role->finished : owner->finished);
@@ -339,6 +340,6 @@ void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
         expect_followers(a, gang, l);
     else if (owner->late)
         mst_followers_lay_out_late(a, gang, l, mst_buf_span(&owner->templates), owner->late);
-    else if (owner->masters && owner->min > 1 && !a->o.no_trees)
+    else if (owner->masters && !a->o.no_trees && (owner->min > 1 || mst_gang_members_agree(l)))
         require_masters(owner->masters, l);
 }

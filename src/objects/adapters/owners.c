@@ -302,7 +302,8 @@ static bool is_ordinary(const struct mst_adapters *a, const struct mst_object *o
         if (mst_str_has_prefix(key, "scheduling.muster/") && !mst_str_is(key, MST_ANN_GANG))
             return false; /* it may apply to a gang of one, or to a native one */
     }
-    return !(in->wanted || (listed && !in->declined)) || in->min + in->late.count < 2;
+    const bool is_single = in->min + in->late.count < 2 && !in->elastic;
+    return is_single || !(in->wanted || (listed && !in->declined));
 }
 
 static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
@@ -352,6 +353,8 @@ static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
     owner->leader_first = in.leader_first;
     owner->version = mst_hash_mix(owner->version, (uint64_t)in.masters << 1 | in.leader_first);
     owner->masters = in.masters;
+    owner->elastic = in.elastic;
+    owner->version = mst_hash_mix(owner->version, in.elastic);
     owner->finished = in.finished;
     owner->restarts = in.restarts;
     owner->version = mst_hash_mix(owner->version, (uint64_t)(in.finished << 32 | in.restarts));

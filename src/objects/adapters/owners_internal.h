@@ -13,7 +13,7 @@ struct mst_known_owner {
     MST_VEC(struct mst_foreign_gang *) gangs;
     uint64_t version;  /* a hash of what follows; 0: the object does not exist */
     uint64_t ordinary; /* as in a->ordinary, or 0; the version is 0 then */
-    bool wanted, declined, leader_first, joins_jobs;
+    bool wanted, declined, leader_first, joins_jobs, elastic;
     bool split;     /* One of its pods has declined adoption. */
     bool adoptable; /* Its obstacle does not hold for adopted pods. */
     int64_t min, masters, late, finished, restarts, jobs, finished_jobs;

@@ -176,6 +176,11 @@ static inline struct mst_str mst_append_text(char **at, struct mst_str text)
     return copy;
 }
 
+/*
+ * Returns whether a gang would cost no member its priority, its preemption policy, its scheduler or
+ * the gang of another system.
+ */
+bool mst_gang_members_agree(const struct mst_layout *l);
 /* Whether any adapter reads this annotation. */
 bool mst_adapters_read(struct mst_str annotation);
 /* Sets `admitted` in the gangs of a Workload (kueue.c). */

@@ -176,19 +176,8 @@ static void lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, struc
             MST_HOLD(l, "topology needs muster's feature gate TopologyAwareWorkloadScheduling");
 }
 
-/*
- * A minimum of 1 requires nothing of a placement, but lets a large pod reserve. That must not cost
- * a member its priority, its preemption policy, its scheduler or the gang of another system. Nor
- * may it wait for a sibling's ResourceClaim, as the members of a group do.
- */
-static bool is_gang_of_one(const struct mst_foreign_gang *gang, const struct mst_layout *l)
+bool mst_gang_members_agree(const struct mst_layout *l)
 {
-    const struct mst_adapter *adapter = mst_adapter_list[gang->adapter];
-    /* The other systems generate such a group for every pod or Job. */
-    if (l->parts.v[0].min != 1 || !l->newest ||
-        (adapter != &mst_adapter_labels && adapter != &mst_adapter_coscheduling &&
-         adapter != &mst_adapter_koordinator))
-        return false;
     const struct mst_gang_member *newest = l->newest;
     for (uint32_t i = 0; i < l->member_count; i++) {
         const struct mst_gang_member *m = l->members[i];
@@ -196,11 +185,35 @@ static bool is_gang_of_one(const struct mst_foreign_gang *gang, const struct mst
             continue;
         const uint32_t foreign = m->ref_count - (m->refs[0].gang->adapter == MST_NATIVE);
         if (foreign > 1 || m->priority != newest->priority ||
-            m->never_preempts != newest->never_preempts || m->scheduler != newest->scheduler ||
-            (m != newest && (m->has_claims || newest->has_claims)))
+            m->never_preempts != newest->never_preempts || m->scheduler != newest->scheduler)
             return false;
     }
     return true;
+}
+
+/* The members of a group wait for each other's ResourceClaims. */
+static bool has_sibling_with_claims(const struct mst_layout *l)
+{
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        const struct mst_gang_member *m = l->members[i];
+        if (!m->succeeded && m != l->newest && (m->has_claims || l->newest->has_claims))
+            return true;
+    }
+    return false;
+}
+
+/* A minimum of 1 requires nothing of a placement, but makes the other members spare. */
+static bool is_gang_of_one(const struct mst_foreign_gang *gang, const struct mst_layout *l)
+{
+    const struct mst_adapter *adapter = mst_adapter_list[gang->adapter];
+    if (l->parts.v[0].min != 1 || !l->newest)
+        return false;
+    if (l->elastic)
+        return mst_gang_members_agree(l);
+    /* The other systems generate such a group for every pod or Job. */
+    const bool declared = adapter == &mst_adapter_labels || adapter == &mst_adapter_coscheduling ||
+                          adapter == &mst_adapter_koordinator;
+    return declared && mst_gang_members_agree(l) && !has_sibling_with_claims(l);
 }
 
 static mst_gang_state state_of(const struct mst_foreign_gang *gang, const struct mst_layout *l)

@@ -259,6 +259,11 @@ static void add_parts(struct mst_layout *l, int64_t min_member)
     }
 }
 
+static bool is_volcano_job(const struct mst_layout *l)
+{
+    return l->newest && mst_member_text(l->syms, l->newest, "volcano.sh/job-name").n;
+}
+
 /*
  * Volcano's Job controller creates all pods concurrently, so the first minMember to arrive are a
  * random choice. The tasks' minimums and the highest index show whether more are coming.
@@ -269,7 +274,7 @@ static void await_other_pods(struct mst_layout *l, int64_t min_member)
         return;
     const int64_t end_ns =
         mst_wave_pause_end_ns(l->newest->meta.created.unix_s, INT64_MIN, l->now_ns);
-    if (!end_ns || !mst_member_text(l->syms, l->newest, "volcano.sh/job-name").n)
+    if (!end_ns || !is_volcano_job(l))
         return;
     int64_t expected = sum_of_roles(l), pending = 0;
     for (uint32_t i = 0; i < l->member_count; i++) {
@@ -304,6 +309,8 @@ static void lay_out(struct mst_layout *l)
     read_topology(l, 0, l->spec);
     add_parts(l, min_member);
     await_other_pods(l, min_member);
+    l->elastic =
+        is_volcano_job(l) && (l->member_count > min_member || sum_of_roles(l) > min_member);
     for (uint32_t i = 0; i < l->member_count; i++)
         l->members[i]->marked =
             mst_str_is(mst_member_text(l->syms, l->members[i], "volcano.sh/preemptable"), "false");
