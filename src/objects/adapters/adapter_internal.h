@@ -223,6 +223,8 @@ uint32_t mst_layout_add(struct mst_layout *l, uint32_t parent, struct mst_str na
 uint32_t mst_layout_find(const struct mst_layout *l, struct mst_str name);
 /* Puts each member into the leaf that its label or annotation `key` names. */
 void mst_layout_assign(struct mst_layout *l, const char *key);
+/* The label key that the argument topologyLevels gives the level, or an absent span. */
+struct mst_str mst_layout_configured_key(const struct mst_layout *l, struct mst_str level);
 /* Constrains a part to a Volcano tier or Koordinator layer. `known`: its key by l->network. */
 void mst_layout_level(struct mst_layout *l, uint32_t part, struct mst_str level,
                       struct mst_str known, bool required);

@@ -160,15 +160,25 @@ void mst_layout_assign(struct mst_layout *l, const char *key)
     }
 }
 
-static struct mst_str key_of_level(const struct mst_layout *l, struct mst_str level,
-                                   struct mst_str known)
+struct mst_str mst_layout_configured_key(const struct mst_layout *l, struct mst_str level)
 {
     const struct mst_adapter_settings *settings = l->newest ? l->newest->settings : NULL;
     if (!settings)
-        return level; /* nothing will be placed */
+        return MST_STR_NONE;
     for (uint32_t i = 0; i < settings->level_count; i++)
         if (mst_str_eq(mst_sym_str(l->syms, settings->levels[i].key), level))
             return mst_sym_str(l->syms, settings->levels[i].value);
+    return MST_STR_NONE;
+}
+
+static struct mst_str key_of_level(const struct mst_layout *l, struct mst_str level,
+                                   struct mst_str known)
+{
+    if (!l->newest || !l->newest->settings)
+        return level; /* nothing will be placed */
+    const struct mst_str configured = mst_layout_configured_key(l, level);
+    if (configured.n)
+        return configured;
     const bool is_key = mst_name_ok(MST_NAME_LABEL_KEY, level) && memchr(level.p, '/', level.n);
     return is_key && !known.n ? level : known;
 }

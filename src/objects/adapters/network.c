@@ -243,6 +243,15 @@ struct mst_str mst_network_tier_key(struct mst_layout *l, struct mst_str tier)
     return MST_STR_NONE;
 }
 
+bool mst_network_tier_is_cluster(const struct mst_layout *l, struct mst_str tier)
+{
+    const struct mst_network *n = l->network;
+    int64_t number;
+    if (!n->tiers.n || mst_map_has(&n->tier_names, tier) || mst_layout_configured_key(l, tier).n)
+        return false;
+    return mst_str_int64(tier, &number) && number > n->tiers.v[n->tiers.n - 1].tier;
+}
+
 void mst_network_prefer_low_tiers(struct mst_layout *l, struct mst_gang_part *part)
 {
     enum { PREFERRED_MAX = 4 };

@@ -40,6 +40,8 @@ mst_labels mst_network_labels(const struct mst_network *n, const struct mst_syms
 struct mst_str mst_network_tier_key(struct mst_layout *l, struct mst_str tier);
 /* If the part has the key of a tier, makes it prefer the lowest tier that fits. */
 void mst_network_prefer_low_tiers(struct mst_layout *l, struct mst_gang_part *part);
+/* In Volcano, a tier above the highest HyperNode is the whole cluster. */
+bool mst_network_tier_is_cluster(const struct mst_layout *l, struct mst_str tier);
 /* The key of a Koordinator layer, or an absent span. */
 struct mst_str mst_network_layer_key(const struct mst_layout *l, struct mst_str layer);
 

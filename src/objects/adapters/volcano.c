@@ -33,7 +33,8 @@ static void read_topology(struct mst_layout *l, uint32_t part, const struct mst_
     if (!tier.n)
         tier = mst_arena_printf(l->arena, "%lld",
                                 (long long)mst_layout_count(l, topology, "highestTierAllowed", 1));
-    mst_layout_level(l, part, tier, mst_network_tier_key(l, tier), !mst_str_is(mode, "soft"));
+    const bool required = !mst_str_is(mode, "soft") && !mst_network_tier_is_cluster(l, tier);
+    mst_layout_level(l, part, tier, mst_network_tier_key(l, tier), required);
     if (!mst_layout_annotation(l, "scheduling.muster/topology-preferred").n)
         mst_network_prefer_low_tiers(l, &l->parts.v[part]);
 }
