@@ -54,6 +54,6 @@ bool mst_states_preference(const struct mst_cluster *cluster, const struct mst_g
 /* Returns whether pods of the class keep away from a node that runs a pod with these labels. */
 bool mst_avoids(const struct mst_cluster *cluster, const struct mst_class *klass, uint32_t labels);
 /* Returns the weight of the pod's preferred node affinity on each row, or NULL without one. */
-const int64_t *mst_affinity_of_rows(const struct mst_placer *placer, uint32_t pod);
+int64_t *mst_affinity_of_rows(const struct mst_placer *placer, uint32_t pod);
 
 #endif

@@ -34,8 +34,8 @@ int64_t mst_demand_room(const struct mst_eval *eval, const struct mst_group_dema
     for (uint32_t pod = c->nodes.nominated_count[row] ? mst_cluster_nominated_first(c, row)
                                                       : (uint32_t)MST_ROW_NONE;
          pod != MST_ROW_NONE && room; pod = c->pods.v[pod].nominated_next)
-        room -=
-            mst_nominee_precedes(c, pod, own, true) && mst_levels_concern(demand->levels, c, pod);
+        room -= mst_nominee_precedes(c, pod, own, true) &&
+                (!demand->levels || mst_levels_concern(demand->levels, c, pod));
     return demand->one_per_node ? room > 0 : room;
 }
 
@@ -81,7 +81,7 @@ static int64_t avoided_on(const struct mst_cluster *c, const struct mst_class *k
 }
 
 /* Scores are normalised over the nodes with room, so full ones have only raw values. */
-const int64_t *mst_affinity_of_rows(const struct mst_placer *placer, uint32_t pod)
+int64_t *mst_affinity_of_rows(const struct mst_placer *placer, uint32_t pod)
 {
     const struct mst_eval *eval = mst_eval_of(placer->evals, placer->fw, pod);
     const uint32_t count = placer->cluster->nodes.count;
@@ -208,5 +208,24 @@ void mst_compact_order(struct mst_packing *packing, mst_sym_list levels,
                      : levels.n ? mst_packing_span(packing, v[i]->nodes, levels)
                                 : 0;
     }
+    mst_sort(v, n, sizeof(struct mst_domain_candidate *), most_compact_first, NULL);
+}
+
+void mst_domains_sort_by_affinity(const struct mst_placer *placer,
+                                  const struct mst_group_demand *demand,
+                                  struct mst_domain_candidate **v, uint32_t n)
+{
+    if (n < 2 || !demand->class_count || !placer->fw->view.behaviour.compact_placement)
+        return;
+    const struct mst_pod_row *pods = placer->cluster->pods.v;
+    struct mst_group_demand workers = { .classes = { demand->classes[0] }, .class_count = 1 };
+    workers.liking = mst_affinity_of_rows(placer, workers.classes[0].pod);
+    if (!workers.liking)
+        return;
+    for (uint32_t k = 0; k < demand->class_count; k++)
+        if (pods[demand->classes[k].pod].usage == pods[workers.classes[0].pod].usage)
+            workers.member_count += demand->classes[k].count;
+    for (uint32_t i = 0; i < n; i++)
+        v[i]->liking = liking_of(placer, &workers, v[i]->nodes);
     mst_sort(v, n, sizeof(struct mst_domain_candidate *), most_compact_first, NULL);
 }

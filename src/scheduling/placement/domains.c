@@ -289,12 +289,15 @@ static bool rank(struct run *r, struct mst_domain_candidate **v, uint32_t n)
     return !error.p;
 }
 
-/* Among the domains that the group asks for, it prefers those where it can be compact. */
+/* Among the domains that the group asks for, its node affinity decides, and then compactness. */
 static void order_own_domains(const struct run *r, struct mst_domain_candidate **order, uint32_t n)
 {
     struct mst_compact compact;
-    if (!r->scope.levels->n || !mst_compact_of(r->placer, r->t, r->scope, &compact))
+    const bool has_levels = r->scope.levels && r->scope.levels->n;
+    if (!has_levels || !mst_compact_of(r->placer, r->t, r->scope, &compact)) {
+        mst_domains_sort_by_affinity(r->placer, &r->demand, order, n);
         return;
+    }
     const struct mst_group_demand demand = mst_compact_demand(r->placer, r->t, r->scope, &compact);
     struct mst_packing packing = {
         .placer = r->placer, .demand = &demand, .group = r->t->group, .compact = &compact
@@ -334,7 +337,7 @@ static bool try_whole(struct run *r, struct mst_domain_candidate **order)
         n--;
     if (r->compact && (n > 1 || r->demand.liking))
         mst_compact_order(&r->packing, r->placements.inner, order, n);
-    else if (n > 1 && r->scope.levels)
+    else if (n > 1)
         order_own_domains(r, order, n);
     while (n && r->demand.liking && order[n - 1]->liking.sum < r->demand.sum_floor)
         n--;
@@ -391,6 +394,10 @@ static void take_best(struct run *r, struct mst_domain_candidate **order)
         mst_assert(r->failure);
         (void)mst_group_try_copy(r->t, r->failure);
     } else if (rank(r, order, n)) {
+        uint32_t equal = 1; /* Node affinity must not cost the group a member. */
+        while (equal < n && order[equal]->placed == order[0]->placed)
+            equal++;
+        mst_domains_sort_by_affinity(r->placer, &r->demand, order, equal);
         (void)mst_place_again(r->placer, mst_group_try_copy(r->t, order[0]->result), r->scope);
     }
 }
