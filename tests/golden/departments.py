@@ -1,6 +1,6 @@
 """Guarantees and past usage count at every level of the queues, and a job evicts only what it needs."""
 
-from builders import GPU, document
+from builders import GPU, document, make
 from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, team
 
 RACK = "topology.k8s.aws/network-node-layer-3"
@@ -25,6 +25,16 @@ class Departments(Case):
         teams = team("a", parent="lab"), team("b", parent="lab"), department("lab", 16), team("x")
         parts = singles("x/old", 4), pod("a/one", at=60), pod("b/two", at=120), pod("a/three", at=180)
         self.expect(Run(nodes(4), *parts, teams=teams), {"old": [60, 120]}, one=[60], two=[120], three=[])
+
+    def test_non_preemptible_jobs_stay_within_their_departments_guarantee(self):
+        teams = team("a", 8, parent="lab"), team("b", 8, parent="lab"), department("lab", 8), team("x", 8)
+        marked = [pod("a/one", run=HOUR), pod("b/two", at=60)]
+        groups = [make("PodGroup", f"{ns}/g", "scheduling.volcano.sh/v1beta1", spec={"minMember": 1}) for ns in "ab"]
+        for p in marked:
+            p["metadata"]["annotations"] |= {"scheduling.k8s.io/group-name": "g", "volcano.sh/preemptable": "false"}
+        run = Run(nodes(2), groups, marked, pod("x/own", at=120), teams=teams, trustNonPreemptible=True)
+        self.expect(run, one=[0], own=[120], two=[HOUR])
+        assert 'queue "lab" starts non-preemptible jobs only within its guarantee' in run.at(90, "--explain")
 
     def test_a_gang_claims_the_guarantees_of_two_teams(self):
         run = Run(nodes(3), singles("x/old", 3, grace=30), members("a/big", 2, at=60), teams=self.LAB)

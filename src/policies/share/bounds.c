@@ -37,11 +37,16 @@ int64_t mst_bound_amount(const struct mst_ledger *l, uint32_t team, mst_bound bo
     return bound & MST_BOUND_SHARE ? MST_MAX(amount, b->share) : amount;
 }
 
-int64_t mst_own_guarantee(const struct mst_ledger *l, uint32_t leaf, uint32_t counter)
+int64_t mst_own_guarantee(const struct mst_ledger *l, uint32_t team, uint32_t counter)
 {
-    return mst_bound_amount(l, leaf,
-                            mst_bound_at(MST_BOUND_GUARANTEE, l->accounts[leaf].inner_level),
+    return mst_bound_amount(l, team,
+                            mst_bound_at(MST_BOUND_GUARANTEE, l->accounts[team].inner_level),
                             counter);
+}
+
+bool mst_team_bounds_fixed(const struct mst_ledger *l, uint32_t team)
+{
+    return l->tree->teams.v[team].leaf || l->accounts[team].overbooked;
 }
 
 /* ---- a new tree ---- */

@@ -34,7 +34,12 @@ uint32_t mst_level_between(const struct mst_team_tree *tree, uint32_t a, uint32_
 /* O(depth). */
 int64_t mst_bound_amount(const struct mst_ledger *l, uint32_t team, mst_bound bound,
                          uint32_t counter);
-/* Returns the guarantee that the leaf shares with no other one. */
-int64_t mst_own_guarantee(const struct mst_ledger *l, uint32_t leaf, uint32_t counter);
+/* Returns the guarantee that the queue shares with none outside it. */
+int64_t mst_own_guarantee(const struct mst_ledger *l, uint32_t team, uint32_t counter);
+/*
+ * Returns whether non-preemptible pods are checked against the queue's mst_own_guarantee. A parent
+ * needs that only if its children's guarantees exceed its own.
+ */
+bool mst_team_bounds_fixed(const struct mst_ledger *l, uint32_t team);
 
 #endif

@@ -2,7 +2,7 @@
  * ceilings.c - whether queues let a job start: the one rule behind refusals, placement and reports.
  *
  * The ceilings are the limits on its path and the capacity, each less what other queues below it do
- * not lend; for a non-preemptible job also its leaf's guarantee. The job's own nominations are no
+ * not lend; for a non-preemptible job also the guarantees there. The job's own nominations are no
  * usage to it, and a resource that it does not request cannot stop it. No eviction gets a job
  * past a maxRunningJobs (caps.c) or a userLimit (user_limits.c).
  */
@@ -94,16 +94,20 @@ static void test_path(struct test *t, uint32_t counter, int64_t requested)
 
 static void test_guarantee(struct test *t, uint32_t counter, int64_t requested)
 {
-    const uint32_t leaf = t->job->leaf;
-    const int64_t used = t->s->teams[leaf].loads[counter].fixed - t->job->nominations[counter];
-    const struct mst_stop at = { .kind = MST_STOP_GUARANTEE,
-                                 .team = leaf,
-                                 .counter = counter,
-                                 .requested = requested,
-                                 .used = MST_MAX(used, (int64_t)0),
-                                 .bound = mst_own_guarantee(&t->s->ledger, leaf, counter) };
-    if (at.requested + at.used > at.bound)
-        exceeds(t, at, 0);
+    const struct mst_share *s = t->s;
+    MST_EACH_ANCESTOR (team, s, t->job->leaf) {
+        if (!mst_team_bounds_fixed(&s->ledger, team))
+            continue;
+        const int64_t used = s->teams[team].loads[counter].fixed - t->job->nominations[counter];
+        const struct mst_stop at = { .kind = MST_STOP_GUARANTEE,
+                                     .team = team,
+                                     .counter = counter,
+                                     .requested = requested,
+                                     .used = MST_MAX(used, (int64_t)0),
+                                     .bound = mst_own_guarantee(&s->ledger, team, counter) };
+        if (at.requested + at.used > at.bound)
+            exceeds(t, at, 0);
+    }
 }
 
 static struct mst_stop run(struct test *t, const int64_t *amounts, const int64_t *asked)

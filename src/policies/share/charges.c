@@ -291,11 +291,11 @@ void mst_loads_add(struct mst_share *s, uint32_t pod, int sign)
     for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
         if (!amounts[r])
             continue;
-        if (s->pods.v[pod].fixed && !terminating)
-            s->teams[charge.leaf].loads[r].fixed += sign * amounts[r];
         MST_EACH_ANCESTOR (team, s, charge.leaf) {
             struct mst_load *load = &s->teams[team].loads[r];
             *(terminating ? &load->terminating : &load->used) += sign * amounts[r];
+            if (s->pods.v[pod].fixed && !terminating)
+                load->fixed += sign * amounts[r];
             load->lingering += s->pods.v[pod].lingers ? sign * amounts[r] : 0;
             if (s->has_unlent)
                 mst_load_settle(s, team, r);
@@ -345,15 +345,12 @@ static void book(struct mst_share *s, uint32_t pod, int sign)
             if (s->pods.v[pod].held)
                 l->accounts[team].of[r].held += sign * mst_ledger_amounts(l, pod)[r];
         }
-        if (s->teams[team].limited || (team == MST_TEAM_ROOT && s->has_unlent))
+        const bool bounds_pod = s->pods.v[pod].fixed && mst_team_bounds_fixed(l, team);
+        if (bounds_pod || s->teams[team].limited || (team == MST_TEAM_ROOT && s->has_unlent))
             mst_group_log_add(sign > 0 ? &s->tightened : &s->loosened, team);
     }
     mst_group_log_add(&s->changed_leaves, charge.leaf);
     mst_order_rescan(s, charge.leaf, MST_ROSTER_STOPPED);
-    if (sign < 0 && s->pods.v[pod].fixed)
-        mst_group_log_add(&s->loosened, charge.leaf);
-    else if (s->pods.v[pod].fixed)
-        mst_group_log_add(&s->tightened, charge.leaf);
 }
 
 static uint32_t leaf_of(const struct mst_share *s, uint32_t pod, mst_charge_state state,

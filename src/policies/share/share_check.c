@@ -58,7 +58,8 @@ static void check_pod(const struct mst_share *s, uint32_t pod, struct sums *sums
             !l->counters.v[r].pool)
             sums->pending[charge.leaf * n + r] += amounts[r];
         if (uses && mst_pod_is_protected(p) && l->args.reclaim != MST_RECLAIM_NEVER)
-            sums->fixed[charge.leaf * n + r] += amounts[r];
+            MST_EACH_ANCESTOR (team, s, charge.leaf)
+                sums->fixed[team * n + r] += amounts[r];
         MST_EACH_ANCESTOR (team, s,
                            charge.state == MST_CHARGE_PENDING ? MST_TEAM_NONE : charge.leaf)
             (uses ? sums->usage : sums->terminating)[team * n + r] += amounts[r];
