@@ -1,6 +1,6 @@
-/* A preemptor that does not start, while its victims are replaced. */
+/* A preemptor that does not start or does not last, while its victims are replaced. */
 #include "device_host.h"
-#include "tap.h"
+#include "metrics_helper.h"
 
 static void refuse_write(struct host *h, const struct mst_effect *e)
 {
@@ -143,5 +143,34 @@ static void test_futile_preemptions_stop(struct mst_test *t)
     }
 }
 
-MST_TEST_MAIN(T(test_futile_preemptions_stop), T(test_evictions_stop),
-              T(test_repaired_pod_preempts_again), T(test_profile_upstream_goes_on))
+/* The pod evicts the only pod of the node, and starts. */
+static void displace(struct host *h, const char *victim, const char *pod, int priority)
+{
+    host_add(h, (struct host_pod_spec){ pod, "8", .priority = priority });
+    host_wait(h, 1);
+    host_remove(h, MST_KIND_POD, victim);
+    host_wait(h, 11);
+}
+
+static void test_a_loop_counts_from_its_second_suspension(struct mst_test *t)
+{
+    struct world w;
+    metrics_world_init(&w, false, NULL);
+    host_start(w.h);
+    device_host_node(w.h, "n1", "r", "{name: d0}");
+    for (int round = 0; round < 3; round++) {
+        host_add(w.h, (struct host_pod_spec){ "low", "8", .more = "nodeName: n1" });
+        displace(w.h, "low", "mid", 5);
+        displace(w.h, "mid", "top", 7);
+        host_remove(w.h, MST_KIND_POD, "top");
+        host_wait(w.h, 310);
+        print(&w);
+        t_ok(t, strstr(w.text.p, round < 2 ? "\nmuster_eviction_loops_total 0\n"
+                                           : "\nmuster_eviction_loops_total 1\n"));
+    }
+    stop(&w);
+}
+
+MST_TEST_MAIN(T(test_a_loop_counts_from_its_second_suspension), T(test_futile_preemptions_stop),
+              T(test_evictions_stop), T(test_repaired_pod_preempts_again),
+              T(test_profile_upstream_goes_on))

@@ -134,6 +134,7 @@ void mst_doctor_check_amounts(struct doctor *d);
 uint32_t mst_doctor_check_refusals(struct doctor *d);
 /* doctor_pods.c; the last one attempts everything. */
 void mst_doctor_check_nominations(struct doctor *d);
+void mst_doctor_check_loops(struct doctor *d);
 void mst_doctor_check_events(struct doctor *d);
 void mst_doctor_check_placements(struct doctor *d);
 /* doctor_jobs.c; the last two return how many were selected. */

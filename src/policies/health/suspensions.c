@@ -13,10 +13,11 @@
 #include "backlog/facts.h"
 #include "backlog/reservation.h"
 #include "cluster/tree.h"
+#include "context/stats.h"
 #include "effects/effects.h"
 #include "effects/setbacks.h"
 
-#define EARLY_NS (300 * MST_NS_PER_S)   /* A pod that fails this soon has had a false start. */
+#define EARLY_NS (300 * MST_NS_PER_S)   /* To fail or be evicted this soon is a setback. */
 #define FORGET_NS (3600 * MST_NS_PER_S) /* after the last eviction, setback or suspension */
 #define SAYS_FROM "nothing is evicted for this job from "
 #define SAYS_UNTIL " until "
@@ -37,6 +38,8 @@ static const struct {
     [MST_SETBACK_GAVE_UP] = { "GivesUp",
                               "its pods keep being deleted before their victims are gone", 300,
                               4800 },
+    [MST_SETBACK_LOOP] = { "EvictionLoop", "it keeps being evicted right after it evicts others",
+                           300, 4800 },
 };
 
 struct record {
@@ -185,9 +188,10 @@ static void publish(struct mst_engine *engine, struct record *r)
 
 static void restore(struct mst_engine *engine, uint32_t pod, const struct mst_condition *stored)
 {
-    size_t cause = 0;
-    while (cause + 1 < MST_COUNT(causes) && !mst_str_is(stored->reason, causes[cause].reason))
-        cause++;
+    size_t cause = MST_SETBACK_GAVE_UP; /* also for a reason of a later release */
+    for (size_t i = 0; i < MST_COUNT(causes); i++)
+        if (mst_str_is(stored->reason, causes[i].reason))
+            cause = i;
     const int64_t max_ns = engine->now_ns + causes[cause].longest_s * MST_NS_PER_S;
     const int64_t from_ns = mst_message_time(stored->message, SAYS_FROM, engine->now_ns);
     const int64_t until_ns = mst_message_time(stored->message, SAYS_UNTIL, max_ns);
@@ -230,6 +234,56 @@ static bool has_working_sibling(const struct mst_cluster *c, const struct mst_po
     return false;
 }
 
+/* Returns the job's record if pods were evicted for this victim. A time limit makes no loop. */
+static struct record *record_of_evictor(const struct mst_engine *engine,
+                                        const struct mst_pod_row *victim)
+{
+    if (!victim->setbacks.cleared_ns || victim->deleting || victim->clock.expired)
+        return NULL;
+    return find(engine, victim->lineage);
+}
+
+/* The time counts from the pod's start, so that a long grace period hides no loop. */
+static bool has_just_started(const struct mst_engine *engine, const struct mst_pod_row *p)
+{
+    int64_t since_ns = p->setbacks.cleared_ns;
+    if (p->start_time.set)
+        since_ns = MST_MAX(since_ns, mst_clamped_ns(p->start_time.unix_s, engine->now_ns));
+    return engine->now_ns - since_ns < EARLY_NS;
+}
+
+/* If all preemptors start, endless evictions need a job that keeps evicting and being evicted. */
+static void count_loops(struct mst_engine *engine, const struct mst_victims *victims)
+{
+    const struct record *counted = NULL; /* The victims of one job follow each other. */
+    for (uint32_t i = 0; i < victims->n; i++) {
+        const struct mst_pod_row *victim = &engine->cluster.pods.v[victims->pods[i]];
+        struct record *r = record_of_evictor(engine, victim);
+        if (!r || r == counted || !has_just_started(engine, victim))
+            continue;
+        counted = r;
+        /* One suspension can be bad luck with two urgent jobs, and is not worth an alert. */
+        const bool again = r->cause == MST_SETBACK_LOOP && r->doublings;
+        const struct mst_setback_report what = { MST_SETBACK_LOOP,
+                                                 .began_ns = victim->setbacks.cleared_ns };
+        if (count(engine, r, what) && again && engine->stats)
+            engine->stats->eviction_loops++;
+    }
+}
+
+/* A job that has kept the capacity for which it last evicted is in no loop. */
+static void forgive_loops(struct mst_engine *engine, const struct mst_victims *victims)
+{
+    for (uint32_t i = 0; i < victims->n; i++) {
+        const struct mst_pod_row *victim = &engine->cluster.pods.v[victims->pods[i]];
+        struct record *r = record_of_evictor(engine, victim);
+        if (!r || r->cause != MST_SETBACK_LOOP || has_just_started(engine, victim))
+            continue;
+        if (victim->setbacks.cleared_ns >= r->setback_ns)
+            forgive(engine, r);
+    }
+}
+
 /* A victim that cannot run must not return and evict jobs that can. */
 static void victims_chosen(struct mst_engine *engine, struct mst_ref preemptor,
                            const struct mst_victims *victims)
@@ -244,6 +298,8 @@ static void victims_chosen(struct mst_engine *engine, struct mst_ref preemptor,
         if (!has_working_sibling(c, victim))
             mst_setbacks_cannot_run(engine, victims->pods[i]);
     }
+    count_loops(engine, victims);
+    forgive_loops(engine, victims);
     if (!mst_ref_is_group(preemptor)) {
         record_of(engine, preemptor.row)->evicted = true;
         return;

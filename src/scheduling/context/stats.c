@@ -31,7 +31,7 @@ void mst_stats_reset(struct mst_stats *stats)
     mst_queue_stats_reset(&stats->queue);
     stats->pod_cycles = stats->group_cycles = stats->preemption_attempts = 0;
     stats->pods.n = stats->groups.n = stats->bound.n = stats->points.n = 0;
-    stats->missed_retries = 0;
+    stats->missed_retries = stats->eviction_loops = 0;
     stats->device_budgets_spent = stats->claim_creates[0] = stats->claim_creates[1] = 0;
     stats->device_waits.n = stats->jobs.n = 0;
     stats->searches = (struct mst_stat_searches){ 0 };

@@ -27,7 +27,8 @@ struct mst_setback_report {
 /* Returns whether the cause concerns all pods of a job, and not only those that have met it. */
 static inline bool mst_setback_is_shared(mst_setback cause)
 {
-    return cause == MST_SETBACK_FALSE_STARTS || cause == MST_SETBACK_GAVE_UP;
+    return cause == MST_SETBACK_FALSE_STARTS || cause == MST_SETBACK_GAVE_UP ||
+           cause == MST_SETBACK_LOOP;
 }
 
 /* Victims are about to be evicted for the entity. */

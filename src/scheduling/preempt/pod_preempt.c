@@ -33,6 +33,7 @@ static const char *const setback_words[][2] = {
     [MST_SETBACK_WRITES] = { BECAUSE "binding", "keeps failing" },
     [MST_SETBACK_FALSE_STARTS] = { BECAUSE "the job of", "keeps failing right after its start" },
     [MST_SETBACK_GAVE_UP] = { BECAUSE "the job of", "keeps giving up before its victims are gone" },
+    [MST_SETBACK_LOOP] = { BECAUSE "the job of", "keeps being evicted right after it evicts" },
 };
 
 struct mst_str mst_preempt_suspended(const struct mst_preempt *x, uint32_t pod)

@@ -197,6 +197,9 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
     [MST_FAM_MISSED_RETRIES] =
         { .name = "muster_missed_retries_total", .stability = "ALPHA", .type = MST_COUNTER,
           .help = "Waiting jobs that fitted, but were retried only by the audit." },
+    [MST_FAM_EVICTION_LOOPS] =
+        { .name = "muster_eviction_loops_total", .stability = "ALPHA", .type = MST_COUNTER,
+          .help = "Repeated suspensions of jobs that keep evicting and being evicted." },
     [MST_FAM_PLACEMENTS] =
         COUNTER("generated_placements_total", ALPHA,
                 "Topology domains proposed for pod groups.", "profile"),

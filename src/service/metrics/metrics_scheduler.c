@@ -317,6 +317,8 @@ void mst_sched_metrics_take(struct mst_sched_metrics *m, struct mst_engine *engi
     take_devices(m, engine, stats);
     if (stats->missed_retries)
         add(m, MST_FAM_MISSED_RETRIES, MST_LABEL_VALUES(MST_STR_NONE), stats->missed_retries);
+    if (stats->eviction_loops)
+        add(m, MST_FAM_EVICTION_LOOPS, MST_LABEL_VALUES(MST_STR_NONE), stats->eviction_loops);
     take_queue(m, &stats->queue);
     if (m->jobs)
         mst_job_metrics_take(m->jobs, engine, stats);

@@ -1,0 +1,53 @@
+"""A job that keeps being evicted right after it has evicted others is suspended, and reported."""
+
+import json
+
+from builders import make
+from dra_forms import claimed
+from timeline import Case, Run, job, main, members, nodes, pod, team
+from timeline_dumps import ask, dump
+
+TOP = make("PriorityClass", "top", "scheduling.k8s.io/v1", value=99)
+SUSPENDED = '"PreemptionSuspended"'
+
+
+def chase(times, size=1, grace=30, write=list, **args):
+    """At each time, an urgent gang takes the nodes that `mid` has cleared for itself, and keeps them."""
+    count = size * (len(times) + 1)
+    low = [pod(f"a/low-{i}", on=f"n{i}", grace=grace, at=count - i) for i in range(count)]  # n0 has the youngest.
+    top = [p for turn, at in enumerate(times) for i in range(size)
+           for p in members(f"a/top{turn}", size, [i], at=at, rank="top", on=f"n{turn * size + i}")]
+    return Run(write([TOP, *nodes(count), *low, job("a/mid", size, 100, rank="high"), *top]), **args)
+
+
+class Loops(Case):
+    def test_the_second_round_suspends_the_job_and_the_third_for_twice_as_long(self):
+        for how in {}, {"size": 2}, {"write": claimed}, {"teams": [team("a", 8)]}:
+            with self.subTest(how):
+                run = chase([200, 400, 800], **how)
+                back = 230 + 10 * how.get("size", 1)  # The Job controller backs off.
+                assert run.evictions == {"low": [100, back, 700, 1400], "mid": [200, 400, 800]}, run.evictions
+                assert run.text.count(SUSPENDED) == 2
+
+    def test_a_long_grace_period_hides_no_loop(self):
+        assert chase([800, 1500], grace=600).evictions["low"] == [100, 840, 1800]
+
+    def test_a_longer_run_is_no_setback_and_clears_the_count(self):
+        for times in [600, 1200, 1800], [200, 800, 1000]:
+            run = chase(times)
+            assert run.evictions["mid"] == times
+            assert SUSPENDED not in run.text
+
+    def test_doctor_reports_the_loop_from_a_dump(self):
+        def levels(now):
+            findings = json.loads(ask(dump(run, now), "doctor", "-A", "-o", "json"))["findings"]
+            return [f["level"] for f in findings if f["check"] == "eviction-loop"]
+
+        for size in 1, 2:
+            run = chase([200, 400], size)
+            assert [levels(now) for now in (260, 600, 710)] == [[], ["blocker"], []]
+            assert "keeps being evicted right after it evicts" in run.text
+
+
+if __name__ == "__main__":
+    main()
