@@ -10,7 +10,7 @@
  * Held capacity is contested in engine/contests.c and engine/hoards.c.
  *
  *     test_engine_sim --seed N              one seed, traced
- *     test_engine_sim --seeds N [--from N]  a range
+ *     test_engine_sim --seeds N [--from N]  a campaign (engine/campaign.h)
  *     test_engine_sim --scenario NAME       one fixed scenario, traced
  *     ... --only WORLD                      just the script of that name, or `muster`
  *     ... --jobs N                          in that many processes
@@ -19,10 +19,9 @@
  */
 #include <signal.h>
 #include <stdlib.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "engine/campaign.h"
 #include "engine/script.h"
 #include "tap.h"
 
@@ -31,7 +30,6 @@ enum {
     SEEDS_LONG = 300,   /* from here on, every count must be positive */
     CONTESTS = 4,       /* Each seed has so many. */
     EXCUSES_SLACK = 10, /* One world can need a rare excuse repeatedly. */
-    JOBS_MAX = 256,
 };
 
 static const struct sim_script *const scenarios[] = { sim_scenarios, sim_hold_scenarios,
@@ -41,11 +39,7 @@ static const struct sim_script *const scenarios[] = { sim_scenarios, sim_hold_sc
     for (size_t list = 0; list < MST_COUNT(scenarios); list++)                                     \
         for (const struct sim_script *x = scenarios[list]; x->name; x++)
 
-struct tally {
-    uint64_t counts[SIM_COUNTS], failures;
-};
-
-static uint64_t first_seed = 1, seed_count = SEEDS_DEFAULT, jobs = 1;
+static struct sim_campaign campaign = { .first_seed = 1, .seeds = SEEDS_DEFAULT, .jobs = 1 };
 static struct sim_options common;
 static int only = -1;                            /* the one world to run */
 static char feature_flags[200];                  /* a seed repeats only with these */
@@ -97,6 +91,16 @@ static const struct sim_script *const scripts[] = {
     [NUISANCE] = &sim_nuisance,     [CONTEST] = &sim_contest,
 };
 
+/* The findings of a repeated run count for the first one. */
+static void adopt_findings(struct sim *plain, const struct sim *twin, const char *variation)
+{
+    for (int flaw = 0; flaw < SIM_FLAWS; flaw++)
+        if (twin->flaws >> flaw & 1)
+            sim_flaw(plain, flaw, "%s, %s", variation, twin->failure);
+    if (twin->unsafe)
+        sim_fail(plain, "%s, %s", variation, twin->failure);
+}
+
 /* Turning off either kind of report, or both, must change no decision. */
 static void compare_without_reports(struct sim *plain)
 {
@@ -108,8 +112,7 @@ static void compare_without_reports(struct sim *plain)
     for (size_t i = 0; i < MST_COUNT(reports_off); i++) {
         o.reports_off = reports_off[i];
         sim_run(&twin, &o);
-        if (twin.failed)
-            sim_fail(plain, "with prompt watches, %s", twin.failure);
+        adopt_findings(plain, &twin, "with prompt watches");
         decisions[i] = twin.decisions;
         sim_done(&twin);
     }
@@ -125,15 +128,42 @@ static void compare_with_idle_pool(struct sim *plain)
     struct sim_options o = plain->o;
     o.idle_pool = true;
     sim_run(&twin, &o);
-    if (twin.failed || twin.decisions != plain->decisions)
-        sim_fail(plain, "with an idle node in a forbidden pool, %s",
-                 twin.failed ? twin.failure : "the decisions differ");
+    if (!twin.unsafe && twin.decisions != plain->decisions)
+        sim_fail(plain, "with an idle node in a forbidden pool, the decisions differ");
+    adopt_findings(plain, &twin, "with an idle node in a forbidden pool");
     sim_done(&twin);
 }
 
-static void run_seed(uint64_t seed, int world, struct tally *tally)
+/* The second run exercises more, so its counts replace those of the first. */
+static void compare_with_explanations(struct sim *plain)
 {
-    static struct sim plain, pried;
+    static struct sim twin;
+    struct sim_options o = plain->o;
+    o.unlogged = false;
+    o.prying = true;
+    sim_run(&twin, &o);
+    if (!twin.unsafe && (twin.hash != plain->hash || twin.effects != plain->effects))
+        sim_fail(plain, "with explanations, the effects differ");
+    adopt_findings(plain, &twin, "with explanations");
+    memcpy(plain->counts, twin.counts, sizeof(twin.counts));
+    sim_done(&twin);
+}
+
+static void finish_run(struct sim *s, struct sim_outcome *outcome)
+{
+    const unsigned long long seed = s->o.seed;
+    const char *profile = s->o.upstream ? "profile upstream" : "profile muster";
+    if (s->unsafe || s->flaws)
+        printf("# seed %llu, %s: %s: %s (test_engine_sim --seed %llu%s)\n", seed,
+               s->o.script ? s->o.script->name : profile, s->unsafe ? "UNSAFE" : "flaw", s->failure,
+               seed, feature_flags);
+    sim_outcome_add(outcome, s);
+    sim_done(s);
+}
+
+static void run_seed(uint64_t seed, int world, struct sim_outcome *outcome)
+{
+    static struct sim plain;
     const bool pries = one_in(seed, 1, 8);
     struct sim_options o = common;
     o.seed = running_seed = seed;
@@ -149,84 +179,63 @@ static void run_seed(uint64_t seed, int world, struct tally *tally)
         compare_with_idle_pool(&plain);
     if (!plain.failed && world == RETURNS && plain.first_bound) { /* again, with the nodes spread */
         o.turn_of = plain.first_bound;
-        sim_done(&plain);
+        finish_run(&plain, outcome);
         sim_run(&plain, &o);
     }
     const bool compares = one_in(seed, 64 + (uint64_t)world, world == MUSTER ? 16 : 40);
     if (!plain.failed && !pries && !o.upstream && compares)
         compare_without_reports(&plain);
-    const struct sim *last = &plain;
-    if (!plain.failed && pries) {
-        o.unlogged = false;
-        o.prying = true;
-        sim_run(&pried, &o);
-        last = &pried;
-        if (plain.hash != pried.hash || plain.effects != pried.effects)
-            sim_fail(&pried, "the effects differ from those without");
-    }
-    if (last->failed)
-        printf("# seed %llu, %s%s: %s (test_engine_sim --seed %llu%s)\n", (unsigned long long)seed,
-               o.script     ? o.script->name
-               : o.upstream ? "profile upstream"
-                            : "profile muster",
-               last->o.prying ? ", with explanations" : "", last->failure, (unsigned long long)seed,
-               feature_flags);
-    tally->failures += last->failed;
-    for (int i = 0; i < SIM_COUNTS; i++)
-        tally->counts[i] += last->counts[i];
-    if (last == &pried)
-        sim_done(&pried);
-    sim_done(&plain);
+    if (!plain.failed && pries)
+        compare_with_explanations(&plain);
+    finish_run(&plain, outcome);
 }
 
-static void run_share(uint64_t job, struct tally *tally)
+static void run_worlds(uint64_t seed, struct sim_outcome *outcome)
 {
-    for (uint64_t seed = first_seed + job; seed < first_seed + seed_count; seed += jobs) {
-        if (only >= 0) {
-            run_seed(seed, only, tally);
-            continue;
-        }
-        run_seed(seed, RETURNS, tally);
-        run_seed(seed, EVICTIONS, tally);
-        run_seed(seed, MUSTER, tally);
-        run_seed(seed, one_in(seed, 3, 2) ? STREAM : CRASHES, tally);
-        for (int round = 0; round < CONTESTS; round++)
-            run_seed(seed, CONTEST + round, tally);
-        if (one_in(seed, 11, 2))
-            run_seed(seed, MISHAP, tally);
-        if (one_in(seed, 23, 4))
-            run_seed(seed, CALM, tally);
-        if (one_in(seed, 7, 4))
-            run_seed(seed, TURNS, tally);
-        if (one_in(seed, 5, 8))
-            run_seed(seed, HOARD, tally);
-        if (one_in(seed, 21, 2))
-            run_seed(seed, RECOVERY, tally);
-        if (one_in(seed, 9, 4))
-            run_seed(seed, SURVIVAL, tally);
-        if (one_in(seed, 4, 4))
-            run_seed(seed, RACES, tally);
-        if (one_in(seed, 31, 8))
-            run_seed(seed, CRASH_LOOP, tally);
-        if (one_in(seed, 32, 3))
-            run_seed(seed, RELOCATION, tally);
-        if (one_in(seed, 33, 4))
-            run_seed(seed, DEPARTMENT, tally);
-        if (one_in(seed, 45, 4))
-            run_seed(seed, COLLEAGUES, tally);
-        if (one_in(seed, 46, 3))
-            run_seed(seed, NUISANCE, tally);
-        if (one_in(seed, 34, 8))
-            run_seed(seed, SLOTS, tally);
-        if (one_in(seed, 35, 8))
-            run_seed(seed, TRICKLE, tally);
-        if (one_in(seed, 37, 4))
-            run_seed(seed, UPGRADE, tally);
-        if (one_in(seed, 36, 4))
-            run_seed(seed, LINE, tally);
-        if (one_in(seed, 2, 6) && !common.with)
-            run_seed(seed, UPSTREAM, tally);
+    if (only >= 0) {
+        run_seed(seed, only, outcome);
+        return;
     }
+    run_seed(seed, RETURNS, outcome);
+    run_seed(seed, EVICTIONS, outcome);
+    run_seed(seed, MUSTER, outcome);
+    run_seed(seed, one_in(seed, 3, 2) ? STREAM : CRASHES, outcome);
+    for (int round = 0; round < CONTESTS; round++)
+        run_seed(seed, CONTEST + round, outcome);
+    if (one_in(seed, 11, 2))
+        run_seed(seed, MISHAP, outcome);
+    if (one_in(seed, 23, 4))
+        run_seed(seed, CALM, outcome);
+    if (one_in(seed, 7, 4))
+        run_seed(seed, TURNS, outcome);
+    if (one_in(seed, 5, 8))
+        run_seed(seed, HOARD, outcome);
+    if (one_in(seed, 21, 2))
+        run_seed(seed, RECOVERY, outcome);
+    if (one_in(seed, 9, 4))
+        run_seed(seed, SURVIVAL, outcome);
+    if (one_in(seed, 4, 4))
+        run_seed(seed, RACES, outcome);
+    if (one_in(seed, 31, 8))
+        run_seed(seed, CRASH_LOOP, outcome);
+    if (one_in(seed, 32, 3))
+        run_seed(seed, RELOCATION, outcome);
+    if (one_in(seed, 33, 4))
+        run_seed(seed, DEPARTMENT, outcome);
+    if (one_in(seed, 45, 4))
+        run_seed(seed, COLLEAGUES, outcome);
+    if (one_in(seed, 46, 3))
+        run_seed(seed, NUISANCE, outcome);
+    if (one_in(seed, 34, 8))
+        run_seed(seed, SLOTS, outcome);
+    if (one_in(seed, 35, 8))
+        run_seed(seed, TRICKLE, outcome);
+    if (one_in(seed, 37, 4))
+        run_seed(seed, UPGRADE, outcome);
+    if (one_in(seed, 36, 4))
+        run_seed(seed, LINE, outcome);
+    if (one_in(seed, 2, 6) && !common.with)
+        run_seed(seed, UPSTREAM, outcome);
 }
 
 static void judge_counts(struct mst_test *t, const uint64_t *counts)
@@ -243,7 +252,7 @@ static void judge_counts(struct mst_test *t, const uint64_t *counts)
 #undef SIM_EXCUSE
 #undef SIM_COUNT
     };
-    const bool judged = seed_count >= SEEDS_LONG && only < 0;
+    const bool judged = campaign.seeds >= SEEDS_LONG && only < 0;
     for (int i = 0; i < SIM_COUNTS; i++) {
         const unsigned long long count = counts[i];
         if (!rows[i].excuse) {
@@ -262,31 +271,15 @@ static void judge_counts(struct mst_test *t, const uint64_t *counts)
 
 static void test_engine_sim(struct mst_test *t)
 {
-    const size_t size = jobs * sizeof(struct tally);
-    struct tally *all = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    mst_assert(all != MAP_FAILED);
-    for (uint64_t job = 1; job < jobs; job++) {
-        const pid_t child = fork();
-        mst_assert(child >= 0);
-        if (child == 0) {
-            run_share(job, &all[job]);
-            exit(0);
-        }
-    }
-    run_share(0, &all[0]);
-    for (int status; wait(&status) > 0;)
-        t_int(t, status, 0);
-    for (uint64_t job = 1; job < jobs; job++) {
-        all->failures += all[job].failures;
-        for (int i = 0; i < SIM_COUNTS; i++)
-            all->counts[i] += all[job].counts[i];
-    }
-    t_int(t, all->failures, 0);
-    judge_counts(t, all->counts);
-    munmap(all, size);
+    struct sim_tally tally;
+    campaign.run = run_worlds;
+    campaign.flags = feature_flags;
+    campaign.report = stdout;
+    t_ok(t, sim_campaign_run(&campaign, &tally));
+    judge_counts(t, tally.counts);
 }
 
-/* An assertion or a crash ends the program; the seed must not be lost with it. */
+/* An assertion or a crash ends the process; the seed must not be lost with it. */
 static void say_seed(int sig)
 {
     char text[80 + sizeof(feature_flags)];
@@ -326,15 +319,16 @@ static bool take_option(const char *flag, const char *value)
     if (*end || !n || *value == '-')
         return false;
     if (!strcmp(flag, "--seed")) {
-        common.trace = true;
-        first_seed = n;
-        seed_count = 1;
+        common.trace = campaign.in_process = true;
+        campaign.first_seed = n;
+        campaign.seeds = 1;
     } else if (!strcmp(flag, "--seeds")) {
-        seed_count = n;
+        campaign.seeds = n;
+        campaign.tolerant = true;
     } else if (!strcmp(flag, "--from")) {
-        first_seed = n;
+        campaign.first_seed = n;
     } else if (!strcmp(flag, "--jobs")) {
-        jobs = MST_MIN(n, (uint64_t)JOBS_MAX);
+        campaign.jobs = MST_MIN(n, (uint64_t)SIM_JOBS_MAX);
     } else {
         return false;
     }
@@ -353,14 +347,14 @@ static void test_scenarios(struct mst_test *t)
             .seed = 1, .script = x, .upstream = x->upstream, .trace = x == common.script
         };
         sim_run(&s, &o);
-        if (s.failed)
+        if (s.unsafe || s.flaws)
             printf("# %s (test_engine_sim%s)\n", s.failure, feature_flags);
-        t_ok(t, !s.failed);
+        t_ok(t, !s.unsafe && !s.flaws);
         sim_done(&s);
     }
 }
 
-/* These failures need too much of a random world for a scenario. */
+/* These failures need too much of a random world for a scenario. Add no seed to either list. */
 static void test_past_failures(struct mst_test *t)
 {
     static const struct {
@@ -379,16 +373,16 @@ static void test_past_failures(struct mst_test *t)
         { 9436, "queues" }, /* A reservation took a nominee's remote device, and gave it back. */
         { 9786, "queues" }, /* An explanation made old pods look like new candidates. */
     };
-    struct tally tally = { 0 };
+    struct sim_outcome outcome = { 0 };
     for (size_t i = 0; i < MST_COUNT(seeds); i++) {
         common = (struct sim_options){ 0 };
         feature_flags[0] = '\0';
         t_ok(t, take_option("--without", "switches")); /* The failures had all policies on. */
         t_ok(t, take_option("--without", "raises"));
         t_ok(t, !seeds[i].with || take_option("--with", seeds[i].with));
-        run_seed(seeds[i].seed, MUSTER, &tally);
+        run_seed(seeds[i].seed, MUSTER, &outcome);
     }
-    t_int(t, tally.failures, 0);
+    t_ok(t, !outcome.unsafe && !outcome.flaws);
 }
 
 /* These seeds run exactly as in `make seeds`, `make queue-seeds` and `make hold-seeds`. */
@@ -436,33 +430,33 @@ static void test_campaign_failures(struct mst_test *t)
         4288,   /* A plan was skipped although an overdue pod had changed the order of ends. */
         4914,   /* The model kept a restarting gang off the surge node of another. */
     };
-    struct tally tally = { 0 };
+    struct sim_outcome outcome = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
     for (size_t i = 0; i < MST_COUNT(plain); i++)
-        run_seed(plain[i], MUSTER, &tally);
+        run_seed(plain[i], MUSTER, &outcome);
     for (int round = 0; round < CONTESTS; round++) /* The model ranked by start, not by age. */
-        run_seed(8779, CONTEST + round, &tally);
+        run_seed(8779, CONTEST + round, &outcome);
     t_ok(t, take_option("--with", "queues"));
     for (size_t i = 0; i < MST_COUNT(with_queues); i++)
-        run_seed(with_queues[i], MUSTER, &tally);
+        run_seed(with_queues[i], MUSTER, &outcome);
     for (int round = 0; round < CONTESTS; round++) /* A preemptor missed room under its limit. */
-        run_seed(700454, CONTEST + round, &tally);
+        run_seed(700454, CONTEST + round, &outcome);
     for (int round = 0; round < CONTESTS; round++) /* A move kept a preemptor off its node. */
-        run_seed(702268, CONTEST + round, &tally);
-    run_seed(6416, RETURNS, &tally); /* The model checked a condition that its step superseded. */
+        run_seed(702268, CONTEST + round, &outcome);
+    run_seed(6416, RETURNS, &outcome); /* The model checked a condition that its step superseded. */
     t_ok(t, take_option("--with", "pools") && take_option("--with", "moves"));
     t_ok(t, take_option("--without", "no_holds") && take_option("--without", "racks"));
     for (size_t i = 0; i < MST_COUNT(with_holds); i++)
-        run_seed(with_holds[i], MUSTER, &tally);
-    t_int(t, tally.failures, 0);
+        run_seed(with_holds[i], MUSTER, &outcome);
+    t_ok(t, !outcome.unsafe && !outcome.flaws);
 }
 
 int main(int argc, char **argv)
 {
     static const struct mst_test_entry tests[] = { T(test_engine_sim), T(test_scenarios),
-                                                   T(test_past_failures),
-                                                   T(test_campaign_failures) };
+                                                   T(test_past_failures), T(test_campaign_failures),
+                                                   T(test_campaign_verdict) };
     const size_t count = argc >= 3 ? 1 : MST_COUNT(tests); /* options choose the seeds */
     (void)setvbuf(stdout, NULL, _IOLBF, 0); /* an assertion must not lose the trace */
     (void)signal(SIGABRT, say_seed);

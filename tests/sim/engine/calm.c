@@ -26,7 +26,7 @@ static void run(struct sim *s)
             (void)sim_submit(s, shape);
         sim_wait(s, SIM_SECOND);
         if (sim_running(w, shape.group) != size)
-            sim_fail(s, "g%d waits, although it fits", shape.group);
+            sim_flaw(s, SIM_FLAW_WAIT, "g%d waits, although it fits", shape.group);
     }
 }
 

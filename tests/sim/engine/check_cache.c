@@ -86,7 +86,8 @@ static void check_parked(struct sim *s, struct mst_ref entity)
     (void)mst_explain_preempt(s->engine, entity, &s->pry_arena, &answer, &calls);
     s->counts[mst_ref_is_group(entity) ? SIM_COUNT_PARKED : SIM_COUNT_PARKED_POD]++;
     if (answer.result == MST_PREEMPT_SCHEDULED || answer.result == MST_PREEMPT_PREEMPTING)
-        sim_fail(s, "%.*s is parked, and an attempt would succeed", MST_ARG(answer.name));
+        sim_flaw(s, SIM_FLAW_RETRY, "%.*s is parked, and an attempt would succeed",
+                 MST_ARG(answer.name));
 }
 
 void sim_check_parked(struct sim *s)
@@ -142,7 +143,8 @@ static void check_preview(struct sim *s)
         struct mst_preempt_answer answer;
         (void)mst_explain_preempt(s->engine, mst_group_ref(c, root), &arena, &answer, &calls);
         if (answer.result == MST_PREEMPT_SCHEDULED && answer.binds.n)
-            sim_fail(s, "%.*s waits, and an attempt would succeed", MST_ARG(answer.name));
+            sim_flaw(s, SIM_FLAW_RETRY, "%.*s waits, and an attempt would succeed",
+                     MST_ARG(answer.name));
     }
 }
 
@@ -163,7 +165,7 @@ static void check_health_state(struct sim *s, int pod)
     const bool below = state == MST_HEALTH_BROKEN || state == MST_HEALTH_COMPLETING;
     const bool broken = g->health.set && mst_str_is(g->health.c.reason, "Broken");
     if (below != (live < g->min) || broken != (state == MST_HEALTH_BROKEN))
-        sim_fail(s, "g%d is %s with %d of %d live; condition Broken: %d", group,
+        sim_flaw(s, SIM_FLAW_REPORT, "g%d is %s with %d of %d live; condition Broken: %d", group,
                  mst_health_name(state), live, g->min, broken);
 }
 
@@ -190,13 +192,13 @@ static void answered(struct sim *s, mst_effect_kind kind, const struct sim_reque
     const struct mst_pod_row *row = &mst_engine_cluster(s->engine)->pods.v[row_of(s, r->pod)];
     if (g->live && g->gang && g->form == SIM_NATIVE && w->nodes[r->node].live && !row->evictions &&
         row->nominated != sim_node_sym(w, r->node))
-        sim_fail(s, "p%d lost n%d with its failed binding", r->pod, r->node);
+        sim_flaw(s, SIM_FLAW_HOLD, "p%d lost n%d with its failed binding", r->pod, r->node);
 }
 
 static void effect(struct sim *s, const struct mst_effect *e)
 {
     if (e->kind == MST_EFFECT_EVENT && mst_str_is(e->reason, MST_REASON_MISSED_RETRY))
-        sim_fail(s, "the audit has had to rescue %.*s", MST_ARG(e->name));
+        sim_flaw(s, SIM_FLAW_RETRY, "the audit has had to rescue %.*s", MST_ARG(e->name));
 }
 
 const struct sim_check sim_check_cache = { .effect = effect, .answered = answered, .rest = rest };

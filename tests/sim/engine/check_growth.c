@@ -80,9 +80,9 @@ static void check_kept_nodes(struct sim *s, const struct mst_effect *e)
         if (!(nodes >> i & 1) || !w->nodes[i].live)
             continue;
         if (opened_at(s, i) < s->now / SIM_SECOND - ALLOWANCE_S)
-            sim_fail(s, "%.*s keeps n%d beyond its allowance", MST_ARG(e->name), i);
+            sim_flaw(s, SIM_FLAW_HOLD, "%.*s keeps n%d beyond its allowance", MST_ARG(e->name), i);
         if (opened_at(s, i) < waits_s && !sim_excuse(s, SIM_EXCUSE_KEPT_OLDER, inherited))
-            sim_fail(s, "%.*s keeps the older node n%d", MST_ARG(e->name), i);
+            sim_flaw(s, SIM_FLAW_HOLD, "%.*s keeps the older node n%d", MST_ARG(e->name), i);
     }
 }
 
@@ -113,7 +113,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
     if (sim_excuse(s, SIM_EXCUSE_KEPT_BY_REQUEST, w->orders.n > 0))
         return;
     if (all && !w->always_grows)
-        sim_fail(s, "%.*s mistakes whether the cluster has an autoscaler", MST_ARG(e->name));
+        sim_flaw(s, SIM_FLAW_REPORT, "%.*s mistakes whether the cluster has an autoscaler",
+                 MST_ARG(e->name));
     if (!all)
         check_kept_nodes(s, e);
     s->counts[SIM_COUNT_NEW_NODES_HELD]++;
@@ -122,7 +123,7 @@ static void effect(struct sim *s, const struct mst_effect *e)
         last_s = all ? last_s : MST_MAX(last_s, opened_at(s, i));
     if (time_after(s, e->condition.message, all ? "held until " : "kept until ") >
         last_s + KEEP_S + 1)
-        sim_fail(s, "%.*s holds nodes that are not new", MST_ARG(e->name));
+        sim_flaw(s, SIM_FLAW_HOLD, "%.*s holds nodes that are not new", MST_ARG(e->name));
 }
 
 static bool is_deferred(const struct sim_pod *p)
@@ -143,7 +144,8 @@ static void rest(struct sim *s, enum sim_stage stage)
                       !is_deferred(o) && (sim_waits(o) || sim_placeholders_max(s, o->group));
         }
         if (!behind)
-            sim_fail(s, "p%d is hidden from autoscalers, although no other gang waits", i);
+            sim_flaw(s, SIM_FLAW_REPORT,
+                     "p%d is hidden from autoscalers, although no other gang waits", i);
     }
 }
 

@@ -109,13 +109,13 @@ static void check_gang(struct sim *s, int group)
     const bool broken = g->health.set && mst_str_is(g->health.c.reason, "Broken");
     /* After a success the gang may be Completing instead. */
     if (broken ? live >= g->min : live < g->min && !g->had_success)
-        sim_fail(s, "g%d has %d live members of %d, and is %sBroken", group, live, g->min,
-                 broken ? "" : "not ");
+        sim_flaw(s, SIM_FLAW_REPORT, "g%d has %d live members of %d, and is %sBroken", group, live,
+                 g->min, broken ? "" : "not ");
     const bool intact = broken && mst_str_contains(g->health.c.message, INTACT);
     if (intact && !g->edits)
-        sim_fail(s, "g%d has kept its minimum, and its loss is not known", group);
+        sim_flaw(s, SIM_FLAW_REPORT, "g%d has kept its minimum, and its loss is not known", group);
     if (broken && !intact && w->release_after_s && !nominated && !budget_against(s, group, live))
-        sim_fail(s, "g%d is Broken, and is not released", group);
+        sim_flaw(s, SIM_FLAW_HOLD, "g%d is Broken, and is not released", group);
 }
 
 static void rest(struct sim *s, enum sim_stage stage)

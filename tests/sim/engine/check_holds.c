@@ -77,7 +77,8 @@ static void check_place(struct sim *s, const struct sim_hold *h)
         welcome = sim_excuse(s, SIM_EXCUSE_HOLD_TAINTED, tolerated);
     if (!welcome || sim_closes_within(&s->world, h->node, 0) ||
         sim_is_barred(&s->world, sim_hold_charge(s, h).surely, h->node))
-        sim_fail(s, "a stand-in of %c%d is on n%d, which its replacement may not use",
+        sim_flaw(s, SIM_FLAW_HOLD,
+                 "a stand-in of %c%d is on n%d, which its replacement may not use",
                  h->pod == SIM_NONE ? 'g' : 'p', MST_MAX(h->pod, h->group), h->node);
 }
 
@@ -139,7 +140,8 @@ static void check_domain(struct sim *s, const struct sim_hold *h)
         s->counts[SIM_COUNT_HOLD_IN_DOMAIN]++;
     else if (sim_total(sim_members_of(s, h->group).live) &&
              !sim_excuse(s, SIM_EXCUSE_HOLD_ASTRAY, d->open))
-        sim_fail(s, "a stand-in of g%d is on n%d, outside the gang's zone", h->group, h->node);
+        sim_flaw(s, SIM_FLAW_HOLD, "a stand-in of g%d is on n%d, outside the gang's zone", h->group,
+                 h->node);
 }
 
 /* ---- the check ---- */
@@ -163,7 +165,7 @@ static void step(struct sim *s)
                 check_destination(s, &holds, h);
         }
         if (!h->move && !h->dormant && s->now > sim_hold_deadline(s, h))
-            sim_fail(s, "a hold for a restart outlives its bounds");
+            sim_flaw(s, SIM_FLAW_HOLD, "a hold for a restart outlives its bounds");
     }
     mst_vec_done(&holds);
 }
@@ -179,7 +181,7 @@ static void check_size(struct sim *s, uint32_t service)
                    sim_is_live(s, i) && !p->other_scheduler && sim_gpus(&s->world, p->memory) > 0;
     }
     if (held && held + running > s->world.service_sizes[service - SIM_FIRST_SERVICE])
-        sim_fail(s, "s%u holds more than its size", service - SIM_FIRST_SERVICE);
+        sim_flaw(s, SIM_FLAW_HOLD, "s%u holds more than its size", service - SIM_FIRST_SERVICE);
 }
 
 static void rest(struct sim *s, enum sim_stage stage)

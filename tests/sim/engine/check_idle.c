@@ -11,7 +11,8 @@ static int64_t sum_of(struct sim *s, const int64_t *by_reason)
     int64_t sum = 0;
     for (int reason = 0; reason < MST_IDLE_REASONS; reason++) {
         if (by_reason[reason] < 0)
-            sim_fail(s, "a negative number of cards is %s", mst_idle_reason_names[reason]);
+            sim_flaw(s, SIM_FLAW_REPORT, "a negative number of cards is %s",
+                     mst_idle_reason_names[reason]);
         sum += by_reason[reason];
     }
     return sum;
@@ -25,14 +26,14 @@ static struct mst_idle ask(struct sim *s, struct mst_arena *arena)
         const struct mst_idle_accelerator *a = &idle.accelerators.v[i];
         const int64_t free = sum_of(s, a->milli);
         if (free > a->total_milli)
-            sim_fail(s, "more of %.*s is free than there is", MST_ARG(a->name));
+            sim_flaw(s, SIM_FLAW_REPORT, "more of %.*s is free than there is", MST_ARG(a->name));
         difference += free;
         s->counts[SIM_COUNT_IDLE_KEPT] += a->milli[MST_IDLE_HELD] + a->milli[MST_IDLE_RESERVED] > 0;
     }
     for (uint32_t row = 0; row < mst_engine_cluster(s->engine)->nodes.count; row++)
         difference -= sum_of(s, idle.nodes[row].milli);
     if (difference)
-        sim_fail(s, "the free cards of the nodes are not those of the cluster");
+        sim_flaw(s, SIM_FLAW_REPORT, "the free cards of the nodes are not those of the cluster");
     return idle;
 }
 
@@ -62,9 +63,10 @@ static void rest(struct sim *s, enum sim_stage stage)
             mst_nodes_row(&mst_engine_cluster(s->engine)->nodes, sim_node_sym(w, n));
         const int64_t *by_reason = idle.nodes[row].milli;
         if (sum_of(s, by_reason) != free)
-            sim_fail(s, "the reasons of n%d do not add up to its free cards", n);
+            sim_flaw(s, SIM_FLAW_REPORT, "the reasons of n%d do not add up to its free cards", n);
         if (w->nodes[n].unschedulable && by_reason[MST_IDLE_CLOSING] != free)
-            sim_fail(s, "n%d takes no pods, but its free cards are not closing", n);
+            sim_flaw(s, SIM_FLAW_REPORT, "n%d takes no pods, but its free cards are not closing",
+                     n);
     }
 }
 

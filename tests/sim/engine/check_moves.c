@@ -177,7 +177,7 @@ static void check_replacements(struct sim *s)
     s->counts[SIM_COUNT_REPLACEMENT_JUDGED] += (uint64_t)__builtin_popcountll(all);
     for (int i = 0; i < SIM_PODS; i++)
         if (all >> i & 1 && sim_waits(&s->world.pods[i]))
-            sim_fail(s, "p%d replaces a moved pod, and does not start", i);
+            sim_flaw(s, SIM_FLAW_MOVE, "p%d replaces a moved pod, and does not start", i);
 }
 
 static void rest(struct sim *s, enum sim_stage stage)
@@ -186,7 +186,8 @@ static void rest(struct sim *s, enum sim_stage stage)
     if (s->move.undisturbed && s->move.single_ops == s->single_ops)
         check_replacements(s);
     if (s->move.judged && s->move.single_ops == s->single_ops)
-        sim_fail(s, "pods were moved for p%d, which did not start", __builtin_ctzll(s->move.job));
+        sim_flaw(s, SIM_FLAW_MOVE, "pods were moved for p%d, which did not start",
+                 __builtin_ctzll(s->move.job));
     s->move.judged = s->move.undisturbed = false;
 }
 

@@ -29,9 +29,10 @@ static void effect(struct sim *s, const struct mst_effect *e)
                                     ? &s->notices[SIM_PODS + SIM_GROUPS + i]
                                     : &s->notices[SIM_PODS + sim_job_of(&s->world, i)];
     if (s->o.upstream)
-        sim_fail(s, "profile upstream reports that %.*s waits", MST_ARG(e->name));
+        sim_flaw(s, SIM_FLAW_REPORT, "profile upstream reports that %.*s waits", MST_ARG(e->name));
     if (s->switched_off & SIM_NO_WAIT_REPORTS)
-        sim_fail(s, "the wait of %.*s is reported, although that is off", MST_ARG(e->name));
+        sim_flaw(s, SIM_FLAW_REPORT, "the wait of %.*s is reported, although that is off",
+                 MST_ARG(e->name));
     s->counts[SIM_COUNT_NOTICE]++;
     notice->at_ns = s->now;
 }
@@ -49,7 +50,7 @@ static void step(struct sim *s)
             own->waits_ns = s->now;
         own->uid = waits ? p->uid : 0;
         if (s->now - own->waits_ns > 6 * MINUTE && s->now - notice_of(s, i)->at_ns > 55 * MINUTE)
-            sim_fail(s, "p%d waits, but its workload has no recent Event", i);
+            sim_flaw(s, SIM_FLAW_REPORT, "p%d waits, but its workload has no recent Event", i);
     }
 }
 

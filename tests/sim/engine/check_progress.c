@@ -246,8 +246,8 @@ static void check_entitled(struct sim *s, enum sim_stage stage)
     for (int i = 0; i < SIM_PODS; i++)
         if (victims >> i & 1)
             mst_buf_printf(&names, " p%d", i);
-    sim_fail(s, "p%d waits, although it may evict%.*s and would fit then: %.*s", pod,
-             MST_ARG(mst_buf_span(&names)),
+    sim_flaw(s, SIM_FLAW_GUARANTEE, "p%d waits, although it may evict%.*s and would fit then: %.*s",
+             pod, MST_ARG(mst_buf_span(&names)),
              MST_ARG(p->cond.set ? p->cond.c.message : MST_STR("no condition")));
 }
 
@@ -355,7 +355,7 @@ static void check_need(struct sim *s)
     for (int i = 0; i < SIM_PODS; i++)
         reserved |= plan.placed >> i & 1 && sim_is_reserved(s, plan.at[i]);
     if (!sim_excuse(s, SIM_EXCUSE_NEED_RESERVED, reserved && may_be_kept_out(w, pod)))
-        sim_fail(s, "pods are evicted for p%d, whose job fits without that", pod);
+        sim_flaw(s, SIM_FLAW_VICTIM, "pods are evicted for p%d, whose job fits without that", pod);
 }
 
 int sim_overdue_pod(struct sim *s)
@@ -404,7 +404,7 @@ static void rest(struct sim *s, enum sim_stage stage)
     if (pod == SIM_NONE)
         return;
     const struct sim_pod *p = &s->world.pods[pod];
-    sim_fail(s, "p%d%s%s waits, although it fits n%d%s: %.*s", pod,
+    sim_flaw(s, SIM_FLAW_WAIT, "p%d%s%s waits, although it fits n%d%s: %.*s", pod,
              p->group == SIM_NONE ? "" : " of ",
              p->group == SIM_NONE ? "" : sim_name(&s->world.event, 'g', p->group).p, node,
              stage == SIM_DRAINED ? " of the empty cluster" : "",

@@ -58,7 +58,7 @@ static void check_level(struct sim *s, int group, uint64_t pods, bool by_rack)
     }
     s->counts[SIM_COUNT_COMPACT] += possible && is_level;
     if (possible && is_level && !within)
-        sim_fail(s, "g%d is scattered, although one %s holds it", group,
+        sim_flaw(s, SIM_FLAW_PLACEMENT, "g%d is scattered, although one %s holds it", group,
                  by_rack ? "rack" : "model");
 }
 

@@ -34,7 +34,8 @@ static void step(struct sim *s)
         if (sim_node_of(s, i) >= SIM_REFUSING_NODES)
             s->counts[SIM_COUNT_AVOIDED] += fits_between(s, i, 0, SIM_REFUSING_NODES);
         else if (fits_between(s, i, SIM_REFUSING_NODES, SIM_NODES))
-            sim_fail(s, "p%d returns to a node that has refused it, although another has room", i);
+            sim_flaw(s, SIM_FLAW_PLACEMENT,
+                     "p%d returns to a node that has refused it, although another has room", i);
     }
 }
 

@@ -155,7 +155,7 @@ static void rest(struct sim *s, enum sim_stage stage)
     }
     s->counts[SIM_COUNT_DISJOINT] += count > 1;
     if (count && !packs(&x, 0, 0) && !sim_excuse(s, SIM_EXCUSE_PLAN_OUTDATED, may_be_outdated(s)))
-        sim_fail(s, "the reservations of%.*s do not fit the empty cluster together",
+        sim_flaw(s, SIM_FLAW_HOLD, "the reservations of%.*s do not fit the empty cluster together",
                  MST_ARG(mst_buf_span(&holders)));
 }
 

@@ -12,25 +12,28 @@ static void effect(struct sim *s, const struct mst_effect *e)
     const struct sim_group *g = sim_group_of(s, e);
     const bool marks = mst_str_is(c->type, "DisruptionTarget");
     if (marks && s->o.upstream)
-        sim_fail(s, "profile upstream marks %.*s", MST_ARG(e->name));
+        sim_flaw(s, SIM_FLAW_REPORT, "profile upstream marks %.*s", MST_ARG(e->name));
     if (!g->live || g->uid != (uint32_t)sim_index(e->uid))
         return;
     const bool singly = !g->whole && !s->world.queues.on;
     if (marks && singly && !s->world.release_after_s)
-        sim_fail(s, "%.*s is marked, although its pods are evicted singly", MST_ARG(e->name));
+        sim_flaw(s, SIM_FLAW_REPORT, "%.*s is marked, although its pods are evicted singly",
+                 MST_ARG(e->name));
     if (marks && singly && mst_str_is(c->status, "True") && !sim_is_release(e))
-        sim_fail(s, "%.*s is marked as a victim, although its pods are evicted singly",
+        sim_flaw(s, SIM_FLAW_REPORT,
+                 "%.*s is marked as a victim, although its pods are evicted singly",
                  MST_ARG(e->name));
     if (!marks && !mst_str_has_prefix(c->type, "scheduling.muster/") && g->was_true &&
         !mst_str_is(c->status, "True"))
-        sim_fail(s, "the condition of %.*s goes back from True", MST_ARG(e->name));
+        sim_flaw(s, SIM_FLAW_REPORT, "the condition of %.*s goes back from True", MST_ARG(e->name));
 }
 
 static void taken_over(struct sim *s)
 {
     for (int i = 0; i < SIM_GROUPS; i++)
         if (s->lost_success[i] && !s->o.upstream && !s->world.groups[i].was_true)
-            sim_fail(s, "the new leader does not report that g%d was scheduled", i);
+            sim_flaw(s, SIM_FLAW_REPORT, "the new leader does not report that g%d was scheduled",
+                     i);
 }
 
 static bool minds_zone(const struct sim_pod *p)
@@ -96,9 +99,10 @@ static void check_orders(struct sim *s)
                      (o->owner_kind == 'c' ? sim_parent(w, w->pods[i].group) != SIM_NONE
                                            : w->pods[i].group == group);
         if (!waits && !sim_placeholders_max(s, group))
-            sim_fail(s, "request %s stays, although no pod of its gang waits", o->name.p);
+            sim_flaw(s, SIM_FLAW_HOLD, "request %s stays, although no pod of its gang waits",
+                     o->name.p);
         if (ordered >> group & 1)
-            sim_fail(s, "request %s is not the only one of its gang", o->name.p);
+            sim_flaw(s, SIM_FLAW_HOLD, "request %s is not the only one of its gang", o->name.p);
         ordered |= 1u << group;
     }
 }
@@ -113,9 +117,10 @@ static void rest(struct sim *s, enum sim_stage stage)
         if (!sim_waits(p) || p->gated)
             continue;
         if (!p->cond.set && !joins_backoff(s, i))
-            sim_fail(s, "p%d is pending without a condition", i);
+            sim_flaw(s, SIM_FLAW_REPORT, "p%d is pending without a condition", i);
         if (p->nominated != SIM_NONE && !p->nominated_outside && !awaits_victims(s, i))
-            sim_fail(s, "p%d stays nominated to n%d, with no victim to wait for: %.*s", i,
+            sim_flaw(s, SIM_FLAW_HOLD,
+                     "p%d stays nominated to n%d, with no victim to wait for: %.*s", i,
                      p->nominated, MST_ARG(p->cond.c.message));
     }
     check_orders(s);

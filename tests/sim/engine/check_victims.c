@@ -114,11 +114,13 @@ static void check_alternatives(struct sim *s, int victim)
         if (violates && suffices(s, i) &&
             (!w->queues.pools ||
              (v->node != SIM_NONE && w->nodes[o->node].zone == w->nodes[v->node].zone)))
-            sim_fail(s, "p%d is evicted for p%d against its budget, although p%d would do", victim,
+            sim_flaw(s, SIM_FLAW_VICTIM,
+                     "p%d is evicted for p%d against its budget, although p%d would do", victim,
                      s->attempted, i);
         if (breaks && surplus_of(s, i) > 0 && o->priority <= victim_priority(w, v) &&
             suffices(s, i))
-            sim_fail(s, "p%d is evicted for p%d and breaks g%d, although the spare p%d would do",
+            sim_flaw(s, SIM_FLAW_VICTIM,
+                     "p%d is evicted for p%d and breaks g%d, although the spare p%d would do",
                      victim, s->attempted, v->group, i);
     }
 }

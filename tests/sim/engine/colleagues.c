@@ -86,7 +86,7 @@ static void run_old_sweep(struct sim *s)
     const int small = sim_submit(s, notebook);
     tick(s, &x);
     if (w->pods[small].node == SIM_NONE)
-        sim_fail(s, "a colleague's small job has not got the first room");
+        sim_flaw(s, SIM_FLAW_SCRIPT, "a colleague's small job has not got the first room");
     /* With the small job, the colleague runs as much as the sweep before the gang has its room. */
     const bool keeps_small = sim_chance(w, 60);
     const int size = nodes - keeps_small;
@@ -97,7 +97,8 @@ static void run_old_sweep(struct sim *s)
         (void)sim_submit(s, shape_of(COLLEAGUE, SIM_SCENARIO_GANG, WHOLE));
     for (int ticks = 0; sim_running(w, SIM_SCENARIO_GANG) < size && !s->failed; ticks++) {
         if (ticks == x.slots)
-            sim_fail(s, "a colleague's gang waits for longer than a task of the sweep runs");
+            sim_flaw(s, SIM_FLAW_SCRIPT,
+                     "a colleague's gang waits for longer than a task of the sweep runs");
         tick(s, &x);
     }
     s->counts[SIM_COUNT_COLLEAGUE]++;
@@ -123,12 +124,12 @@ static void run_later_sweep(struct sim *s)
     const int small = sim_submit(s, quick);
     tick(s, &x);
     if (w->pods[small].node == SIM_NONE)
-        sim_fail(s, "a gang has lent its turn to a later sweep of its user");
+        sim_flaw(s, SIM_FLAW_SCRIPT, "a gang has lent its turn to a later sweep of its user");
     sim_remove_pod(s, small);
     /* The tasks that pass the gang wait for one run time, and then run for another. */
     for (int ticks = 0; sim_running(w, SIM_SCENARIO_GANG) < nodes && !s->failed; ticks++) {
         if (ticks == delay_ticks + 2 * x.slots)
-            sim_fail(s, "a gang still waits behind a later sweep of its user");
+            sim_flaw(s, SIM_FLAW_SCRIPT, "a gang still waits behind a later sweep of its user");
         tick(s, &x);
     }
     s->counts[SIM_COUNT_MIXED_WORK]++;

@@ -119,7 +119,8 @@ static void check_return(struct sim *s, const struct play *x)
         if (is_threatened(s, x, p->priority))
             s->counts[SIM_COUNT_HOLD_TAKEN] += sim_waits(p);
         else if (sim_waits(p))
-            sim_fail(s, "p%d has lost the place of a %s pod, which no job could have evicted", i,
+            sim_flaw(s, SIM_FLAW_HOLD,
+                     "p%d has lost the place of a %s pod, which no job could have evicted", i,
                      member ? "crashed" : "moved");
         else
             s->counts[member ? SIM_COUNT_CRASH_CONTESTED : SIM_COUNT_MOVE_CONTESTED]++;
@@ -137,7 +138,7 @@ static void check_preemptors(struct sim *s, const struct play *x)
                         (w->pods[k].priority > w->pods[i].priority ||
                          sim_may_be_rivals(&w->pods[k], &w->pods[i])));
         if (wasted)
-            sim_fail(s, "p%d has evicted pods, and does not start", i);
+            sim_flaw(s, SIM_FLAW_VICTIM, "p%d has evicted pods, and does not start", i);
     }
 }
 
@@ -157,7 +158,8 @@ static void check_claims(struct sim *s, const struct play *x)
             continue;
         if (p->nominated != SIM_NONE && p->nominated < x->stage.size && !x->lost_node &&
             sim_running(&s->world, GANG) < x->stage.size)
-            sim_fail(s, "p%d is nominated to n%d, which the gang keeps", i, p->nominated);
+            sim_flaw(s, SIM_FLAW_HOLD, "p%d is nominated to n%d, which the gang keeps", i,
+                     p->nominated);
         if (p->reclaimed && !pushed_out && p->extras.queue == HOME + 1 &&
             p->priority <= HOME_PRIORITY)
             sim_fail(s, "p%d reclaims with a guarantee that others of its team use", i);

@@ -55,10 +55,11 @@ static void let_expire(struct sim *s, int hold_s, int lost)
     }
     sim_wait(s, (hold_s - SLACK_S) * SIM_SECOND);
     if (sim_running(&s->world, SIM_NONE) || sim_running(&s->world, NEXT_GANG))
-        sim_fail(s, "another job starts before the hold of %d s has ended", hold_s);
+        sim_flaw(s, SIM_FLAW_SCRIPT, "another job starts before the hold of %d s has ended",
+                 hold_s);
     sim_wait(s, 2 * SLACK_S * SIM_SECOND);
     if (!sim_running(&s->world, SIM_NONE))
-        sim_fail(s, "the oldest job still waits after the hold of %d s", hold_s);
+        sim_flaw(s, SIM_FLAW_SCRIPT, "the oldest job still waits after the hold of %d s", hold_s);
     s->counts[tries_another ? SIM_COUNT_HOLD_NOT_INHERITED : SIM_COUNT_HOLD_EXPIRED]++;
 }
 
@@ -100,12 +101,13 @@ static void run_loop(struct sim *s)
                 freed_s = p->started_s;
         held_s += freed_s - crashed_s;
         if (held_s > allowed_s + SLACK_S)
-            sim_fail(s, "a gang has run for %lld s, and held its nodes for %lld s",
+            sim_flaw(s, SIM_FLAW_SCRIPT, "a gang has run for %lld s, and held its nodes for %lld s",
                      (long long)ran_s, (long long)held_s);
         add_members(s, GANG, lost);
     }
     if (held_s + SLACK_S < (lost_node ? HOLD_MAX_S : ran_s))
-        sim_fail(s, "a gang loses its nodes after holds of only %lld s", (long long)held_s);
+        sim_flaw(s, SIM_FLAW_SCRIPT, "a gang loses its nodes after holds of only %lld s",
+                 (long long)held_s);
     s->counts[SIM_COUNT_CRASH_LOOP]++;
 }
 
@@ -135,7 +137,7 @@ void sim_run_crashes(struct sim *s)
         add_members(s, GANG, lost);
         sim_wait(s, SIM_SECOND);
         if (sim_running(w, GANG) < size)
-            sim_fail(s, "a gang does not restart within its hold of %d s", hold_s);
+            sim_flaw(s, SIM_FLAW_SCRIPT, "a gang does not restart within its hold of %d s", hold_s);
         s->counts[SIM_COUNT_RESTARTED]++;
     }
 }

@@ -59,7 +59,8 @@ static void run(struct sim *s)
     sim_pass(s, 20);
     const int due = used + size <= guaranteed ? size : 0;
     if (running_in(w, TEAM) != due)
-        sim_fail(s, "a gang runs %d of %d pods, while its department has %d nodes to claim",
+        sim_flaw(s, SIM_FLAW_GUARANTEE,
+                 "a gang runs %d of %d pods, while its department has %d nodes to claim",
                  running_in(w, TEAM), size, guaranteed - used);
     if (running_in(w, SIBLING) != used || running_in(w, OUTSIDER) != nodes - used - due)
         sim_fail(s, "a claim of %d nodes has other victims than so many borrowers", due);

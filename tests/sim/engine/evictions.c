@@ -168,13 +168,13 @@ static void follow_evictions(struct sim *s)
         return;
     s->counts[SIM_COUNT_EVICTION_FOLLOWED]++;
     if (sim_waits(&w->pods[preemptor])) {
-        sim_fail(s, "p%d has evicted pods, and does not start", preemptor);
+        sim_flaw(s, SIM_FLAW_VICTIM, "p%d has evicted pods, and does not start", preemptor);
     } else if (fit_beside(s, victims, count, preemptor)) {
         const unsigned usable = ~nodes_to_respect(s, preemptor);
         if (!sim_excuse(s, SIM_EXCUSE_BESIDE_RESERVATION,
                         !fits_on(w, victims, count, preemptor, usable)))
-            sim_fail(s, "p%d has evicted pods, and starts where they were not in its way",
-                     preemptor);
+            sim_flaw(s, SIM_FLAW_VICTIM,
+                     "p%d has evicted pods, and starts where they were not in its way", preemptor);
     }
 }
 

@@ -19,7 +19,7 @@ static void check_limit(struct sim *s)
             if (mst_str_is(all.v[i].amounts.v[k].resource, "cpu"))
                 cpu += all.v[i].amounts.v[k].amount;
     if (!all.n)
-        sim_fail(s, "no gang of a team reserves, although each fits its guarantee");
+        sim_flaw(s, SIM_FLAW_HOLD, "no gang of a team reserves, although each fits its guarantee");
     if (cpu > s->world.queues.v[HOARDER].limit.n[SIM_CPU])
         sim_fail(s, "a team uses and reserves %lld cpu, above its limit", (long long)cpu);
 }
@@ -64,7 +64,8 @@ static void run(struct sim *s)
         const int pod = sim_submit(s, sim_shape(SIM_NONE, NODE_CPU, OTHER));
         sim_wait(s, 3 * SIM_SECOND);
         if (sim_waits(&w->pods[pod]))
-            sim_fail(s, "the guaranteed p%d waits for reservations beyond another guarantee", pod);
+            sim_flaw(s, SIM_FLAW_GUARANTEE,
+                     "the guaranteed p%d waits for reservations beyond another guarantee", pod);
     }
     s->counts[SIM_COUNT_HOARD]++;
 }

@@ -58,10 +58,28 @@ void sim_fail(struct sim *s, const char *format, ...)
     va_start(args, format);
     (void)vsnprintf(s->failure, sizeof(s->failure), format, args);
     va_end(args);
-    s->failed = true;
+    s->failed = s->unsafe = true;
     if (s->o.trace)
         print_world(s);
     sim_trace(s, "  FAILED: %s\n", s->failure);
+}
+
+void sim_flaw(struct sim *s, enum sim_flaw flaw, const char *format, ...)
+{
+    if (s->failed || s->flaws >> flaw & 1)
+        return;
+    char text[sizeof(s->failure)];
+    va_list args;
+    va_start(args, format);
+    (void)vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    if (!s->flaws)
+        memcpy(s->failure, text, sizeof(text));
+    s->flaws |= 1u << flaw;
+    s->failed = flaw == SIM_FLAW_SCRIPT;
+    if (s->o.trace)
+        print_world(s);
+    sim_trace(s, "  FLAW: %s\n", text);
 }
 
 bool sim_excuse(struct sim *s, enum sim_count excuse, bool applies)

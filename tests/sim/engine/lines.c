@@ -75,7 +75,8 @@ static void run_long_line(struct sim *s)
     for (int i = 0; i < count && !s->failed; i++) {
         const bool runs = w->pods[jobs[i].first_pod].node != SIM_NONE;
         if (runs != jobs[i].fits)
-            sim_fail(s, "job %d of the line %s", i, runs ? "runs, and must not" : "is overlooked");
+            sim_flaw(s, SIM_FLAW_SCRIPT, "job %d of the line %s", i,
+                     runs ? "runs, and must not" : "is overlooked");
         s->counts[SIM_COUNT_FOLLOWER] += runs && passed;
         passed |= !runs;
         if (runs)
@@ -139,10 +140,11 @@ static void run_unlike_jobs(struct sim *s)
                      1 + (difference == MEMBERS));
     const struct sim_pod *second = &w->pods[submit_job(s, shape, gangs ? 1 : SIM_NONE, 1)];
     if (second->node != SIM_NONE || second->nominated != SIM_NONE)
-        sim_fail(s, "a job has found room in a full cluster");
+        sim_flaw(s, SIM_FLAW_SCRIPT, "a job has found room in a full cluster");
     finish(s, ending, 1);
     if (second->node != 0 && second->nominated != 0)
-        sim_fail(s, "a job is hidden behind one that has difference %d", difference);
+        sim_flaw(s, SIM_FLAW_SCRIPT, "a job is hidden behind one that has difference %d",
+                 difference);
     s->counts[SIM_COUNT_UNLIKE]++;
 }
 

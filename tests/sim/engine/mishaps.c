@@ -86,7 +86,7 @@ static void run(struct sim *s)
         sim_send_group(s, GANG);
         sim_wait(s, SLACK_S * SIM_SECOND);
         if (sim_waits(&w->pods[later]))
-            sim_fail(s, "a Job that has failed keeps its nodes");
+            sim_flaw(s, SIM_FLAW_HOLD, "a Job that has failed keeps its nodes");
         s->counts[SIM_COUNT_FAILED_JOB]++;
         return;
     }
@@ -100,7 +100,8 @@ static void run(struct sim *s)
         (void)sim_submit(s, whole_node(s, GANG));
     sim_wait(s, 3 * SIM_SECOND);
     if (sim_running(w, GANG) < size || !sim_waits(&w->pods[later]))
-        sim_fail(s, "a later job starts before the gang is whole after mishap %d", mishap);
+        sim_flaw(s, SIM_FLAW_HOLD, "a later job starts before the gang is whole after mishap %d",
+                 mishap);
     s->counts[SIM_COUNT_MISHAP]++;
 }
 

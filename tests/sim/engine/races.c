@@ -28,7 +28,8 @@ static void expect_members(struct sim *s, int want, enum rival kind, int tick)
     for (const struct sim_pod *p = s->world.pods; p < s->world.pods + SIM_PODS; p++)
         n += p->live && p->group != SIM_NONE && p->node != SIM_NONE;
     if (n != want)
-        sim_fail(s, "%d members run instead of %d, with rival %d at tick %d", n, want, kind, tick);
+        sim_flaw(s, SIM_FLAW_SCRIPT, "%d members run instead of %d, with rival %d at tick %d", n,
+                 want, kind, tick);
 }
 
 static void bind_rival(struct sim *s, int pod, int node)

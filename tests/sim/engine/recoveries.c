@@ -61,7 +61,8 @@ static void broken_gangs(struct sim *s)
     for (int g = 1; g < count; g++)
         whole += sim_running(w, g) == sizes[g];
     if (whole != 1 || s->counts[SIM_COUNT_RELEASE] != (uint64_t)releases)
-        sim_fail(s, "of %d broken gangs, %llu are released and %d larger ones repaired", count,
+        sim_flaw(s, SIM_FLAW_SCRIPT,
+                 "of %d broken gangs, %llu are released and %d larger ones repaired", count,
                  (unsigned long long)s->counts[SIM_COUNT_RELEASE], whole);
     s->counts[SIM_COUNT_RESCUED]++;
 }
@@ -90,13 +91,15 @@ static void blocked_restarts(struct sim *s)
     }
     const int winner = sizes[first] >= sizes[!first] ? first : !first;
     if (sim_running(w, winner) != sizes[winner])
-        sim_fail(s, "the restart of g%d is blocked by one that cannot start", winner);
+        sim_flaw(s, SIM_FLAW_SCRIPT, "the restart of g%d is blocked by one that cannot start",
+                 winner);
     for (int g = 0; g < 2; g++) {
         sim_add_plain_node(s, lost_node[g], NODE_CPU);
         sim_wait(s, (3 + sim_draw(w, 30)) * SIM_SECOND);
     }
     if (sim_running(w, !winner) != sizes[!winner])
-        sim_fail(s, "g%d gave way, and does not get the nodes that return", !winner);
+        sim_flaw(s, SIM_FLAW_SCRIPT, "g%d gave way, and does not get the nodes that return",
+                 !winner);
     sim_expect_node(s, stranger, SIM_NONE);
     s->counts[SIM_COUNT_UNBLOCKED]++;
 }
@@ -146,11 +149,11 @@ static void bad_node(struct sim *s)
         failures += fails;
         for (int node = 0; node < size; node++)
             if ((pod_on(w, node) == SIM_NONE) != (node == bad && spares && failures == STREAK))
-                sim_fail(s, "after %d failures on n%d, n%d is %s", failures, bad, node,
-                         pod_on(w, node) == SIM_NONE ? "left" : "used again");
+                sim_flaw(s, SIM_FLAW_SCRIPT, "after %d failures on n%d, n%d is %s", failures, bad,
+                         node, pod_on(w, node) == SIM_NONE ? "left" : "used again");
     }
     if (sim_running(w, GANG) != size)
-        sim_fail(s, "a gang waits to avoid a node");
+        sim_flaw(s, SIM_FLAW_SCRIPT, "a gang waits to avoid a node");
     s->counts[SIM_COUNT_BAD_NODE_LEFT] += spares > 0;
 }
 
@@ -175,7 +178,8 @@ static void doubtful_nodes(struct sim *s)
     for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
         on_doubtful += p->live && p->node != SIM_NONE && w->nodes[p->node].draining;
     if (sim_running(w, GANG) != count || on_doubtful != MST_MAX(count - open, 0))
-        sim_fail(s, "%d of %d pods run, %d on doubtful nodes, although the others take %d",
+        sim_flaw(s, SIM_FLAW_SCRIPT,
+                 "%d of %d pods run, %d on doubtful nodes, although the others take %d",
                  sim_running(w, GANG), count, on_doubtful, open);
     s->counts[SIM_COUNT_DOUBTFUL_NEEDED] += on_doubtful > 0;
 }

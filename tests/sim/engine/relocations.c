@@ -59,9 +59,11 @@ static void lose_member(struct sim *s, int pod)
 static void expect_among(struct sim *s, const char *what, int node, unsigned nodes)
 {
     if (node == SIM_NONE && nodes)
-        sim_fail(s, "the %s has no node, although n%d is free", what, __builtin_ctz(nodes));
+        sim_flaw(s, SIM_FLAW_PLACEMENT, "the %s has no node, although n%d is free", what,
+                 __builtin_ctz(nodes));
     if (node != SIM_NONE && !(nodes >> node & 1))
-        sim_fail(s, "the %s takes n%d, which is reserved or in another zone", what, node);
+        sim_flaw(s, SIM_FLAW_PLACEMENT, "the %s takes n%d, which is reserved or in another zone",
+                 what, node);
 }
 
 static void run(struct sim *s)

@@ -169,7 +169,7 @@ static void run(struct sim *s)
     }
     sim_wait(s, 3 * SIM_SECOND);
     if (x.broken && sim_running(w, BROKEN) < w->groups[BROKEN].min)
-        sim_fail(s, "the broken gang does not get the nodes");
+        sim_flaw(s, SIM_FLAW_HOLD, "the broken gang does not get the nodes");
     s->counts[SIM_COUNT_MENDED] += x.broken && w->queues.on;
     if (!s->o.turn_of || x.broken) /* A broken gang is the first job, whichever is bound first. */
         return;
@@ -184,7 +184,8 @@ static void run(struct sim *s)
         return;
     }
     if (sim_waits(first))
-        sim_fail(s, "p%d starts first if the nodes come together, but waits if they are spread",
+        sim_flaw(s, SIM_FLAW_HOLD,
+                 "p%d starts first if the nodes come together, but waits if they are spread",
                  s->o.turn_of - 1);
     s->counts[SIM_COUNT_TURN_KEPT + w->queues.on] += first->group != SIM_NONE;
 }

@@ -91,7 +91,8 @@ int sim_running(const struct sim_world *w, int group)
 void sim_expect_node(struct sim *s, int pod, int node)
 {
     if (s->world.pods[pod].node != node)
-        sim_fail(s, "p%d is on n%d instead of n%d", pod, s->world.pods[pod].node, node);
+        sim_flaw(s, SIM_FLAW_SCRIPT, "p%d is on n%d instead of n%d", pod, s->world.pods[pod].node,
+                 node);
 }
 
 void sim_submit_gang(struct sim *s, int size, int64_t cpu)

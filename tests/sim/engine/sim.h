@@ -27,6 +27,13 @@ enum sim_count {
     SIM_COUNTS
 };
 
+enum sim_flaw {
+#define SIM_FLAW(id, description) SIM_FLAW_##id,
+#include "flaws.def"
+#undef SIM_FLAW
+    SIM_FLAWS
+};
+
 /* A binding or an eviction in flight. */
 struct sim_request {
     uint64_t effect_id;
@@ -291,12 +298,19 @@ struct sim {
     int64_t takeover_s;
     struct mst_rng pry;
     struct mst_arena pry_arena;
-    bool failed;
-    char failure[600];
+    bool failed; /* The run cannot go on. */
+    bool unsafe;
+    unsigned flaws;    /* a bit each */
+    char failure[600]; /* the fault of safety, or else the first flaw */
 };
 
-/* Keeps the first failure. */
+/* Reports a fault of safety, which ends the run. */
 void sim_fail(struct sim *s, const char *format, ...) MST_PRINTF(2, 3);
+/*
+ * Reports a lesser fault. The run goes on, so that a flaw hides no fault of safety. Only
+ * SIM_FLAW_SCRIPT ends it, because the rest of a script rests on what it has expected so far.
+ */
+void sim_flaw(struct sim *s, enum sim_flaw flaw, const char *format, ...) MST_PRINTF(3, 4);
 /* Counts the excuse if it `applies`, and returns that. */
 bool sim_excuse(struct sim *s, enum sim_count excuse, bool applies);
 /* The group's minimum is about to change (check_health.c). */
@@ -468,7 +482,7 @@ void sim_run_races(struct sim *s);
 
 /* ---- run.c ---- */
 
-/* A whole run. The result is in `failed`, `failure`, `hash` and `counts`. */
+/* A whole run. The result is in `unsafe`, `flaws`, `failure`, `hash` and `counts`. */
 void sim_run(struct sim *s, const struct sim_options *options);
 void sim_done(struct sim *s);
 

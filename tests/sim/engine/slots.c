@@ -34,7 +34,8 @@ static void run(struct sim *s)
     sim_finish_pod(s, blocker, true);
     sim_wait(s, 3 * SIM_SECOND);
     if (sim_running(w, GANG) != size || sim_running(w, SIM_NONE) != cap - 1)
-        sim_fail(s, "later jobs have %d of %d slots, and a gang that reserved runs %d of %d pods",
+        sim_flaw(s, SIM_FLAW_SCRIPT,
+                 "later jobs have %d of %d slots, and a gang that reserved runs %d of %d pods",
                  sim_running(w, SIM_NONE), cap, sim_running(w, GANG), size);
     s->counts[SIM_COUNT_SLOT_RESERVED]++;
 }

@@ -132,8 +132,8 @@ void sim_run_stream(struct sim *s)
     for (int waited_s = 0; count_waiting(w, PER_NODE * SMALL_CPU) && !s->failed;
          waited_s += x.tick_s) {
         if (waited_s > bound_s)
-            sim_fail(s, "a %s starves %s: it waits for more than %d s", kinds[x.kind],
-                     x.limited ? "under a limit" : "for nodes", bound_s);
+            sim_flaw(s, SIM_FLAW_SCRIPT, "a %s starves %s: it waits for more than %d s",
+                     kinds[x.kind], x.limited ? "under a limit" : "for nodes", bound_s);
         tick(s, &x);
     }
     s->counts[SIM_COUNT_STREAM_POD + 2 * x.kind + x.limited]++;

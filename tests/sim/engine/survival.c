@@ -66,7 +66,8 @@ static void add_single(struct sim *s, uint32_t service)
         if (node == chosen || !c.room[node])
             continue;
         if (chosen == SIM_NONE || c.replicas[chosen] >= half)
-            sim_fail(s, "p%d waits or joins most of its service, although n%d has room", pod, node);
+            sim_flaw(s, SIM_FLAW_PLACEMENT,
+                     "p%d waits or joins most of its service, although n%d has room", pod, node);
         s->counts[SIM_COUNT_REPLICA_APART] += c.replicas[node] >= half;
     }
     if (chosen == SIM_NONE)
@@ -96,7 +97,8 @@ static void add_gang(struct sim *s, int group)
     if (sim_running(w, group) < GANG_SIZE ||
         w->nodes[leader->node].zone != w->nodes[worker->node].zone ||
         c.replicas[w->nodes[leader->node].zone] > fewest)
-        sim_fail(s, "g%d is not within a zone that has only %d other replicas", group, fewest);
+        sim_flaw(s, SIM_FLAW_PLACEMENT, "g%d is not within a zone that has only %d other replicas",
+                 group, fewest);
     s->counts[SIM_COUNT_GANG_APART] += c.total > 0;
 }
 

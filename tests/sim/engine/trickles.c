@@ -32,9 +32,9 @@ static void expect_start(struct sim *s, int pod, int64_t opened_s, int kept_s)
 {
     const struct sim_pod *p = &s->world.pods[pod];
     if (sim_waits(p) || p->started_s > opened_s + kept_s + SLACK_S)
-        sim_fail(s, "a gang that never fits keeps nodes for more than %d s", kept_s);
+        sim_flaw(s, SIM_FLAW_HOLD, "a gang that never fits keeps nodes for more than %d s", kept_s);
     else if (p->started_s < opened_s + kept_s)
-        sim_fail(s, "a gang keeps the nodes that open for less than %d s", kept_s);
+        sim_flaw(s, SIM_FLAW_HOLD, "a gang keeps the nodes that open for less than %d s", kept_s);
 }
 
 static void trickle(struct sim *s)

@@ -115,7 +115,8 @@ static void run(struct sim *s)
         /* A reservation may keep the waiting pod out. */
         for (int i = 0; i < SIM_PODS && w->reserve_after_s > SECONDS; i++)
             if ((overstayed_s[i] = overstays(s, i) ? overstayed_s[i] + 1 : 0) > PATIENCE_S)
-                sim_fail(s, "p%d runs past its time limit while a pod of its team waits", i);
+                sim_flaw(s, SIM_FLAW_GUARANTEE,
+                         "p%d runs past its time limit while a pod of its team waits", i);
     }
 }
 

@@ -111,7 +111,8 @@ static void check_gangs(struct sim *s, struct upgrade *x)
         const bool late = open >= x->nodes && pods[g] == size && sim_running(w, g) < size;
         x->late_s[g] = late ? x->late_s[g] + TICK_S : 0;
         if (x->late_s[g] >= WHOLE_WITHIN_S)
-            sim_fail(s, "g%d has its pods and nodes, but is not whole in upgrade %d", g, x->way);
+            sim_flaw(s, SIM_FLAW_SCRIPT,
+                     "g%d has its pods and nodes, but is not whole in upgrade %d", g, x->way);
     }
 }
 
@@ -213,7 +214,7 @@ static void run(struct sim *s)
     }
     pass(s, &x, x.backoff_s + WHOLE_WITHIN_S + 2 * TICK_S);
     if (!all_are_whole(s, &x))
-        sim_fail(s, "a gang does not come through upgrade %d", x.way);
+        sim_flaw(s, SIM_FLAW_SCRIPT, "a gang does not come through upgrade %d", x.way);
     s->counts[SIM_COUNT_UPGRADE_IN_PLACE + x.way]++;
 }
 
