@@ -2,6 +2,7 @@
  * scenarios.c - fixed worlds for faults that need an exact order of events. All checks apply.
  */
 #include "backlog/backlog_internal.h"
+#include "holds.h"
 #include "script.h"
 
 enum { GANG = SIM_SCENARIO_GANG };
@@ -400,6 +401,94 @@ static void long_wait(struct sim *s)
         sim_fail(s, "two jobs got %d Events in five hours", (int)s->counts[SIM_COUNT_NOTICE]);
 }
 
+/* The step at the end of a closed node's pause opens it, and leaves no deadline behind. */
+static void closed_node_opens(struct sim *s)
+{
+    struct sim_pod shape = sim_shape(SIM_NONE, 1000, 0);
+    shape.memory = 10; /* one GPU */
+    s->world.gpus = true;
+    sim_add_plain_node(s, 0, 1000);
+    sim_add_plain_node(s, 1, 500); /* The only node of a cluster is never closed. */
+    s->world.nodes[0].refuses = true;
+    for (int refusals = 0; refusals < 3; refusals++) {
+        const int pod = sim_submit(s, shape);
+        sim_wait(s, 7 * SIM_SECOND);
+        sim_expect_node(s, pod, 0);
+        sim_refuse_pod(s, pod);
+    }
+    const int waiter = sim_submit(s, shape);
+    sim_wait(s, 29 * 60 * SIM_SECOND);
+    sim_expect_node(s, waiter, SIM_NONE);
+    sim_remove_pod(s, waiter); /* Its attempt would cause a second step anyway. */
+    sim_wait(s, 62 * SIM_SECOND);
+    const int later = sim_submit(s, shape);
+    sim_wait(s, 0);
+    sim_expect_node(s, later, 0);
+}
+
+static void set_minimum(struct sim *s, int min)
+{
+    sim_changed(s, SIM_NONE, GANG);
+    sim_note_edit(s, GANG);
+    s->world.groups[GANG].min = min;
+    sim_send_group(s, GANG);
+}
+
+/* A minimum of one dissolves a broken gang. If it forms again, it has lost no member. */
+static void broken_gang_dissolves(struct sim *s)
+{
+    s->world.release_after_s = 60;
+    s->world.groups[GANG] =
+        (struct sim_group){ .form = SIM_KAI, .live = true, .gang = true, .zone = SIM_NONE };
+    sim_add_plain_node(s, 0, 2000);
+    set_minimum(s, 2);
+    const int survivor = sim_submit(s, sim_shape(GANG, 1000, 0));
+    const int lost = sim_submit(s, sim_shape(GANG, 1000, 0));
+    sim_wait(s, 10 * SIM_SECOND);
+    sim_remove_pod(s, lost);
+    sim_wait(s, 45 * SIM_SECOND);
+    if (!mst_str_is(s->world.pods[survivor].carried[SIM_HEALTHY].c.reason, "Broken"))
+        sim_fail(s, "the gang is not Broken");
+    set_minimum(s, 1);
+    sim_wait(s, 120 * SIM_SECOND);
+    set_minimum(s, 2);
+    sim_wait(s, 20 * SIM_SECOND);
+    if (sim_running(&s->world, GANG) != 1)
+        sim_fail(s, "the gang is released for a loss that it has outlived");
+}
+
+/* After its timeout, a gang's pod runs singly, and gives way to the plan of a team below its share. */
+static void reserving_gang_dissolves(struct sim *s)
+{
+    struct sim_queue *teams = sim_declare_teams(s);
+    teams[1].guarantee.n[SIM_CPU] = teams[2].guarantee.n[SIM_CPU] = 1000;
+    SIM_FEATURES(s, list);
+    s->world.groups[GANG] = (struct sim_group){ .form = SIM_YUNIKORN,
+                                                .live = true,
+                                                .gang = true,
+                                                .roles = true,
+                                                .one_zone = true,
+                                                .min = 1,
+                                                .timeout_s = 400,
+                                                .cpu = 1000,
+                                                .memory = 5,
+                                                .zone = SIM_NONE };
+    for (int node = 0; node < 2; node++) {
+        struct sim_pod blocker = sim_shape(SIM_NONE, 1000, 2);
+        blocker.extras.deadline_s = (node + 1) * 1200;
+        sim_add_plain_node(s, node, 1000);
+        (void)sim_start_on(s, blocker, node);
+    }
+    (void)sim_submit(s, sim_shape(GANG, 1000, 0));
+    sim_wait(s, 10 * SIM_SECOND);
+    const int rival = sim_submit(s, sim_shape(SIM_NONE, 1000, 1));
+    sim_wait(s, 380 * SIM_SECOND);
+    const unsigned before = sim_reserved_for(s, rival);
+    sim_wait(s, 140 * SIM_SECOND);
+    if (before != 1u << 1 || sim_reserved_for(s, rival) != 1u << 0)
+        sim_fail(s, "the rival does not move to the node that is free first");
+}
+
 #define QUEUES "queues: {reclaim: Never}, "
 
 const struct sim_script sim_scenarios[] = {
@@ -442,5 +531,10 @@ const struct sim_script sim_scenarios[] = {
     { SCENARIO(hold_of_new_nodes_ends),
       .args = "provisioningClassName: atomic, reserveAfter: 2s, drainAfter: 0s, ",
       .features = { &sim_feature_provisioning } },
+    { SCENARIO(closed_node_opens) },
+    { SCENARIO(broken_gang_dissolves), .args = "releaseBrokenAfter: 60s, ",
+      .features = { &sim_feature_adapters } },
+    { SCENARIO(reserving_gang_dissolves), .args = "reserveAfter: 2s, " QUEUES,
+      .features = { &sim_feature_queues, &sim_feature_reservations, &sim_feature_placeholders } },
     { 0 },
 };
