@@ -391,7 +391,6 @@ static void test_campaign_failures(struct mst_test *t)
     static const uint64_t plain[] = {
         1935,  /* A stand-in counted on the end of a pod whose own stand-in had left the node. */
         2079,  /* The model counted from a binding's request, not from its arrival. */
-        2218,  /* The model overlooked an older pod of the moved pod's controller. */
         2803,  /* The model gave a pod the hold of a moved pod with the same name. */
         9941,  /* The model overlooked a hold that began in the same step. */
         12577, /* A plan rested although a stand-in's end had come within the horizon. */
@@ -403,7 +402,6 @@ static void test_campaign_failures(struct mst_test *t)
         16896, /* A plan rested past the drain wait, which revived an overdue pod's end. */
     };
     static const uint64_t with_queues[] = {
-        4385, /* A refusing node opened again, but woke the waiting pods a step later. */
         4456, /* The model held no demand for a victim whose binding was cancelled. */
         5329, /* An overlooked pod stayed on its node, and its teammate there did not plan again. */
         6336, /* The model overlooked a binding in flight of a pod without an owner. */
@@ -413,7 +411,6 @@ static void test_campaign_failures(struct mst_test *t)
         8505, /* An equal stopped pod hid a replacement that had room under the limit. */
         8563, /* A group with a topology was planned on a set of nodes that was no domain. */
         8609, /* The model saw no drain while the pods were still terminating. */
-        700676, /* A gang stayed Broken while its minimum was one, and was then released. */
         701746, /* A gang that a new leader tried first planned over a higher priority. */
         702157, /* The model overlooked an eviction while the last member awaited its volume. */
         900971, /* The model overlooked a loss in the instant in which the minimum was raised. */

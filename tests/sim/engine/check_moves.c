@@ -25,11 +25,10 @@ static void note_job(struct sim *s, const struct mst_effect *e)
     const struct sim_group *g = sim_group_of(s, e);
     struct sim_move *m = &s->move;
     m->step = s->steps;
-    m->pods = m->job = m->waiting = 0;
+    m->pods = m->job = 0;
     m->priority = INT32_MIN;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *p = &w->pods[i];
-        m->waiting |= (uint64_t)sim_waits(p) << i;
         if (!sim_waits(p) || !(pod ? sim_together(w, i, sim_index(e->name))
                                    : p->group != SIM_NONE && sim_root(w, p) == g))
             continue;
@@ -154,7 +153,7 @@ static uint64_t replacements_of(const struct sim *s, int moved)
         if (sim_parent(w, p->group) != SIM_NONE || p->extras.device || p->extras.volume)
             return 0;
         /* An older pod of the same controller may take the destination. */
-        if (p->uid <= m->last_uid && (sim_waits(p) || m->waiting >> i & 1))
+        if (p->uid <= m->last_uid && sim_waits(p))
             return 0;
         /* It has been preempted since, or waits for its owner or for the next wave of its gang. */
         if (p->recreated || (p->group != SIM_NONE &&

@@ -187,8 +187,7 @@ static int claim_of(const struct trial *t, int pod)
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
         if (o->live && sim_together(w, i, pod) &&
-            (o->never || o->wish || t->s->attempts[i].suspended || o->nominated != SIM_NONE ||
-             sim_leaf_of(o) != sim_leaf_of(p)))
+            (o->never || o->wish || o->nominated != SIM_NONE || sim_leaf_of(o) != sim_leaf_of(p)))
             return 0;
     }
     if (p->group == SIM_NONE)
@@ -200,6 +199,21 @@ static int claim_of(const struct trial *t, int pod)
     /* Members of a gang that is evicted whole are one unit. */
     return g->whole ? sim_total(sim_members_of(t->s, p->group).waiting)
                     : MST_MAX(sim_total(need), 1);
+}
+
+/* One waiting pod shows the suspension for its job, and for its controller's other pods. */
+static bool may_be_suspended(const struct sim *s, int pod)
+{
+    const struct sim_world *w = &s->world;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *o = &w->pods[i];
+        const struct sim_cond *shown = &o->carried[SIM_SUSPENDED];
+        const bool is_sibling = o->controller && o->controller == w->pods[pod].controller;
+        if (o->live && (is_sibling || sim_together(w, i, pod)) && shown->set &&
+            mst_str_is(shown->c.status, "True"))
+            return true;
+    }
+    return false;
 }
 
 /* A waiting pod whose job fits once the pods that it may evict are gone, or SIM_NONE. */
@@ -228,8 +242,10 @@ static int find_entitled(const struct trial *t, uint64_t *ret_victims)
         for (int k = 0; k < SIM_PODS; k++) /* a pod's victims are all on one node */
             if (*ret_victims >> k & 1 && !(w->pods[k].wish == SIM_APART && w->pods[k].by_zone))
                 plan.at[k] = SIM_NONE;
-        if (*ret_victims && (p->group == SIM_NONE ? place_pod(s, &plan, i, SIM_NONE)
-                                                  : place_group(t, &plan, p->group, SIM_NONE)))
+        if (*ret_victims &&
+            (p->group == SIM_NONE ? place_pod(s, &plan, i, SIM_NONE)
+                                  : place_group(t, &plan, p->group, SIM_NONE)) &&
+            !sim_excuse(t->s, SIM_EXCUSE_SUSPENDED, may_be_suspended(s, i)))
             return i;
     }
     return SIM_NONE;

@@ -27,9 +27,11 @@ static bool is_of_rival(const struct sim *s, int pod)
 {
     const struct sim_world *w = &s->world;
     bool any = sim_may_be_rivals(&w->pods[pod], &w->pods[s->attempted]);
-    for (int i = 0; i < SIM_PODS && w->pods[pod].other_scheduler; i++)
-        any |= sim_is_live(s, i) && sim_together(w, i, pod) &&
+    for (int i = 0; i < SIM_PODS && w->pods[pod].other_scheduler; i++) {
+        const bool ran = sim_is_live(s, i) || s->attempts[i].evicted_step == s->steps;
+        any |= ran && sim_together(w, i, pod) &&
                sim_may_be_rivals(&w->pods[i], &w->pods[s->attempted]);
+    }
     return any;
 }
 

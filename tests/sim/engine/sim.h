@@ -91,7 +91,6 @@ struct sim_blow {
 /* The latest move; sets of pods have a bit for each. */
 struct sim_move {
     uint64_t step, pods, job;
-    uint64_t waiting; /* all pods that waited when the move began */
     int priority;
     bool judged;                    /* the job has to start, unless `single_ops` changes */
     bool undisturbed;               /* The replacements have to start, likewise. */
