@@ -6,6 +6,7 @@ Only the seeds in EXCUSED may differ, and none may crash or loop. To repeat seed
     make equivalence ARGS='--seed 17 --keep build/seed-17'
 
 A new variation is a function that changes the timeline's `objects` or `args`, and a row of VARIATIONS.
+The variation `forms` has timelines of its own, with elastic jobs (form_comparison.py).
 """
 
 import argparse
@@ -20,6 +21,7 @@ from pathlib import Path
 
 from builders import GPU, MUSTER
 from dra_forms import claimed
+from form_comparison import check_forms
 from random_timeline import FEATURES, SPAN_S, Timeline
 
 ALWAYS = ("queues", "moves", "time limits", "faults", "workloads", "services", "priorities")
@@ -28,8 +30,9 @@ STEP = re.compile('"op":"(bind|delete|evict)","kind":"Pod"')
 PAST_FAILURES = (34,)  # A reservation that yields only within its department gave way to the plans of others.
 # A variation causes other attempts that fail, and those can change the order of events within one instant.
 # In seed 8, a replica with a claim reserves a round earlier.
-EXCUSED = {"claims": (8, 31, 185), "departments": (46,)}
+EXCUSED = {"claims": (8, 31, 185), "departments": (46,), "forms": ()}
 ATTEMPTS_RATIO_MAX, ATTEMPTS_SLACK = 1.5, 20
+COMPARED_MIN = 0.75
 
 
 def lose_all_gpus(timeline):
@@ -99,15 +102,64 @@ def check(seed, args, folder):
         vary(timeline)
         return Outcome(timeline, folder / name)
 
-    return run("plain", lambda _: None), {name: run(name, VARIATIONS[name]) for name in args.variation or VARIATIONS}
+    varied = {name: run(name, vary) for name, vary in VARIATIONS.items() if name in args.variation}
+    return run("plain", lambda _: None), varied
+
+
+def results(function, seeds, args):
+    """Yields each seed with the result of function(seed, folder)."""
+    def attempt(seed):
+        with tempfile.TemporaryDirectory() as folder:
+            return seed, function(seed, args.keep or Path(folder))
+
+    with ThreadPoolExecutor(args.jobs) as pool:
+        yield from pool.map(attempt, seeds)
+
+
+def variations_agree(seeds, args):
+    agreed, attempts, operations, failed = Counter(), Counter(), Counter(), False
+    for seed, (plain, others) in results(lambda seed, folder: check(seed, args, folder), seeds, args):
+        attempts["plain"] += plain.attempts
+        operations.update(op for _, op, _ in plain.steps.elements())
+        for name, varied in others.items():
+            excused = seed in EXCUSED.get(name, ())
+            if why := difference(plain, varied):
+                print(f"seed {seed}, {name}{' (excused)' * excused}: {why}", flush=True)
+            agreed[name] += not why
+            failed |= bool(plain.error or varied.error or (why and not excused))
+            attempts[name] += varied.attempts
+    print(f"plain: {attempts['plain']} attempts" + "".join(f", {n} times {op}" for op, n in operations.items()))
+    for name, count in agreed.items():
+        print(f"{name}: {count} of {len(seeds)} timelines agree, with {attempts[name]} attempts")
+    if len(seeds) >= SAMPLE and min(operations["bind"], operations["delete"]) < len(seeds):
+        sys.exit("the timelines must have bindings and evictions")
+    return not failed
+
+
+def forms_agree(seeds, args):
+    kinds, steps, failed = Counter(), 0, False
+    for seed, verdicts in results(check_forms, seeds, args):
+        for form, verdict in verdicts.items():
+            excused = verdict.kind == "differs" and seed in EXCUSED["forms"]
+            if verdict.text:
+                print(f"seed {seed}, form {form}{' (excused)' * excused}: {verdict.text}", flush=True)
+                failed |= not excused
+            kinds[verdict.kind] += 1
+            steps += verdict.steps
+    print(f"forms: {kinds['same']} of {kinds.total()} timelines agree, {kinds['tie']} more up to a tie, and "
+          f"{kinds['master']} up to a lost master, in {steps} bindings and evictions")
+    if len(seeds) >= SAMPLE and (kinds["same"] < COMPARED_MIN * kinds.total() or steps < kinds.total()):
+        sys.exit("most timelines must be compared to their end, and have bindings")
+    return not failed
 
 
 def main():
+    names = [*VARIATIONS, "forms"]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--count", type=int, default=SAMPLE, help=f"run the seeds from 1 to this one ({SAMPLE})")
     parser.add_argument("--seed", type=int, help="run only this seed")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="with --seed: write its files to this folder")
-    parser.add_argument("--variation", choices=VARIATIONS, action="append", help="run only this variation (all)")
+    parser.add_argument("--variation", choices=names, action="append", help="run only this variation (all)")
     parser.add_argument("--without", choices=FEATURES, action="append", default=[], help="turn this feature off")
     parser.add_argument("--jobs", type=int, default=1, help="run this many seeds at a time (1)")
     args = parser.parse_args()
@@ -115,30 +167,14 @@ def main():
         parser.error("--count and --jobs must be positive")
     if args.keep and args.seed is None:
         parser.error("--keep needs --seed")
-
-    def attempt(seed):
-        with tempfile.TemporaryDirectory() as folder:
-            return check(seed, args, args.keep or Path(folder))
-
+    args.variation = args.variation or names
     seeds = sorted({*range(1, args.count + 1), *PAST_FAILURES}) if args.seed is None else [args.seed]
-    agreed, attempts, operations, failed = Counter(), Counter(), Counter(), False
-    with ThreadPoolExecutor(args.jobs) as pool:
-        for seed, (plain, others) in zip(seeds, pool.map(attempt, seeds), strict=True):
-            attempts["plain"] += plain.attempts
-            operations.update(op for _, op, _ in plain.steps.elements())
-            for name, varied in others.items():
-                excused = seed in EXCUSED.get(name, ())
-                if why := difference(plain, varied):
-                    print(f"seed {seed}, {name}{' (excused)' * excused}: {why}", flush=True)
-                agreed[name] += not why
-                failed |= bool(plain.error or varied.error or (why and not excused))
-                attempts[name] += varied.attempts
-    print(f"plain: {attempts['plain']} attempts" + "".join(f", {n} times {op}" for op, n in operations.items()))
-    for name, count in agreed.items():
-        print(f"{name}: {count} of {len(seeds)} timelines agree, with {attempts[name]} attempts")
-    if len(seeds) >= SAMPLE and min(operations["bind"], operations["delete"]) < len(seeds):
-        sys.exit("the timelines must have bindings and evictions")
-    if failed:
+    passed = True
+    if VARIATIONS.keys() & args.variation:
+        passed &= variations_agree(seeds, args)
+    if "forms" in args.variation:
+        passed &= forms_agree(seeds, args)
+    if not passed:
         sys.exit("to repeat one: make equivalence ARGS='--seed N --keep FOLDER'")
 
 
