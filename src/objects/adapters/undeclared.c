@@ -3,7 +3,7 @@
  */
 #include "adapters/undeclared.h"
 
-#include "adapters/store_internal.h"
+#include "adapters/owners_internal.h"
 
 /* It leaves the key in a->key. */
 static struct mst_undeclared *find(struct mst_adapters *a, mst_kind kind, mst_sym ns,
@@ -67,8 +67,12 @@ struct mst_undeclared *mst_undeclared_of(struct mst_adapters *a, uint32_t id)
         return NULL;
     const struct mst_gang_member *m = a->pods.v[id];
     const struct mst_foreign_gang *gang = mst_gang_owning(m);
-    struct mst_undeclared *job =
-        gang->state == MST_GANG_IDLE ? find(a, m->workload.kind, gang->ns, m->workload.name) : NULL;
+    /* With a minimum of one, an elastic job starts in part although it has a group. */
+    const bool is_elastic = gang->state == MST_GANG_ACTIVE && gang->owner && gang->owner->elastic &&
+                            gang->owner->min == 1;
+    if (gang->state != MST_GANG_IDLE && !is_elastic)
+        return NULL;
+    struct mst_undeclared *job = find(a, m->workload.kind, gang->ns, m->workload.name);
     return job && (gang->owner ? !job->inferred : job->foreign) ? job : NULL;
 }
 
