@@ -3,7 +3,7 @@
 import json
 
 import timeline
-from builders import make
+from builders import document, make
 from dra_forms import claimed
 from timeline import HOUR, Case, Run, job, main, pod, team
 
@@ -112,6 +112,14 @@ class Turns(Case):
         run = Run(nodes(2), elastic(form, "j", 2, 4), node("m", at=HOUR))
         self.expect(run, j=[0, HOUR])
         assert run.text.count('"op":"attempt"') <= 6
+
+    @each("flat", "master")
+    def test_a_closed_queue_restores_only_the_minimum(self, form):
+        closed = document([team("a", closed=True)])
+        closed["metadata"]["annotations"] = timeline.times(at=60)
+        cluster = [node("n0"), node("n1", delete=120), *(node(f"m{i}", at=300) for i in range(3))]
+        run = Run(cluster, document([team("a")]), closed, elastic(form, "a/j", 2, 4), queues={"source": "ConfigMap"})
+        assert sizes(run, "j") == [2]
 
     def test_spare_members_get_a_condition_if_another_group_does_not_fit(self):
         tree = elastic("tasks", "j", 3, 3, 10)

@@ -38,6 +38,12 @@ class Loops(Case):
             assert run.evictions["mid"] == times
             assert SUSPENDED not in run.text
 
+    def test_short_turns_under_a_time_limit_are_no_loop(self):
+        jobs = job("a/one"), job("a/two"), pod("a/late", gpus=0, at=1100)  # The last keeps the simulation going.
+        run = Run(nodes(1), *jobs, teams=[team("a", 8, maxRuntime="2m")], until=1200)
+        assert min(len(run.evictions[name]) for name in ("one", "two")) >= 3
+        assert SUSPENDED not in run.text
+
     def test_doctor_reports_the_loop_from_a_dump(self):
         def levels(now):
             findings = json.loads(ask(dump(run, now), "doctor", "-A", "-o", "json"))["findings"]
