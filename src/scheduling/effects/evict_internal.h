@@ -123,6 +123,11 @@ void mst_eviction_promises(const struct mst_engine *engine, struct mst_eviction 
  * Nobody goes for a preemptor that has gone itself, or that has room without it by now. Upstream
  * goes on in both cases.
  */
-bool mst_eviction_spares_last(struct mst_engine *engine, const struct mst_eviction *e);
+bool mst_eviction_spares_last(struct mst_engine *engine, struct mst_eviction *e);
+/*
+ * Returns a flag for each victim: it was chosen as a spare member, but its gang has since fallen
+ * below the minimum, even if this eviction takes no further pod.
+ */
+const bool *mst_eviction_orphans(const struct mst_engine *engine, struct mst_eviction *e);
 
 #endif

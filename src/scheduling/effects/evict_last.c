@@ -95,22 +95,54 @@ static bool is_in_broken_unit(const struct mst_engine *engine, const struct mst_
     return false;
 }
 
-/* It was chosen as a spare member, but its gang has since fallen below the minimum even with it. */
-static bool outlives_its_gang(const struct mst_engine *engine, const struct mst_eviction *e)
+/* Returns the group of a victim that was chosen as a spare member and is still there. */
+static uint32_t group_of_spare(const struct mst_engine *engine, const struct mst_eviction_victim *v)
 {
-    const struct mst_cluster *c = &engine->cluster;
-    const struct mst_eviction_victim *last = &e->victims[e->n - 1];
-    if (last->unit != MST_ROW_NONE || !mst_eviction_same_pod(engine, last))
-        return false;
-    const uint32_t group = c->pods.v[last->pod].group;
-    return group != MST_ROW_NONE && (e->for_team || mst_whole_below_min(c, group)) &&
-           c->groups.v[group].scheduled_count + 1 < c->groups.v[group].min_count;
+    if (v->gone || v->unit != MST_ROW_NONE || !mst_eviction_same_pod(engine, v))
+        return MST_ROW_NONE;
+    return engine->cluster.pods.v[v->pod].group;
 }
 
-bool mst_eviction_spares_last(struct mst_engine *engine, const struct mst_eviction *e)
+/* `spared` maps a group to its number of such victims. Successes have lowered `min_count`. */
+static uint32_t count_with_spared(const struct mst_cluster *c, uint32_t leaf, const void *spared)
+{
+    const struct mst_group_row *g = &c->groups.v[leaf];
+    uint64_t count = 0;
+    (void)mst_map_get(spared, MST_KEY(leaf), &count);
+    return g->scheduled_count + (int64_t)count >= g->min_count ? (uint32_t)g->declared_min_count
+                                                               : 0;
+}
+
+const bool *mst_eviction_orphans(const struct mst_engine *engine, struct mst_eviction *e)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    bool *orphans = MST_NEW_N(&e->arena, bool, e->n);
+    MST_AUTO(mst_map) spared = { 0 };
+    for (uint32_t i = 0; i < e->n; i++) {
+        const uint32_t group = group_of_spare(engine, &e->victims[i]);
+        uint64_t count = 0;
+        if (group == MST_ROW_NONE)
+            continue;
+        (void)mst_map_get(&spared, MST_KEY(group), &count);
+        mst_map_set(&spared, MST_KEY(group), count + 1);
+    }
+    for (uint32_t i = 0; i < e->n; i++) {
+        const uint32_t group = group_of_spare(engine, &e->victims[i]);
+        if (group == MST_ROW_NONE || e->move)
+            continue;
+        if (e->for_team || mst_whole_below_min(c, group))
+            orphans[i] = !mst_tree_satisfied(c, group, count_with_spared, &spared);
+        if (mst_whole_below_min(c, group))
+            orphans[i] |=
+                !mst_tree_satisfied(c, mst_group_root(c, group), count_with_spared, &spared);
+    }
+    return orphans;
+}
+
+bool mst_eviction_spares_last(struct mst_engine *engine, struct mst_eviction *e)
 {
     if (!engine->config->behaviour.spare_last_victim || is_in_broken_unit(engine, e) ||
-        outlives_its_gang(engine, e))
+        mst_eviction_orphans(engine, e)[e->n - 1])
         return false;
     return !mst_eviction_preemptor_lives(engine, e) ||
            (e->n > 1 && !e->limited && fits_already(engine, e));

@@ -90,9 +90,10 @@ void mst_eviction_move_add(struct mst_engine *engine, struct mst_eviction *e, ui
 bool mst_eviction_keep_rest(struct mst_engine *engine, struct mst_eviction *e)
 {
     struct mst_eviction_victim *left = MST_NEW_N(&e->arena, struct mst_eviction_victim, e->n);
+    const bool *orphans = mst_eviction_orphans(engine, e);
     uint32_t n = 0;
     for (uint32_t i = 0; i < e->n; i++)
-        if (e->victims[i].unit != MST_ROW_NONE && is_broken(e, e->victims[i].unit))
+        if (orphans[i] || (e->victims[i].unit != MST_ROW_NONE && is_broken(e, e->victims[i].unit)))
             left[n++] = e->victims[i];
         else
             mst_victim_unmark(engine, &e->victims[i]);

@@ -119,11 +119,10 @@ static void evict(struct sim *s, const struct sim_request *r)
     p->deleting = p->disrupted = true;
 }
 
-void sim_answer_eviction(struct sim *s, uint32_t k)
+static void answer_eviction(struct sim *s, uint32_t k, const char *failure)
 {
     const struct sim_request r = s->evictions.v[k];
     const bool gone = is_gone(s, &r);
-    const char *failure = gone ? NULL : draw_failure(s, FAILURE_PERCENT);
     const bool happens = !gone && !failure;
     s->evictions.v[k] = s->evictions.v[--s->evictions.n];
     sim_trace(s, "  answer eviction of p%d: %s\n", r.pod, happens ? "done" : "not done");
@@ -136,6 +135,16 @@ void sim_answer_eviction(struct sim *s, uint32_t k)
     /* The world of races.c ends the grace period itself. */
     if (happens && !s->o.races && !s->grace_s && (s->calm || sim_chance(&s->world, 50)))
         sim_remove_pod(s, r.pod);
+}
+
+void sim_answer_eviction(struct sim *s, uint32_t k)
+{
+    answer_eviction(s, k, is_gone(s, &s->evictions.v[k]) ? NULL : draw_failure(s, FAILURE_PERCENT));
+}
+
+void sim_refuse_eviction(struct sim *s, uint32_t k)
+{
+    answer_eviction(s, k, "server error");
 }
 
 /* ---- writes ---- */

@@ -307,7 +307,52 @@ static void nominee_keeps_its_node(struct sim *s)
         sim_fail(s, "p%d has left the node to which it was nominated", pod);
 }
 
+/* The eviction of a spare member fails after another preemptor has taken the rest of its gang. */
+static void orphan_spare_member(struct sim *s, struct sim_group gang)
+{
+    struct sim_pod shape = sim_shape(SIM_SCENARIO_GANG, 1000, 0);
+    (void)sim_declare_teams(s);
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 3000);
+    gang.live = gang.gang = true;
+    gang.min = 2;
+    s->world.groups[SIM_SCENARIO_GANG] = gang;
+    sim_send_group(s, SIM_SCENARIO_GANG);
+    for (int i = 0; i < 3; i++) {
+        (void)sim_submit(s, shape);
+        shape.role = gang.roles;
+    }
+    sim_wait(s, 5 * SIM_SECOND);
+    shape = sim_shape(SIM_NONE, 1000, 0);
+    shape.priority = 10;
+    const int first = sim_submit(s, shape);
+    (void)sim_step(s);
+    shape.cpu = 2000;
+    (void)sim_submit(s, shape);
+    (void)sim_step(s);
+    sim_remove_pod(s, first);
+    mst_assert(s->evictions.n == 2);
+    sim_refuse_eviction(s, 0);
+    sim_answer_all(s);
+    sim_wait(s, 5 * SIM_SECOND);
+    if (sim_running(&s->world, SIM_SCENARIO_GANG))
+        sim_fail(s, "a spare member outlives its evicted gang");
+}
+
+static void spare_outlives_gang(struct sim *s)
+{
+    orphan_spare_member(s, (struct sim_group){ .form = SIM_NATIVE });
+}
+
+static void spare_outlives_head(struct sim *s)
+{
+    orphan_spare_member(s, (struct sim_group){ .form = SIM_KAI, .roles = true });
+}
+
 const struct sim_script sim_eviction_scenarios[] = {
+    { SCENARIO(spare_outlives_gang), .args = ARGS, .features = { &sim_feature_queues } },
+    { SCENARIO(spare_outlives_head), .args = ARGS,
+      .features = { &sim_feature_queues, &sim_feature_adapters } },
     { SCENARIO(nominee_keeps_its_node) },
     { SCENARIO(eviction_beside_borrowers_reservation), .args = ARGS,
       .features = { &sim_feature_queues } },

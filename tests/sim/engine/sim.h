@@ -427,6 +427,7 @@ bool sim_is_move(const struct mst_effect *e);
 bool sim_bind_refused(const struct sim_pod *p, const struct sim_request *b);
 void sim_answer_bind(struct sim *s, uint32_t k);
 void sim_answer_eviction(struct sim *s, uint32_t k);
+void sim_refuse_eviction(struct sim *s, uint32_t k);
 void sim_answer_write(struct sim *s, uint32_t k);
 void sim_answer_all(struct sim *s);
 /* Each request in flight has happened or not, and nobody is told. */
@@ -494,6 +495,8 @@ void sim_annotate_foreign(struct sim_world *w, const struct sim_group *g, struct
 /* gen_owners.c: the workload of an inferred group; whether its pods need not wait for it. */
 struct mst_object *sim_owner_object(struct sim_world *w, int i);
 bool sim_owner_is_overdue(const struct sim *s, const struct sim_group *g);
+/* gen_elastic.c: the workload of an elastic group. */
+struct mst_object *sim_elastic_object(struct sim_world *w, int i);
 /* gen_followers.c: the workload of a group with a leader; that pod as the server would send it. */
 struct mst_object *sim_replica_object(struct sim_world *w, int i);
 const struct mst_value *sim_leader_source(struct sim_world *w, const struct sim_pod *p);
