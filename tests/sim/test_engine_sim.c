@@ -76,6 +76,7 @@ enum world {
     UPGRADE,
     COLLEAGUES,
     NUISANCE,
+    BORDER,
     CONTEST /* Further rounds follow. */
 };
 
@@ -88,7 +89,8 @@ static const struct sim_script *const scripts[] = {
     [DEPARTMENT] = &sim_department, [SLOTS] = &sim_slots,
     [TRICKLE] = &sim_trickle,       [LINE] = &sim_line,
     [UPGRADE] = &sim_upgrade,       [COLLEAGUES] = &sim_colleagues,
-    [NUISANCE] = &sim_nuisance,     [CONTEST] = &sim_contest,
+    [NUISANCE] = &sim_nuisance,     [BORDER] = &sim_border,
+    [CONTEST] = &sim_contest,
 };
 
 /* The findings of a repeated run count for the first one. */
@@ -226,6 +228,8 @@ static void run_worlds(uint64_t seed, struct sim_outcome *outcome)
         run_seed(seed, COLLEAGUES, outcome);
     if (one_in(seed, 46, 3))
         run_seed(seed, NUISANCE, outcome);
+    if (one_in(seed, 47, 2))
+        run_seed(seed, BORDER, outcome);
     if (one_in(seed, 34, 8))
         run_seed(seed, SLOTS, outcome);
     if (one_in(seed, 35, 8))
@@ -378,14 +382,14 @@ static void test_past_failures(struct mst_test *t)
         common = (struct sim_options){ 0 };
         feature_flags[0] = '\0';
         t_ok(t, take_option("--without", "switches")); /* The failures had all policies on. */
-        t_ok(t, take_option("--without", "raises"));
+        t_ok(t, take_option("--without", "raises") && take_option("--without", "elastic"));
         t_ok(t, !seeds[i].with || take_option("--with", seeds[i].with));
         run_seed(seeds[i].seed, MUSTER, &outcome);
     }
     t_ok(t, !outcome.unsafe && !outcome.flaws);
 }
 
-/* These seeds run exactly as in `make seeds`, `make queue-seeds` and `make hold-seeds`. */
+/* These seeds have the options of `make seeds`, `make queue-seeds` and `make hold-seeds`. */
 static void test_campaign_failures(struct mst_test *t)
 {
     static const uint64_t plain[] = {
@@ -430,6 +434,7 @@ static void test_campaign_failures(struct mst_test *t)
     struct sim_outcome outcome = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
+    t_ok(t, take_option("--without", "elastic")); /* The failures had no elastic owner. */
     for (size_t i = 0; i < MST_COUNT(plain); i++)
         run_seed(plain[i], MUSTER, &outcome);
     for (int round = 0; round < CONTESTS; round++) /* The model ranked by start, not by age. */

@@ -198,6 +198,16 @@ static void note_singles(struct sim *s)
     }
 }
 
+/* An elastic job with a minimum of one is a gang only while its members agree in their rights. */
+static bool may_run_singly(const struct sim_world *w, int group)
+{
+    const struct sim_group *g = &w->groups[group];
+    bool differ = false;
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
+        differ |= p->group == group && (p->priority != g->priority || p->never);
+    return g->elastic && g->min == 1 && differ;
+}
+
 /* Whether the group reaches its minimum, or may run without. */
 static bool may_run(struct sim *s, int group, struct tally t)
 {
@@ -207,6 +217,8 @@ static bool may_run(struct sim *s, int group, struct tally t)
     if (g->form == SIM_YUNIKORN && (!t.binds || application_may_run(s, group, m, t)))
         return true;
     if (sim_suffice(g, placed) || (g->led && t.binds && leader_may_run(s, group, m, t)))
+        return true;
+    if (t.binds && sim_excuse(s, SIM_EXCUSE_HEADLESS, may_run_singly(&s->world, group)))
         return true;
     /* Successes make up for absent members, not for pending ones. */
     struct sim_roles credited = placed;
@@ -236,6 +248,9 @@ static void check(struct sim *s, const struct sim_group *g, struct mst_str name,
                   struct tally *parent)
 {
     s->counts[SIM_COUNT_INFERRED] += t.binds && g->form == SIM_OWNER && g->live;
+    s->counts[SIM_COUNT_ELASTIC] += t.binds && g->elastic;
+    s->counts[SIM_COUNT_ELASTIC_HEAD] += t.binds && g->elastic && g->roles;
+    s->counts[SIM_COUNT_ELASTIC_ONE] += t.binds && g->elastic && g->min == 1;
     s->counts[SIM_COUNT_OWNERLESS] += t.binds && sim_owner_is_overdue(s, g);
     if (sim_owner_is_overdue(s, g))
         return;

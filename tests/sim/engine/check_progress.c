@@ -150,12 +150,11 @@ static bool is_regular_tree(const struct trial *t)
 /* ---- reclaim ---- */
 
 /* Such a job exceeds a limit only because of terminating pods, and waits for them instead. */
-static bool awaits_terminating(const struct sim *s, int pod, int count)
+static bool awaits_terminating(const struct sim *s, int pod, struct sim_range request)
 {
     const struct sim_world *w = &s->world;
     const struct sim_plan plan = sim_plan_of(s, false);
     struct sim_books b = sim_books_of(s, &plan, pod);
-    const struct sim_range request = sim_request_of(w, &w->pods[pod]);
     unsigned terminating = 0;
     bool exceeds = false;
     sim_book_reserved(s, &plan, pod, b.charged);
@@ -164,10 +163,10 @@ static bool awaits_terminating(const struct sim *s, int pod, int count)
     for (int q = 0; q < SIM_CLUSTER; q++) {
         for (int r = 0; r < SIM_COUNTERS && w->pods[pod].charge.maybe >> q & 1; r++) {
             const int64_t limit = w->queues.v[q].limit.n[r];
-            if (request.low.n[r] && b.usage[q].low.n[r] + count * request.low.n[r] > limit)
+            if (request.low.n[r] && b.usage[q].low.n[r] + request.low.n[r] > limit)
                 return false;
             exceeds |= terminating >> q & 1 &&
-                       b.charged[q].high.n[r] + count * request.high.n[r] +
+                       b.charged[q].high.n[r] + request.high.n[r] +
                                sim_unlent_below(&w->queues, &b, q, &w->pods[pod].charge, r) >
                            limit;
         }
@@ -175,30 +174,62 @@ static bool awaits_terminating(const struct sim *s, int pod, int count)
     return exceeds;
 }
 
-/* How many pods the job would evict for; 0 if it may not, or if its members are not all alike. */
-static int claim_of(const struct trial *t, int pod)
+/* Returns what `least` to `most` of the job's waiting pods request, whichever those are. */
+static struct sim_range request_of_some(const struct sim_world *w, int pod, int least, int most)
+{
+    struct sim_range one = sim_request_of(w, &w->pods[pod]), some;
+    struct sim_amounts all = { 0 };
+    for (int i = 0; i < SIM_PODS; i++) {
+        if (!sim_waits(&w->pods[i]) || !sim_together(w, i, pod))
+            continue;
+        const struct sim_range request = sim_request_of(w, &w->pods[i]);
+        sim_amounts_add(&all, request.high, 1);
+        for (int r = 0; r < SIM_COUNTERS; r++) {
+            one.low.n[r] = MST_MIN(one.low.n[r], request.low.n[r]);
+            one.high.n[r] = MST_MAX(one.high.n[r], request.high.n[r]);
+        }
+    }
+    for (int r = 0; r < SIM_COUNTERS; r++) {
+        some.low.n[r] = least * one.low.n[r];
+        some.high.n[r] = MST_MIN(most * one.high.n[r], all.n[r]);
+    }
+    return some;
+}
+
+/* Finds what the job would evict for. False if it may not evict, or the model cannot tell. */
+static bool claim_of(const struct trial *t, int pod, struct sim_range *out)
 {
     const struct sim_world *w = &t->s->world;
     const struct sim_pod *p = &w->pods[pod];
     const struct sim_plan plan = sim_plan_of(t->s, false);
-    struct sim_roles need = { 0 };
     if (!sim_caps_admit(t->s, &plan, pod)) /* No job evicts for a slot. */
-        return 0;
+        return false;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *o = &w->pods[i];
-        if (o->live && sim_together(w, i, pod) &&
-            (o->never || o->wish || o->nominated != SIM_NONE || sim_leaf_of(o) != sim_leaf_of(p)))
-            return 0;
+        if (!o->live || !sim_together(w, i, pod))
+            continue;
+        if (o->never || o->wish || o->nominated != SIM_NONE || sim_leaf_of(o) != sim_leaf_of(p))
+            return false;
+        if (o->group != SIM_NONE && w->groups[o->group].extras.volume)
+            return false;
     }
-    if (p->group == SIM_NONE)
-        return 1;
+    if (p->group == SIM_NONE) {
+        *out = sim_request_of(w, p);
+        return true;
+    }
+    if (sim_parent(w, p->group) != SIM_NONE) { /* Any of its children may make up the minimum. */
+        *out = request_of_some(w, pod, 1, SIM_PODS);
+        return is_regular_tree(t);
+    }
     const struct sim_group *g = &w->groups[p->group];
-    if (sim_parent(w, p->group) != SIM_NONE || g->led || g->roles || g->extras.volume ||
-        g->had_success || !is_regular(t, p->group) || !need_of(t, p->group, &need))
-        return 0;
+    struct sim_roles need;
+    if (g->led || g->had_success || !is_regular(t, p->group) || !need_of(t, p->group, &need))
+        return false;
     /* Members of a gang that is evicted whole are one unit. */
-    return g->whole ? sim_total(sim_members_of(t->s, p->group).waiting)
-                    : MST_MAX(sim_total(need), 1);
+    const int count =
+        g->whole ? sim_total(sim_members_of(t->s, p->group).waiting) : MST_MAX(sim_total(need), 1);
+    *out = request_of_some(w, pod, count, count);
+    return true;
 }
 
 /* One waiting pod shows the suspension for its job, and for its controller's other pods. */
@@ -216,36 +247,51 @@ static bool may_be_suspended(const struct sim *s, int pod)
     return false;
 }
 
+/* Returns the pods that the job may evict, a bit each, if it fits once they are gone. */
+static uint64_t victims_for(const struct trial *t, int pod, struct sim_range claim)
+{
+    const struct sim *s = t->s;
+    const struct sim_world *w = &s->world;
+    const struct sim_pod *p = &w->pods[pod];
+    const bool tree = sim_parent(w, p->group) != SIM_NONE;
+    const bool gang = tree || (p->group != SIM_NONE && w->groups[p->group].gang);
+    uint64_t victims = sim_candidates_for(s, pod, claim);
+    if (!victims || sim_excuse(t->s, SIM_EXCUSE_AWAITS_TERMINATING,
+                               awaits_terminating(s, pod, gang ? claim : sim_request_of(w, p))))
+        return 0;
+    struct sim_plan plan = sim_plan_of(s, false);
+    const int64_t end_s =
+        (p->extras.deadline_s ? p->extras.deadline_s : w->assumed_runtime_s) + VICTIMS_LEAVE_S;
+    for (int k = 0; k < SIM_PODS; k++)
+        if (victims >> k & 1 && sim_closes_within(w, w->pods[k].node, end_s))
+            victims &= ~(UINT64_C(1) << k);
+    for (int k = 0; k < SIM_PODS; k++) /* a pod's victims are all on one node */
+        if (victims >> k & 1 && !(w->pods[k].wish == SIM_APART && w->pods[k].by_zone))
+            plan.at[k] = SIM_NONE;
+    if (p->group == SIM_NONE)
+        return place_pod(s, &plan, pod, SIM_NONE) ? victims : 0;
+    return place_group(t, &plan, tree ? SIM_GROUPS : p->group, SIM_NONE) ? victims : 0;
+}
+
 /* A waiting pod whose job fits once the pods that it may evict are gone, or SIM_NONE. */
 static int find_entitled(const struct trial *t, uint64_t *ret_victims)
 {
-    const struct sim *s = t->s;
+    struct sim *s = t->s;
     const struct sim_world *w = &s->world;
     unsigned seen = 0;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *p = &w->pods[i];
-        if (!sim_waits(p) || p->gated || (p->group != SIM_NONE && seen >> p->group & 1))
+        const int job = sim_job_of(w, p->group);
+        struct sim_range claim;
+        if (!sim_waits(p) || p->gated || (job != SIM_NONE && seen >> job & 1))
             continue;
-        seen |= p->group == SIM_NONE ? 0 : 1u << p->group;
-        const int count = claim_of(t, i);
-        *ret_victims = count ? sim_candidates_for(s, i, count) : 0;
-        const int needed = p->group != SIM_NONE && w->groups[p->group].gang ? count : 1;
-        if (!*ret_victims ||
-            sim_excuse(t->s, SIM_EXCUSE_AWAITS_TERMINATING, awaits_terminating(s, i, needed)))
+        seen |= job == SIM_NONE ? 0 : 1u << job;
+        if (!claim_of(t, i, &claim))
             continue;
-        struct sim_plan plan = sim_plan_of(s, false);
-        const int64_t end_s =
-            (p->extras.deadline_s ? p->extras.deadline_s : w->assumed_runtime_s) + VICTIMS_LEAVE_S;
-        for (int k = 0; k < SIM_PODS; k++)
-            if (*ret_victims >> k & 1 && sim_closes_within(w, w->pods[k].node, end_s))
-                *ret_victims &= ~(UINT64_C(1) << k);
-        for (int k = 0; k < SIM_PODS; k++) /* a pod's victims are all on one node */
-            if (*ret_victims >> k & 1 && !(w->pods[k].wish == SIM_APART && w->pods[k].by_zone))
-                plan.at[k] = SIM_NONE;
-        if (*ret_victims &&
-            (p->group == SIM_NONE ? place_pod(s, &plan, i, SIM_NONE)
-                                  : place_group(t, &plan, p->group, SIM_NONE)) &&
-            !sim_excuse(t->s, SIM_EXCUSE_SUSPENDED, may_be_suspended(s, i)))
+        s->counts[SIM_COUNT_TREE_CLAIM] += sim_parent(w, job) != SIM_NONE;
+        s->counts[SIM_COUNT_ROLES_CLAIM] += job != SIM_NONE && w->groups[job].roles;
+        *ret_victims = victims_for(t, i, claim);
+        if (*ret_victims && !sim_excuse(s, SIM_EXCUSE_SUSPENDED, may_be_suspended(s, i)))
             return i;
     }
     return SIM_NONE;

@@ -74,8 +74,11 @@ static bool suffices(const struct sim *s, int victim)
     const struct sim_world *w = &s->world;
     const struct sim_pod *v = &w->pods[victim];
     if (!sim_is_live(s, victim) || v->node == SIM_NONE || is_covered(w, v) ||
-        (w->queues.on ? !(sim_candidates_for(s, s->attempted, 1) >> victim & 1)
-                      : v->priority >= preemptor_priority(s)) ||
+        (w->queues.on
+             ? !(sim_candidates_for(s, s->attempted, sim_request_of(w, &w->pods[s->attempted])) >>
+                     victim &
+                 1)
+             : v->priority >= preemptor_priority(s)) ||
         sim_parent(w, v->group) != SIM_NONE ||
         (v->group != SIM_NONE && (w->groups[v->group].whole || surplus_of(s, victim) < 1)))
         return false;

@@ -15,10 +15,11 @@ static const struct {
     const char *before, *after; /* the spec around a number */
     int others;                 /* pods that the number leaves out */
 } owners[] = {
-    { "kubeflow.org/v1", "PyTorchJob",
-      "'pytorchReplicaSpecs':{'Master':{},'Worker':{'replicas':", "}}", 1 },
-    { "batch/v1", "Job", "'completions':1000,'parallelism':", "", 0 },
-    { "ray.io/v1", "RayCluster", "'headGroupSpec':{},'workerGroupSpecs':[{'replicas':", "}]", 1 },
+    [SIM_PYTORCH_JOB] = { "kubeflow.org/v1", "PyTorchJob",
+                          "'pytorchReplicaSpecs':{'Master':{},'Worker':{'replicas':", "}}", 1 },
+    [SIM_BATCH_JOB] = { "batch/v1", "Job", "'completions':1000,'parallelism':", "", 0 },
+    [SIM_RAY_CLUSTER] = { "ray.io/v1", "RayCluster",
+                          "'headGroupSpec':{},'workerGroupSpecs':[{'replicas':", "}]", 1 },
 };
 
 /* A job that has started is annotated, because the checks do not model one that is spared. */
@@ -29,7 +30,7 @@ static bool rests_on_evidence(const struct sim_world *w, int group)
         started |= p->group == group &&
                    (p->succeeded || (p->live && (p->node != SIM_NONE || p->ownerless ||
                                                  p->owner_life != w->groups[group].life)));
-    return !started && w->groups[group].owner_kind == 1 && w->groups[group].min > 1;
+    return !started && w->groups[group].owner_kind == SIM_BATCH_JOB && w->groups[group].min > 1;
 }
 
 struct mst_object *sim_owner_object(struct sim_world *w, int i)

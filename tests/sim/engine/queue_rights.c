@@ -292,7 +292,7 @@ static uint64_t borrowed_by_others(const struct sim *s, const struct sim_books *
 
 /* Returns the pods outside the lowest ancestor whose guarantee certainly has room for the job. */
 static uint64_t outside_department(const struct sim *s, const struct sim_books *b, int pod,
-                                   int count)
+                                   struct sim_amounts claim)
 {
     const struct sim_world *w = &s->world;
     const struct sim_queue *v = w->queues.v;
@@ -301,7 +301,7 @@ static uint64_t outside_department(const struct sim *s, const struct sim_books *
     for (; q != SIM_CLUSTER; q = v[q].parent) {
         struct sim_amounts needed = b->usage[q].high;
         sim_amounts_add(&needed, b->placeholders[q], 1);
-        sim_amounts_add(&needed, sim_request_of(w, &w->pods[pod]).high, count);
+        sim_amounts_add(&needed, claim, 1);
         if (sim_is_within(needed, sim_kept_by(w, b, q, q, false).low, shared))
             break;
     }
@@ -312,7 +312,7 @@ static uint64_t outside_department(const struct sim *s, const struct sim_books *
     return outside;
 }
 
-uint64_t sim_candidates_for(const struct sim *s, int pod, int count)
+uint64_t sim_candidates_for(const struct sim *s, int pod, struct sim_range claim)
 {
     const struct sim_world *w = &s->world;
     const struct sim_pod *p = &w->pods[pod];
@@ -322,17 +322,16 @@ uint64_t sim_candidates_for(const struct sim *s, int pod, int count)
     const struct sim_plan plan = sim_plan_of(s, false);
     const unsigned shared = sim_shared_by(w, pod);
     struct sim_books b = sim_books_of(s, &plan, pod);
-    struct sim_amounts wanted = { 0 }, needed = usage_up_to(s, &b, pod);
-    sim_amounts_add(&wanted, sim_request_of(w, p).low, count);
-    sim_amounts_add(&needed, sim_request_of(w, p).high, count);
+    struct sim_amounts needed = usage_up_to(s, &b, pod);
+    sim_amounts_add(&needed, claim.high, 1);
     const bool reversed = w->queues.reversed >> leaf & 1;
     const bool guaranteed =
         without_cards(shared) &&
         sim_is_within(needed, sim_kept_by(w, &b, leaf, leaf, false).low, shared);
-    const uint64_t outside = reversed ? 0 : outside_department(s, &b, pod, count);
+    const uint64_t outside = reversed ? 0 : outside_department(s, &b, pod, claim.high);
     if (!guaranteed &&
         (reversed || !sim_is_within(needed, sim_kept_by(w, &b, leaf, leaf, true).low, shared))) {
-        sim_books_want(w, &b, leaf, wanted);
+        sim_books_want(w, &b, leaf, claim.low);
         return outside ? outside & borrowed_by_others(s, &b, leaf, true) : 0;
     }
     const bool entitled = w->queues.reclaim != SIM_RECLAIM_NEVER && without_cards(shared) &&
@@ -346,7 +345,7 @@ uint64_t sim_candidates_for(const struct sim *s, int pod, int count)
             found |= UINT64_C(1) << i;
     if (!entitled && !outside)
         return found;
-    sim_books_want(w, &b, leaf, wanted);
+    sim_books_want(w, &b, leaf, claim.low);
     const uint64_t borrowed =
         borrowed_by_others(s, &b, leaf,
                            !guaranteed || reversed || w->queues.reclaim == SIM_RECLAIM_SHARE);

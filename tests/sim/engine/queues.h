@@ -93,8 +93,8 @@ bool sim_is_covered(const struct sim *s, const struct sim_books *b, int pod,
 bool sim_is_young(const struct sim *s, int pod);
 /* The members that a running flat gang can lose; INT32_MAX if that is not known. */
 int sim_spare_members(const struct sim *s, int group);
-/* The running pods that a job may evict to start `count` pods like this one, a bit each. */
-uint64_t sim_candidates_for(const struct sim *s, int pod, int count);
+/* The running pods that the pod's job may evict to get the amounts of `claim`, a bit each. */
+uint64_t sim_candidates_for(const struct sim *s, int pod, struct sim_range claim);
 
 /* Returns whether the job of the pod is past its time limit (turns.c). */
 bool sim_has_expired(const struct sim *s, int pod);

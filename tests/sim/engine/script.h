@@ -11,7 +11,7 @@ struct sim_script {
     const char *name;
     void (*run)(struct sim *s);
     const char *args; /* These are arguments of GangScheduling, each with a final comma. */
-    const struct sim_feature *features[3];
+    const struct sim_feature *features[4];
     bool upstream; /* The profile of a fixed scenario. */
     /* Draws further arguments. Such a script also has the profile "meek", which cannot preempt. */
     void (*configure)(struct sim *s, struct mst_buf *args);
@@ -23,7 +23,7 @@ enum { SIM_SCENARIO_GANG = 5 };
 /* Each list of fixed scenarios ends with one that has no name. */
 extern const struct sim_script sim_scenarios[], sim_hold_scenarios[], sim_eviction_scenarios[];
 extern const struct sim_script sim_claim_scenarios[];
-extern const struct sim_script sim_recovery;
+extern const struct sim_script sim_recovery, sim_border;
 extern const struct sim_script sim_contest, sim_hoard, sim_survival, sim_evictions, sim_turns;
 extern const struct sim_script sim_returns, sim_trickle, sim_upgrade, sim_nuisance;
 extern const struct sim_script sim_mishap, sim_calm, sim_line, sim_colleagues;

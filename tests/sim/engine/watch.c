@@ -191,6 +191,8 @@ static struct mst_object *group_object(struct sim_world *w, int i)
 {
     if (w->groups[i].led)
         return sim_replica_object(w, i);
+    if (w->groups[i].elastic)
+        return sim_elastic_object(w, i);
     if (w->groups[i].form == SIM_OWNER)
         return sim_owner_object(w, i);
     return w->groups[i].form == SIM_NATIVE ? sim_group_object(w, i) : sim_foreign_object(w, i);

@@ -151,6 +151,8 @@ enum sim_form {
     SIM_OWNER
 };
 
+enum { SIM_PYTORCH_JOB, SIM_BATCH_JOB, SIM_RAY_CLUSTER };
+
 struct sim_group {
     enum sim_form form;
     bool live, gang, dirty;
@@ -178,6 +180,7 @@ struct sim_group {
     bool reserves, placeholders_ended;
     /* SIM_OWNER */
     int owner_kind;
+    bool elastic;
     bool failing;       /* The Job has the condition FailureTarget. */
     bool led;           /* its leader may start with placeholders for the others */
     int life;           /* counts the objects of this name that are gone */
