@@ -115,6 +115,12 @@ equivalence: release deps-tests ## compare random timelines with a device plugin
 	@MUSTER=$(BUILD_PATH)/release/muster PYTHONPATH=tests/support python3 -B tests/golden/equivalence.py \
 		--count $(or $(TIMELINES),300) --jobs $(JOBS) $(ARGS)
 
+.PHONY: self-check
+self-check: deps-build deps-tests ## let the engine check itself on ordinary loads (DAYS=1000; MONTHS=4 at each site of bench/sites)
+	@tools/build checked $(BUILD)/checked muster
+	@MUSTER=$(abspath $(BUILD))/checked/muster PYTHONPATH=tests/support python3 -B tests/golden/self_check.py \
+		--from $(SEED) --days $(or $(DAYS),1000) --months $(or $(MONTHS),4) --jobs $(JOBS) $(ARGS)
+
 remedies: release deps-tests ## apply the remedies of muster explain and simulate them (SITUATIONS=1000)
 	@tools/remedy_check.py $(BUILD)/release/muster --count $(or $(SITUATIONS),1000)
 

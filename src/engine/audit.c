@@ -125,9 +125,10 @@ static void rescue(struct mst_engine *engine, struct mst_ref job)
     mst_queue_activate(engine->queue, job, engine->now_ns);
 }
 
-/* Returns whether the job was rescued. Its row may have become another job's since the listing. */
-static bool examine(struct mst_engine *engine, struct mst_ref job)
+/* Takes the next job of the pass, whose row may have become another job's since the listing. */
+static bool next_needs_rescue(struct mst_engine *engine, struct mst_ref *ret_job)
 {
+    struct mst_ref job = engine->audit->jobs.v[--engine->audit->jobs.n];
     engine->audit->steps++;
     if (!sleeps(engine, job))
         return false;
@@ -140,7 +141,7 @@ static bool examine(struct mst_engine *engine, struct mst_ref job)
         mst_map_set(&engine->audit->refused, MST_KEY(likeness), 1);
         return false;
     }
-    rescue(engine, job);
+    *ret_job = job;
     return true;
 }
 
@@ -191,14 +192,37 @@ static void at_rest(struct mst_engine *engine)
         return;
     if (!audit->jobs.n)
         begin_pass(engine);
-    while (audit->jobs.n && audit->steps < SLICE_STEPS)
-        if (examine(engine, audit->jobs.v[--audit->jobs.n]) && audit->jobs.n)
+    while (audit->jobs.n && audit->steps < SLICE_STEPS) {
+        struct mst_ref job;
+        if (!next_needs_rescue(engine, &job))
+            continue;
+        rescue(engine, job);
+        if (audit->jobs.n)
             return; /* The slice goes on after that job's attempt. */
+    }
     const int64_t step_ns = engine->live ? LIVE_PAUSE_PER_STEP_NS : SIMULATED_PAUSE_PER_STEP_NS;
     audit->due_ns = engine->now_ns + MST_MIN(audit->steps, (int64_t)INT32_MAX) * step_ns;
     if (!audit->jobs.n)
         audit->due_ns = period_end(audit->due_ns);
     audit->steps = 0;
+}
+
+bool mst_audit_would_pass(struct mst_engine *engine, int64_t until_ns)
+{
+    struct mst_audit *regular = engine->audit;
+    if (!regular || until_ns <= period_end(engine->now_ns) || !has_work(engine))
+        return true;
+    struct mst_audit extra = { 0 };
+    struct mst_ref job;
+    bool passes = true;
+    engine->audit = &extra;
+    begin_pass(engine);
+    while (passes && extra.jobs.n && extra.steps < SLICE_STEPS)
+        passes = !next_needs_rescue(engine, &job);
+    engine->audit = regular;
+    mst_vec_done(&extra.jobs);
+    mst_map_done(&extra.refused);
+    return passes;
 }
 
 /* A new leader attempts every job anyway. */

@@ -10,7 +10,17 @@
 #ifndef MST_AUDIT_H
 #define MST_AUDIT_H
 
+#include "base/base.h"
+
+struct mst_engine;
+
 /* The reason of the Event on a job that the audit has rescued. */
 #define MST_REASON_MISSED_RETRY "MissedRetry"
+
+/*
+ * For a slow assertion on an engine that rests until `until_ns`. Returns false if the audit of a
+ * live scheduler would rescue a job by then. Costs at most one slice, and changes no decision.
+ */
+bool mst_audit_would_pass(struct mst_engine *engine, int64_t until_ns);
 
 #endif

@@ -3,6 +3,7 @@
  */
 #include "backlog/backlog_internal.h"
 #include "context/stats.h"
+#include "engine/audit.h"
 #include "engine_helper.h"
 #include "tap.h"
 
@@ -95,5 +96,24 @@ static void test_a_pass_of_many_slices_reaches_the_last_job(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_a_parked_gang_is_rescued), T(test_one_pass_rescues_all_equal_pods_that_fit),
-              T(test_a_stopped_job_is_rescued), T(test_a_pass_of_many_slices_reaches_the_last_job))
+static void test_the_assertion_finds_a_job_and_rescues_none(struct mst_test *t)
+{
+    struct host *h = full_node(NULL, NULL);
+    host_add(h, POD(.name = "p", .cpu = "1"));
+    spoil_count(h, mst_pod_ref(host_pod(h, "p")));
+    t_ok(t, mst_audit_would_pass(h->engine, INT64_MAX));
+    host_forget(h);
+    host_remove(h, MST_KIND_POD, "old");
+    host_wait(h, 2);
+    t_ok(t, mst_audit_would_pass(h->engine, h->engine->now_ns + 1));
+    t_ok(t, !mst_audit_would_pass(h->engine, h->engine->now_ns + 301 * MST_NS_PER_S));
+    host_wait(h, 2);
+    t_int(t, host_count(h, "bind "), 0);
+    host_wait(h, 300);
+    t_int(t, host_count(h, "bind "), 1);
+    host_free(h);
+}
+
+MST_TEST_MAIN(T(test_the_assertion_finds_a_job_and_rescues_none), T(test_a_parked_gang_is_rescued),
+              T(test_one_pass_rescues_all_equal_pods_that_fit), T(test_a_stopped_job_is_rescued),
+              T(test_a_pass_of_many_slices_reaches_the_last_job))
