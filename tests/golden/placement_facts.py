@@ -4,6 +4,7 @@ import json
 from pathlib import Path
 
 from builders import GPU, make, muster
+from dra_forms import claimed
 from timeline import HOUR, Case, Run, job, job_set, main, members, node, nodes, pod, service, team
 
 HOST, ZONE, EFA = "kubernetes.io/hostname", "topology.kubernetes.io/zone", "vpc.amazonaws.com/efa"
@@ -79,6 +80,24 @@ class Batch(Case):
         for p in bare:
             del p["spec"]["containers"][0]["resources"]
         assert len(set(Run([with_amounts(n, {"cpu": 2}) for n in nodes(3)], bare).nodes["t"])) == 3
+
+    def test_pods_that_may_use_more_than_they_request_are_spread(self):
+        sizes = {"memory": "64Gi", "ephemeral-storage": "1Ti", "rdma/hca": 9}
+        cluster = [with_amounts(node(f"n{i}", gpus=0), sizes) for i in range(3)]
+        for requests, limits, count in (({"cpu": "900m"}, {}, 3), ({"cpu": 1}, {}, 1), ({"cpu": 2}, {"cpu": 4}, 3),
+                                        ({"cpu": 2, "memory": "1Gi"}, {"memory": "8Gi"}, 3),
+                                        ({"cpu": 2}, {"cpu": 4, "rdma/hca": 1}, 3),
+                                        ({"cpu": 2, "ephemeral-storage": "1Gi"}, {"ephemeral-storage": "9Gi"}, 1)):
+            tasks = [pod(f"t-{i}") for i in range(12)]
+            for p in tasks:
+                p["spec"]["containers"][0]["resources"] = {"requests": requests, "limits": limits}
+            assert len(set(Run(cluster, tasks).nodes["t"])) == count, (requests, limits)
+
+    def test_a_pod_with_accelerators_is_packed_whatever_its_limits(self):
+        for form in list, claimed:
+            modest = pod("modest", 2, 16)
+            modest["spec"]["containers"][0]["resources"]["requests"] = {"cpu": 8}
+            assert Run(form([with_amounts(node("a"), {"cpu": 512}), node("b"), modest])).nodes["modest"] == ["b"]
 
     def test_a_stated_strategy_wins_and_a_printed_default_states_none(self):
         run = Run(*self.cluster, self.tasks())
