@@ -109,6 +109,15 @@ class Batch(Case):
         Path("config.yaml").write_text(json.dumps(config))
         assert len(set(bound_nodes(run.at(9, "-o", "effects")))) == 3
 
+    def test_a_stated_strategy_also_applies_beside_accelerators(self):
+        for strategy, count in ("LeastAllocated", 3), ("MostAllocated", 1):
+            run = Run(nodes(3), self.tasks())
+            config = json.loads(Path("config.yaml").read_text())
+            stated = {"name": "NodeResourcesFit", "args": {"scoringStrategy": {"type": strategy}}}
+            config["profiles"][0]["pluginConfig"] += stated, {"name": "AcceleratorPacking", "args": {}}
+            Path("config.yaml").write_text(json.dumps(config))
+            assert len(set(bound_nodes(run.at(9, "-o", "effects")))) == count, strategy
+
 
 class TimeSlices(Case):
     def sliced(self, strategy="time-slicing"):

@@ -71,8 +71,7 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
         return rc;
     }
     instance->batch_args = instance->args;
-    if (!instance->args.has_strategy)
-        instance->batch_args.strategy = MST_MOST_ALLOCATED;
+    instance->batch_args.strategy = MST_MOST_ALLOCATED;
     *ret_instance = instance;
     return MST_OK;
 }
@@ -271,7 +270,7 @@ static void pre_score(const struct mst_view *view, const void *instance_,
     struct fit_scoring *scoring = MST_NEW(arena, struct fit_scoring);
     struct mst_resource_inputs *inputs = &scoring->inputs;
     scoring->args = &instance->args;
-    if (view->packer && klass->batch) {
+    if (view->packer && klass->batch && !instance->args.has_strategy) {
         const struct mst_packed_class *packed = mst_packer_compile(view->packer, klass, arena);
         scoring->args = &instance->batch_args;
         scoring->guest = packed && !mst_packed_class_takes(packed);
