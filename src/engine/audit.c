@@ -46,6 +46,7 @@ static uint64_t pod_likeness(const struct mst_cluster *c, uint32_t pod)
                               p->usage,
                               p->ns,
                               p->team,
+                              p->user,
                               p->priority,
                               p->nominated,
                               p->stand_in,
@@ -63,10 +64,9 @@ static uint64_t pod_likeness(const struct mst_cluster *c, uint32_t pod)
 static uint64_t likeness_of(struct mst_engine *engine, struct mst_ref job)
 {
     const struct mst_cluster *c = &engine->cluster;
-    const struct mst_turn turn = mst_queue_turn(engine->queue, job);
-    uint64_t sum = mst_turn_user_name(&turn);
     if (!mst_ref_is_group(job))
-        return sum + pod_likeness(c, job.row);
+        return pod_likeness(c, job.row);
+    uint64_t sum = 0;
     MST_EACH_TREE_POD (pod, c, job.row) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (p->assigned || p->assumed || p->class_id == UINT32_MAX || p->group != job.row)

@@ -4,8 +4,7 @@
 #include "backlog/backlog_internal.h"
 #include "context/stats.h"
 #include "engine/audit.h"
-#include "engine_helper.h"
-#include "tap.h"
+#include "reclaim_helper.h"
 
 #define POD(...) ((struct host_pod_spec){ __VA_ARGS__ })
 
@@ -114,6 +113,27 @@ static void test_the_assertion_finds_a_job_and_rescues_none(struct mst_test *t)
     host_free(h);
 }
 
+/* The first user is at the limit, so an equal job of the second needs a dry run of its own. */
+static void test_jobs_of_two_users_are_not_alike(struct mst_test *t)
+{
+    struct host *h =
+        start_with(2, QUEUE("a", 2, "userLimit: {cpu: 1}"), "Guarantee, withinTeam: ByAge");
+    h->live = h->unchecked = true;
+    host_restart(h);
+    add(h, (struct pod){ "a-runs", .node = 1, .labels = "scheduling.muster/user: u" });
+    add(h, (struct pod){ "a-ends", .node = 2, .labels = "scheduling.muster/user: w" });
+    add(h, (struct pod){ "a-first", .labels = "scheduling.muster/user: u" });
+    add(h, (struct pod){ "a-second", .labels = "scheduling.muster/user: v" });
+    spoil_count(h, mst_pod_ref(host_pod(h, "a-second")));
+    host_remove(h, MST_KIND_POD, "a-ends");
+    host_wait(h, 2);
+    t_int(t, host_count(h, "bind "), 0);
+    host_wait(h, 300);
+    t_ok(t, host_saw(h, "bind default/a-second n2") && host_count(h, "MissedRetry") == 1);
+    host_free(h);
+}
+
 MST_TEST_MAIN(T(test_the_assertion_finds_a_job_and_rescues_none), T(test_a_parked_gang_is_rescued),
               T(test_one_pass_rescues_all_equal_pods_that_fit), T(test_a_stopped_job_is_rescued),
-              T(test_a_pass_of_many_slices_reaches_the_last_job))
+              T(test_a_pass_of_many_slices_reaches_the_last_job),
+              T(test_jobs_of_two_users_are_not_alike))
