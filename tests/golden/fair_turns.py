@@ -268,6 +268,11 @@ class Users(Case):
                 starts += Run(nodes(3), old, sweeps, mine, teams=self.TEAM).starts["mine"]
             assert len(starts) == 2 and starts[0] == starts[1] <= (1 + hours) * HOUR, starts
 
+    def test_only_one_gpu_of_the_oldest_job_is_free(self):
+        others = of("cy", job("a/other", run=4 * HOUR)), job("a/more", at=HOUR), job("b/mine", at=2 * HOUR)
+        self.expect(Run(nodes(4), job("a/big", 3), *others, teams=self.TEAM), mine=[4 * HOUR])
+        self.expect(Run(nodes(2), job("a/notebook", gpus=1), *others, teams=self.TEAM), more=[4 * HOUR])
+
     def test_a_gang_lends_its_turn_to_no_later_sweep(self):
         running = [of("cy", pod(f"a/long-{i}", **exact(30 * HOUR))) for i in range(3)]
         running += [pod(f"a/old-{i}", gpus=1, at=1, **exact(9 * HOUR + 600 * i)) for i in range(8)]
@@ -305,7 +310,7 @@ class Users(Case):
     def test_events_and_commands_give_the_places_in_which_jobs_start(self):
         cluster = [node(f"n{i}", at=i * HOUR) for i in range(5)]
         waiting = [job(name, at=1 + i) for i, name in enumerate(["a/a1", "a/a2", "b/b1", "b/b2"])]
-        run, order = Run(cluster, pod("a/runs"), waiting, teams=self.TEAM), ["a1", "b1", "a2", "b2"]
+        run, order = Run(cluster, pod("a/runs", 1), waiting, teams=self.TEAM), ["a1", "b1", "a2", "b2"]
         assert sorted(order, key=run.starts.get) == order, run.starts
         places = {name: str(i + 1) for i, name in enumerate(order)}
         assert dict(re.findall(r'"[ab]/(\w+)".*place (\d) of 4', run.at(60, "-o", "effects"))) == places
