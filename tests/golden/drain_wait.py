@@ -19,6 +19,15 @@ def wait(*parts, at, size=4, rank=None, **args):
     return run.starts["wide"][0] - at
 
 
+class DeclaredEnds(Case):
+    def test_a_job_that_declares_days_is_not_planned_to_end_first(self):
+        for days in 2, 30:
+            running = job("long", 2, deadline=days * DAY), job("first", 2, run=3 * HOUR, deadline=3 * HOUR)
+            waiting = job("big", 3, at=60), job("later", at=600, deadline=12 * HOUR)
+            run = Run(nodes(5), *running, *waiting, smallJobsFirst="Never")
+            self.expect(run, big=[3 * HOUR], later=[])
+
+
 class TimeScale(Case):
     def test_it_follows_the_run_times(self):
         for run in (2 * HOUR, 5 * HOUR, 20 * HOUR):
