@@ -102,3 +102,28 @@ def refusing_node(env: Env) -> None:
         env.wait_bound(1, "next")
         procs.until("the opening is stored", 30, lambda: "Opened" in str(env.pods("c")))
         env.check_permissions()
+
+
+@test("a node that cannot start the containers of two namespaces is closed, also for a new leader")
+def start_errors(env: Env) -> None:
+    if env.stand_in:
+        raise Skip("kube-scheduler ignores start errors")
+    env.namespace()
+    bad = env.hollow.nodes[0]
+    there = {"kubernetes.io/hostname": bad}
+
+    with env.scheduler():
+        for name in "abc":
+            if name == "c":
+                env.namespace()
+            env.hollow.unstartable.add(f"{env.ns}/{name}")
+            env.pod(name, nodeSelector=there)
+            wait_phase(env, name, "Failed")
+        procs.until("the closure is stored", 30, lambda: "NodeClosed" in str(env.pods("c")))
+    with env.scheduler():
+        env.pod("next", nodeSelector=there)
+        procs.until("the pod is kept off", 30, lambda: "closed for refusing pods" in str(env.pod_condition("next")))
+        env.plane.kubectl("cordon", bad)
+        env.plane.kubectl("uncordon", bad)
+        env.wait_bound(1, "next")
+        procs.until("the opening is stored", 30, lambda: "Opened" in str(env.pods("c")))

@@ -1,7 +1,8 @@
-"""A node that keeps refusing pods is closed, so the waiting jobs keep their retries."""
+"""A node that keeps refusing pods, or cannot start containers, is closed, so the waiting jobs keep their retries."""
 
 import json
 
+from dra_forms import claimed
 from timeline_dumps import ask, dump
 from timeline import HOUR, Case, Run, job, main, node, pod
 
@@ -98,6 +99,59 @@ class Bounds(Case):
     def test_a_race_with_another_scheduler_does_not_count(self):
         rival = pod("rival", gpus=1, at=59, nodeName="x0", schedulerName="other")
         assert not closings(Run(full(), broken("x0", 4), rival, jobs(4, gpus=1)))
+
+
+def failing(*moments, reason="StartError"):
+    """At each of these times, the pods of the node x0 end with the exit code 128."""
+    updates = [node("x0", at=at) for at in moments]
+    for at, o in zip(moments, updates, strict=True):
+        how = {"fail-at": f"{at}s", "exit-code": "128", "fail-reason": reason}
+        o["metadata"]["annotations"] |= {f"simulate.muster/{key}": value for key, value in how.items()}
+    return [node("x0"), *updates]
+
+
+def trials(namespaces):
+    return [pod(f"{ns}/t{i}", at=60 + i) for i, ns in enumerate(namespaces)]
+
+
+class StartErrors(Case):
+    OFTEN = range(75, 200, 15)
+
+    def test_three_close_the_node(self):
+        for form in list, claimed:
+            run = Run(form(full() + failing(*self.OFTEN) + trials("abababab")), until=1800)
+            assert closings(run) == [("x0", 105)] and run.text.count('"node":"x0"') == 3
+            assert "because their containers do not start" in run.text
+            assert "node-closed" in ask(dump(run, 600), "doctor", "-A")
+
+    def test_one_namespace_closes_nothing(self):
+        assert not closings(Run(full(), failing(*self.OFTEN), trials("aaaaaaaa")))
+
+    def test_crashes_never_count(self):
+        for reason in "Error", "OOMKilled":
+            assert not closings(Run(full(), failing(*self.OFTEN, reason=reason), trials("abababab")))
+
+    def test_a_program_that_runs_ends_the_row(self):
+        for seconds in 5, 600, 0:
+            pods = [pod(f"{ns}/t{at}", 1, at=at) for ns, at in (("a", 60), ("b", 80), ("a", 900))]
+            sound = pod("a/sound", 1, at=100, run=seconds)
+            sound["spec"]["restartPolicy"] = "OnFailure"
+            assert not closings(Run(full(), failing(75, 90, 915), pods, sound)), seconds
+        assert closings(Run(full(), failing(75, 90, 915), pods, pod("a/cpu", 0, at=100, run=600, on="x0")))
+
+    def test_a_long_pull_hides_no_error(self):
+        pods, waiting = trials("aba"), {"name": "c", "state": {"waiting": {"reason": "ContainerCreating"}}}
+        pulls = [pod(f"{ns}/t{i}", at=70 + 600 * i) | {"status": {"containerStatuses": [waiting]}}
+                 for i, ns in enumerate("aba")]
+        assert closings(Run(full(), failing(600, 1200, 1800), pods, pulls)) == [("x0", 1800)]
+
+    def test_only_another_namespace_lengthens_the_pause(self):
+        for namespaces, pause in ("abaab", 1800), ("ababa", 7200):
+            run = Run(full(), failing(75, 90, 105, 1920), trials(namespaces))
+            self.expect(run, t3=[1905], t4=[1920 + pause])
+
+    def test_start_errors_do_not_add_to_refusals(self):
+        assert not closings(Run(full(), broken("x0", 2), failing(*self.OFTEN)[1:], trials("bbaaaa")))
 
 
 if __name__ == "__main__":

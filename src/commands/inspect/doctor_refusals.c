@@ -16,9 +16,11 @@ static void check_closed_nodes(struct doctor *d)
         const char *name = text_of(d, nodes->name[row]);
         const struct mst_finding finding = {
             MST_FINDING_WARNING, "node-closed", TEXT(d, "Node %s", name),
-            MST_STR("its kubelet keeps refusing pods, so muster has closed it for a while"),
+            MST_STR("its kubelet keeps refusing pods or cannot start their containers, so muster "
+                    "has closed it for a while"),
             TEXT(d,
-                 "repair its devices or their plugin, then open it at once: kubectl cordon %s && "
+                 "repair its devices, their driver or their plugin, then open it at once: kubectl "
+                 "cordon %s && "
                  "kubectl uncordon %s",
                  name, name)
         };

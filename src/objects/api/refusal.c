@@ -27,6 +27,24 @@ bool mst_pod_has_crashed(const struct mst_syms *syms, const struct mst_pod *pod)
            !mst_str_is(pod->status.reason, "DeadlineExceeded");
 }
 
+/* The reasons are those of containerd and of Docker. Their exit code, 128, is also git's. */
+static bool is_start_error(const struct mst_container_status *container)
+{
+    return mst_str_is(container->terminated_reason, "StartError") ||
+           mst_str_is(container->terminated_reason, "ContainerCannotRun");
+}
+
+bool mst_pod_has_start_error(const struct mst_pod *pod)
+{
+    MST_EACH_ITEM (container, pod->status.init_container_statuses)
+        if (is_start_error(container))
+            return true;
+    MST_EACH_ITEM (container, pod->status.container_statuses)
+        if (is_start_error(container))
+            return true;
+    return false;
+}
+
 uint64_t mst_pod_lineage(const struct mst_syms *syms, const struct mst_pod *pod)
 {
     const struct mst_meta *meta = &pod->meta;

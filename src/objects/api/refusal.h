@@ -12,6 +12,8 @@
 bool mst_pod_was_refused(const struct mst_syms *syms, const struct mst_pod *pod);
 /* Returns whether the pod has failed, and was not refused, deleted, evicted or timed out. */
 bool mst_pod_has_crashed(const struct mst_syms *syms, const struct mst_pod *pod);
+/* Returns whether the runtime could not start one of the pod's containers, so no program ran. */
+bool mst_pod_has_start_error(const struct mst_pod *pod);
 
 /*
  * Returns a hash that a pod shares with its replacements. It covers the namespace and the name of

@@ -1,5 +1,5 @@
 /*
- * broken_nodes.c - the policy that closes a node whose kubelet keeps refusing pods.
+ * broken_nodes.c - the policy that closes a node that keeps refusing pods, or cannot start them.
  *
  * Only pods that this scheduler has bound count, because a tenant can send any pod to any node.
  * The refused pod that closes a node stores that in MST_COND_NODE_CLOSED, since muster may not
@@ -7,16 +7,18 @@
  *
  * State   | The node is | Next
  * --------|-------------|------------------------------------------------------------------
- * SUSPECT | open        | CLOSED after three refusals in a row
+ * SUSPECT | open        | CLOSED after three refusals, or three start errors, in a row
  * CLOSED  | closed      | OFFERED after a pause, which grows fourfold
  * OFFERED | open        | TRYING when a job gets the node
- * TRYING  | closed      | CLOSED after a refusal, or else forgotten after a minute
+ * TRYING  | closed      | CLOSED after one more, or else forgotten after a minute
  * MENDED  | open        | forgotten in the next step, which stores the opening
  *
  * Invariants: at most a tenth of the nodes close, or one of several. A single job that runs nowhere
  *             else closes a node only once, and pauses grow only if the pods seem sound.
+ *             The start errors of a single namespace close no SUSPECT node.
  */
 #include "api/conditions.h"
+#include "api/members.h"
 #include "api/refusal.h"
 #include "backlog/facts.h"
 #include "backlog/reservation.h"
@@ -37,26 +39,37 @@ enum { REFUSALS_MIN = 3, PAUSE_FACTOR = 4, CLOSED_SHARE = 10, DEPARTED_MAX = 256
 
 typedef enum { SUSPECT, CLOSED, OFFERED, TRYING, MENDED } node_state;
 
+/* A node's start errors since it last started a container. */
+struct start_errors {
+    uint32_t count;
+    mst_sym last_ns;
+    bool widespread; /* Two namespaces were hit. In just one, a mistyped command looks the same. */
+};
+
 struct suspect {
     mst_sym node;
     node_state state;
-    int64_t refused_ns, pause_ns; /* the last refusal, and the last pause */
+    int64_t refused_ns, pause_ns; /* the last refusal or start error, and the last pause */
     int64_t due_ns;               /* The state ends then. */
     uint32_t refusals;
     uint64_t lineage; /* of the first refused pod */
     bool confirmed;   /* The refusals are not just those of one job that no kubelet admits. */
     bool at_fault;    /* Another namespace was refused too, or pods of that size run elsewhere. */
     mst_sym first_ns;
+    struct start_errors starts;
     bool of_cards;  /* Only a pod with accelerators can show that the node works. */
     bool withdrawn; /* The node is cordoned or unready. */
     mst_sym ns;     /* with `name` and `uid`, which are on the heap: the pod with the condition */
     struct mst_str name, uid;
 };
 
+typedef enum { UNREPORTED, UNSTARTED, STARTED } container_state;
+
 struct binding {
     uint64_t uid; /* a hash; 0: no pod */
     int64_t at_ns;
     int64_t cards;
+    container_state containers;
 };
 
 struct mst_broken_nodes {
@@ -162,6 +175,9 @@ static void restore(struct mst_engine *engine, const struct mst_pod *pod,
     s->lineage = mst_pod_lineage(engine->syms, pod);
     s->first_ns = pod->meta.namespace_;
     s->confirmed = s->at_fault = s->pause_ns > PAUSE_MIN_NS;
+    s->starts = (struct start_errors){ 0 };
+    if (mst_pod_has_start_error(pod))
+        s->starts = (struct start_errors){ REFUSALS_MIN, pod->meta.namespace_, true };
     set_carrier(s, &pod->meta);
     if (!mst_str_is(stored->status, "True"))
         enter(engine, s, SUSPECT, engine->now_ns);
@@ -174,7 +190,7 @@ static void restore(struct mst_engine *engine, const struct mst_pod *pod,
 
 /* ---- refusals ---- */
 
-/* Returns a zeroed binding unless this scheduler has just bound the pod. Each counts once. */
+/* Returns a zeroed binding unless this scheduler has bound the pod. Each counts once. */
 static struct binding take_binding(struct mst_engine *engine, const struct mst_meta *pod)
 {
     struct mst_broken_nodes *b = engine->broken_nodes;
@@ -184,7 +200,7 @@ static struct binding take_binding(struct mst_engine *engine, const struct mst_m
         row < b->bound.n && b->bound.v[row].uid == uid ? &b->bound.v[row] : NULL;
     for (uint32_t i = 0; i < DEPARTED_MAX && !known; i++)
         known = b->departed[i].uid == uid ? &b->departed[i] : NULL;
-    if (!known || engine->now_ns > known->at_ns + 2 * ADMISSION_NS)
+    if (!known)
         return (struct binding){ 0 };
     const struct binding taken = *known;
     *known = (struct binding){ 0 };
@@ -256,10 +272,21 @@ static void close_node(struct mst_engine *engine, struct suspect *s, const struc
     enter(engine, s, CLOSED, s->refused_ns + s->pause_ns);
     set_carrier(s, pod);
     store(engine, s);
-    mst_effect_node_warning(engine, mst_nodes_row(&engine->cluster.nodes, s->node), "NodeClosed",
-                            mst_arena_printf(&engine->arena,
-                                             "%s; after a repair, cordon and uncordon it",
-                                             message_of(engine, s).p));
+    mst_effect_node_warning(
+        engine, mst_nodes_row(&engine->cluster.nodes, s->node), "NodeClosed",
+        mst_arena_printf(&engine->arena, "%s%s; after a repair, cordon and uncordon it",
+                         message_of(engine, s).p,
+                         s->starts.count ? ", because their containers do not start" : ""));
+}
+
+/* Enters the state that follows the pod's failure. */
+static void conclude(struct mst_engine *engine, struct suspect *s, const struct mst_meta *pod,
+                     bool closes)
+{
+    if (closes && may_close(engine, s, mst_nodes_row(&engine->cluster.nodes, s->node)))
+        close_node(engine, s, pod);
+    else
+        enter(engine, s, s->state == SUSPECT ? SUSPECT : OFFERED, engine->now_ns + FORGET_NS);
 }
 
 static void count_refusal(struct mst_engine *engine, const struct mst_pod *pod,
@@ -286,6 +313,7 @@ static void count_refusal(struct mst_engine *engine, const struct mst_pod *pod,
         s->first_ns = pod->meta.namespace_;
         s->confirmed = s->at_fault = false;
     }
+    s->starts = (struct start_errors){ 0 };
     s->of_cards = binding.cards > 0;
     s->confirmed |= lineage != s->lineage;
     s->at_fault |= pod->meta.namespace_ != s->first_ns;
@@ -294,26 +322,97 @@ static void count_refusal(struct mst_engine *engine, const struct mst_pod *pod,
     s->refusals += !s->refusals || s->confirmed || binding.at_ns >= s->refused_ns + MST_NS_PER_S;
     s->refused_ns = engine->now_ns - engine->now_ns % MST_NS_PER_S;
     const bool closes = s->state == SUSPECT ? s->refusals >= REFUSALS_MIN : s->confirmed;
-    if (closes && may_close(engine, s, row))
-        close_node(engine, s, &pod->meta);
-    else
-        enter(engine, s, s->state == SUSPECT ? SUSPECT : OFFERED, engine->now_ns + FORGET_NS);
+    conclude(engine, s, &pod->meta, closes);
+}
+
+/* ---- start errors ---- */
+
+/* Returns whether a like pod has come since the last start error, and its containers run. */
+static bool shows_start(const struct mst_engine *engine, const struct suspect *s, uint32_t pod)
+{
+    const struct mst_broken_nodes *b = engine->broken_nodes;
+    if (pod >= b->bound.n || !b->bound.v[pod].uid)
+        return false;
+    const struct binding *binding = &b->bound.v[pod];
+    const bool has_survived = engine->now_ns > binding->at_ns + ADMISSION_NS;
+    const bool runs =
+        binding->containers == UNREPORTED ? has_survived : binding->containers == STARTED;
+    return runs && shows_health(engine, s, pod);
+}
+
+static void count_start_error(struct mst_engine *engine, const struct mst_pod *pod,
+                              struct binding binding)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const uint32_t row = mst_nodes_row(&c->nodes, pod->spec.node_name);
+    if (row == MST_ROW_NONE)
+        return;
+    struct suspect *s = suspect_of(engine, pod->spec.node_name);
+    if (s->state == CLOSED || s->state == MENDED)
+        return;
+    for (uint32_t i = c->nodes.first_pod[row]; i != MST_ROW_NONE; i = c->pods.v[i].node_next)
+        if (!mst_str_eq(c->pods.v[i].uid, pod->meta.uid) && shows_start(engine, s, i))
+            s->starts = (struct start_errors){ 0 };
+    if (s->refusals && s->of_cards && !binding.cards) /* The devices stay in doubt. */
+        return;
+    s->refusals = 0; /* The kubelet has admitted the pod. */
+    s->at_fault = s->starts.count && pod->meta.namespace_ != s->starts.last_ns;
+    s->starts.widespread |= s->at_fault;
+    s->starts.last_ns = pod->meta.namespace_;
+    s->starts.count++;
+    s->of_cards = binding.cards > 0;
+    s->refused_ns = engine->now_ns - engine->now_ns % MST_NS_PER_S;
+    conclude(engine, s, &pod->meta, s->starts.widespread && s->starts.count >= REFUSALS_MIN);
+}
+
+/* A program that has ended, however soon, shows that its node starts containers. */
+static void note_program_end(struct mst_engine *engine, const struct mst_pod *pod)
+{
+    struct suspect *s = find(engine, pod->spec.node_name);
+    if (!s || !s->starts.count)
+        return;
+    if (!mst_pod_facts(engine->syms, pod).succeeded && !mst_pod_has_crashed(engine->syms, pod))
+        return;
+    const struct binding binding = take_binding(engine, &pod->meta);
+    if (binding.uid && binding.at_ns >= s->refused_ns && (binding.cards || !s->of_cards))
+        s->starts = (struct start_errors){ 0 };
 }
 
 /* ---- the policy ---- */
 
 static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
 {
-    if (!mst_str_is(pod->status.reason, "UnexpectedAdmissionError") ||
-        !mst_pod_was_refused(engine->syms, pod))
+    const bool refused = mst_str_is(pod->status.reason, "UnexpectedAdmissionError") &&
+                         mst_pod_was_refused(engine->syms, pod);
+    const bool unstarted = mst_pod_has_start_error(pod) && mst_pod_has_crashed(engine->syms, pod);
+    if (!refused && !unstarted) {
+        note_program_end(engine, pod);
         return;
+    }
     const struct mst_condition *stored =
         mst_condition_find(&pod->status.conditions, MST_COND_NODE_CLOSED);
     if (stored && !engine->begun)
         restore(engine, pod, stored);
     const struct binding binding = take_binding(engine, &pod->meta);
-    if (binding.uid)
+    if (!binding.uid)
+        return;
+    if (unstarted) /* The image may have taken any time to pull. */
+        count_start_error(engine, pod, binding);
+    else if (engine->now_ns <= binding.at_ns + 2 * ADMISSION_NS)
         count_refusal(engine, pod, binding);
+}
+
+static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *object,
+                    bool added)
+{
+    struct mst_broken_nodes *b = engine->broken_nodes;
+    const struct mst_pod *pod = &object->u.pod;
+    if (added || row >= b->bound.n || !pod->status.container_statuses.n)
+        return;
+    bool unstarted = mst_pod_has_start_error(pod);
+    MST_EACH_ITEM (container, pod->status.container_statuses)
+        unstarted |= container->waiting_reason.n > 0;
+    b->bound.v[row].containers = unstarted ? UNSTARTED : STARTED;
 }
 
 static void pod_assumed(struct mst_engine *engine, uint32_t pod)
@@ -325,7 +424,7 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
     while (b->bound.n <= pod)
         mst_vec_push(&b->bound, (struct binding){ 0 });
     b->bound.v[pod] = (struct binding){ mst_hash(p->uid.p, p->uid.n), engine->now_ns,
-                                        mst_job_pod_cards(engine, pod) };
+                                        mst_job_pod_cards(engine, pod), UNREPORTED };
     struct suspect *s = find(engine, p->node_name);
     if (s && s->state == OFFERED && (b->bound.v[pod].cards || !s->of_cards))
         enter(engine, s, TRYING, engine->now_ns + ADMISSION_NS);
@@ -337,9 +436,12 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
     struct suspect *s = find(engine, engine->cluster.pods.v[row].node_name);
     if (s && shows_health(engine, s, row))
         s->refusals = 0;
+    if (s && shows_start(engine, s, row))
+        s->starts = (struct start_errors){ 0 };
     if (row >= b->bound.n)
         return;
-    if (b->bound.v[row].uid && engine->now_ns <= b->bound.v[row].at_ns + ADMISSION_NS)
+    const bool is_fresh = engine->now_ns <= b->bound.v[row].at_ns + ADMISSION_NS;
+    if (b->bound.v[row].uid && (is_fresh || b->bound.v[row].containers == UNSTARTED))
         b->departed[b->departures++ % DEPARTED_MAX] = b->bound.v[row];
     b->bound.v[row] = (struct binding){ 0 };
 }
@@ -430,6 +532,7 @@ const struct mst_policy mst_broken_nodes_policy = {
     .init = init,
     .done = done,
     .deadline = deadline,
+    .pod_set = pod_set,
     .pod_removed = pod_removed,
     .pod_finished = pod_finished,
     .pod_assumed = pod_assumed,

@@ -83,6 +83,7 @@ static void on_set(void *ctx, const struct mst_object *object)
     if (one->kind == MST_KIND_FAILED_POD && one->feeds->options.refused &&
         (mst_pod_was_refused(one->feeds->options.syms, &object->u.pod) ||
          (one->feeds->synced && mst_pod_has_crashed(one->feeds->options.syms, &object->u.pod)) ||
+         mst_condition_find(&object->u.pod.status.conditions, MST_COND_NODE_CLOSED) ||
          mst_condition_find(&object->u.pod.status.conditions, MST_COND_RESTARTING)))
         one->feeds->options.refused(one->feeds->options.ctx, object);
     one->feeds->options.set(one->feeds->options.ctx, as_fed(one, object, &room));

@@ -52,6 +52,7 @@ class Hollow:
         self.ends = []      # (time, uid, namespace, name)
         self.seen = set()   # uid of pods that were told to run
         self.refused = set()  # "namespace/name" of pods that fail their admission
+        self.unstartable = set()  # likewise, of pods whose containers end with StartError
         self.stopping = threading.Event()
         self.threads = [threading.Thread(target=work, daemon=True)
                         for work in (self._heartbeats, self._follow, self._finish)]
@@ -149,6 +150,8 @@ class Hollow:
             elif pod["status"].get("phase") == "Pending" and uid not in self.seen:
                 if self.names[uid] in self.refused:
                     refuse(self.api, meta["namespace"], meta["name"], now())
+                elif self.names[uid] in self.unstartable:
+                    report(self.api, pod, "Failed", False, {"exitCode": 128, "reason": "StartError"})
                 elif self.launcher and self.launcher.takes(pod):
                     self.launcher.begin(pod)
                 else:
@@ -233,13 +236,13 @@ def refuse(api, namespace, name, at):
               {"status": {"phase": "Failed", "reason": "UnexpectedAdmissionError", "startTime": at}})
 
 
-def report(api, pod, phase, ready):
+def report(api, pod, phase, ready, failure=None):
     """Writes the pod's status as its kubelet would."""
     meta = pod["metadata"]
     word = "True" if ready else "False"
     states = {"Running": {"running": {"startedAt": now()}}, "Succeeded": {"terminated": {
         "exitCode": 0, "reason": "Completed", "startedAt": now(), "finishedAt": now()}},
-        "Failed": {"terminated": {"exitCode": 143, "reason": "Error"}}}
+        "Failed": {"terminated": failure or {"exitCode": 143, "reason": "Error"}}}
     status = {"phase": phase, "startTime": now(), "conditions": [
         {"type": kind, "status": word, "lastTransitionTime": now()}
         for kind in ("Ready", "ContainersReady")]}
