@@ -4,6 +4,8 @@ import json
 from pathlib import Path
 
 from builders import GPU, document, muster
+from dra_forms import claimed
+from timeline_dumps import ask, dump, exact, forecast
 from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, team
 
 INPUT = "-f", "in.yaml", "--config", "config.yaml"
@@ -78,6 +80,58 @@ class Limits(Case):
             o["metadata"]["annotations"] = {"simulate.muster/arrive-at": f"{60 * i}s"}
         run = Run(nodes(3), edits, pod("t/a"), pod("t/b", at=1), queues={"source": "ConfigMap"})
         self.expect(run, a=[0], b=[60])
+
+
+class Reservations(Case):
+    """Three nodes idle until hour 10 for `train`. If its reservation ended, `later` would take them."""
+
+    def play(self, teams, *more, debug="t/debug", user="ann", others="u", form=list, **how):
+        jobs = (by("bob", job(f"{others}/first", **exact(10 * HOUR))),
+                by("ann", job("t/train", 4, at=60, **exact(HOUR))),
+                by("cy", job(f"{others}/later", 2, at=HOUR, **exact(20 * HOUR))),
+                by(user, job(debug, gpus=1, at=9 * HOUR, **exact(600) | how)))
+        return Run(form([*nodes(4), *jobs, *more]), teams=[*teams, team("u", reclaimable=False)])
+
+    def test_a_backfill_does_not_end_the_reservation(self):
+        for bound in {"userLimit": {GPU: 32}}, {"limit": 32}, {"limit": 32, "guarantee": 32}, {"maxRunningJobs": 1}:
+            for form in list, claimed:
+                with self.subTest(bound=bound, form=form):
+                    run = self.play([team("t", **bound)], form=form)
+                    self.expect(run, train=[10 * HOUR], debug=[11 * HOUR])
+
+    def test_nor_does_one_under_the_same_parent(self):
+        teams = {"name": "p", "limit": {GPU: 32}}, team("t", parent="p"), team("s", parent="p")
+        self.expect(self.play(teams, debug="s/debug"), train=[10 * HOUR], debug=[11 * HOUR])
+
+    def test_nor_does_a_job_on_another_node(self):
+        self.expect(self.play([limited(32)], node("x0", gpus=1), deadline=None), train=[10 * HOUR], debug=[11 * HOUR])
+
+    def test_reserved_room_is_kept_too(self):
+        run = self.play([limited(32, limit=32)], node("x0"), others="t")
+        self.expect(run, train=[10 * HOUR], debug=[11 * HOUR])
+        run = self.play([team("t", limit=32, maxRunningJobs=2)], node("x0"), others="t")
+        self.expect(run, train=[10 * HOUR], debug=[11 * HOUR])
+
+    def test_a_backfill_that_fits_beside_it_starts(self):
+        for queue, user in (limited(33), "ann"), (limited(32), "dan"), (team("t", limit=33), "ann"):
+            self.expect(self.play([queue], user=user), train=[10 * HOUR], debug=[9 * HOUR])
+
+    def test_a_higher_priority_or_an_idle_guarantee_still_passes(self):
+        assert self.play([limited(32)], rank="meek").starts["debug"] == [9 * HOUR]
+        assert self.play([team("t", 8, 32)]).starts["debug"] == [9 * HOUR]
+
+    def test_the_job_starts_when_the_reservation_ends(self):
+        for queue in limited(16), team("t", limit=16):
+            jobs = pod("u/first", on="n0", **exact(10 * HOUR)), job("t/train", 2, at=60), pod("t/debug", 1, at=HOUR)
+            run = Run(node("n0", delete=2 * HOUR), node("n1"), *jobs, teams=[queue, team("u")])
+            self.expect(run, train=[], debug=[2 * HOUR])
+
+    def test_the_commands_know_why_and_how_long(self):
+        for queue in limited(32), team("t", limit=32):
+            text = dump(self.play([queue]), 9 * HOUR + 60)
+            assert "used 0, reserved 32 for job/t/train" in ask(text, "explain", "-n", "t", "job/debug")
+            assert forecast(text) == {"train": 10 * HOUR, "debug": 11 * HOUR, "later": 11 * HOUR}
+            assert "0 blockers" in ask(text, "doctor", "-A")
 
 
 class Commands(Case):

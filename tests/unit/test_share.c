@@ -497,7 +497,7 @@ static void test_a_full_queue_reserves_no_nodes(struct mst_test *t)
     t_int(t, mst_reservation_counts_of(h->engine).active, 1);
     host_node(h, "n2", "cpu: 1", NULL);
     host_wait(h, 5);
-    t_ok(t, has_reason(h, "a1-0", "Unschedulable") && queue_of(h, "a").stopped_jobs == 0);
+    t_ok(t, has_reason(h, "a1-0", "Unschedulable") && queue_of(h, "a").stopped_jobs == 2);
     pod(h, "a4", 1, "nodeName: n2");
     host_wait(h, 2);
     t_int(t, mst_reservation_counts_of(h->engine).active, 0);

@@ -142,7 +142,7 @@ static void hold_pod(struct mst_diagnosis *d, uint32_t index, struct mst_ref ent
     hold->advice = t->advice;
     hold->schedulable = true;
     hold->passes =
-        stop == MST_STOP_LIMIT || stop == MST_STOP_RESERVED || t->verdict.hold == MST_TEAM_CLOSED ||
+        stop == MST_STOP_LIMIT || t->verdict.holder.n || t->verdict.hold == MST_TEAM_CLOSED ||
         (stop > MST_STOP_LIMIT && t->verdict.requested <= t->verdict.bound - t->verdict.kept);
     struct mst_wait wait = judge(d, entity, &t->verdict);
     wait.cause = MST_STR_NONE;

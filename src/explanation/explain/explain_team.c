@@ -72,6 +72,9 @@ static void describe_bound(struct mst_team_explanation *t, struct mst_arena *are
         } else {
             t->short_cause = TEXT("waits for the userLimit of %s", queue);
             t->advice = TEXT("wait until jobs of user %s release %s", v->user.p, excess);
+            if (v->holder.n)
+                t->advice =
+                    TEXT("%s, counting %.*s, which starts first", t->advice.p, MST_ARG(v->holder));
         }
         t->advice = TEXT("%s, or have the userLimit of %s raised to %s", t->advice.p, queue,
                          new_bound(v, total, arena));

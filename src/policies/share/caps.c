@@ -32,7 +32,7 @@ void mst_stake_add(struct mst_share *s, struct mst_stake stake, int sign)
     }
 }
 
-/* Smaller jobs must not take the slot of a job that reserves nodes, or it would never start. */
+/* Smaller jobs must not take the slot of a job that has reserved, or it would never start. */
 static int64_t reserved_ahead(const struct mst_share *s, const struct mst_share_job *job,
                               uint32_t team)
 {
@@ -47,7 +47,8 @@ static int64_t reserved_ahead(const struct mst_share *s, const struct mst_share_
             count +=
                 other->leaf == job->leaf ? mst_roster_before(&other->entry, &job->entry) : earlier;
     }
-    return count;
+    const uint32_t teammate = mst_room_holder_ahead(s, job);
+    return count + (teammate != MST_SLOT_NONE && !stakes_of(s, team, s->jobs.v[teammate].id));
 }
 
 /* A cap that is reached comes before one that only reservations fill, and has nothing `kept`. */
@@ -68,19 +69,4 @@ struct mst_stop mst_cap_stop_beside(const struct mst_share *s, const struct mst_
             stop = at;
     }
     return stop;
-}
-
-uint64_t mst_cap_reservers(const struct mst_share *s)
-{
-    struct mst_ref entity;
-    uint64_t hash = 0;
-    for (uint32_t i = 0; mst_backlog_holder(s->engine, i, &entity); i++) {
-        const struct mst_share_job *job = mst_pending_job(s, mst_entity_slot(entity));
-        if (!job || !job->id)
-            continue;
-        struct mst_turn turn = job->entry.turn;
-        turn.user = NULL; /* users.c tells of a new order of users. */
-        hash = mst_hash_mix(hash + job->leaf, mst_hash(&turn, sizeof(turn)) + job->shape);
-    }
-    return hash;
 }

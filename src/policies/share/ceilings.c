@@ -36,13 +36,24 @@ static void exceeds(struct test *t, struct mst_stop at, int64_t terminating)
     t->stop.may_evict = at.may_evict;
 }
 
+/* The holder of room often holds nodes too, so the larger of the two amounts counts. */
+static int64_t reserved_under(struct test *t, struct mst_stop *at)
+{
+    const uint32_t holder = t->s->teams[at->team].room.holder;
+    const bool fits = at->used + at->kept + at->requested <= at->bound;
+    const int64_t for_nodes = fits ? mst_holders_keep(t->s, t->slot, at) : 0;
+    const int64_t for_room =
+        holder == MST_SLOT_NONE ? 0 : mst_room_kept(t->s, t->slot, at->team, at->counter);
+    if (for_room >= for_nodes)
+        at->holder = holder;
+    return MST_MAX(for_room, for_nodes);
+}
+
 /* `at.kept` is the unlent amount to leave. */
 static void test_limit(struct test *t, struct mst_stop at, int64_t terminating)
 {
-    const int64_t reserved = t->s->teams[at.team].room.holder == MST_SLOT_NONE
-                                 ? 0
-                                 : mst_room_kept(t->s, t->slot, at.team, at.counter);
     at.used += terminating;
+    const int64_t reserved = reserved_under(t, &at);
     if (at.bound - at.used - at.requested < at.kept + reserved)
         at.used -= mst_holds_yielding(t->s, t->slot, &at);
     const int64_t room = at.bound - at.used - at.requested;

@@ -94,7 +94,7 @@ static uint64_t standing_key(const struct mst_share *s, uint32_t slot)
                                         ? 2
                                         : mst_roster_before(&job->entry, &s->jobs.v[holder].entry));
     }
-    return key;
+    return mst_hash_mix(key, mst_place_among_holders(s, slot));
 }
 
 static bool may_hold(const struct mst_engine *engine, uint32_t pod, uint32_t row)

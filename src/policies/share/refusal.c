@@ -58,11 +58,11 @@ static struct mst_str hold_text(const struct mst_share *s, uint32_t slot, struct
                               (struct mst_team_choice){ job->leaf, job->hold, job->wanted }, arena);
 }
 
-struct mst_str mst_room_holder_text(const struct mst_share *s, uint32_t team,
+struct mst_str mst_stop_holder_text(const struct mst_share *s, const struct mst_stop *stop,
                                     struct mst_arena *arena)
 {
     const struct mst_entity_meta holder =
-        mst_ref_meta(&s->engine->cluster, mst_slot_entity(s, s->teams[team].room.holder));
+        mst_ref_meta(&s->engine->cluster, mst_slot_entity(s, stop->holder));
     return mst_arena_printf(arena, "%.*s/%.*s", MST_ARG(mst_sym_str(s->engine->syms, holder.ns)),
                             MST_ARG(holder.name));
 }
@@ -107,9 +107,11 @@ struct mst_str mst_stop_text(const struct mst_share *s, uint32_t slot, const str
         rest = mst_arena_printf(arena, ", unlent %.*s", MST_ARG(kept));
     } else if (stop->kind == MST_STOP_RESERVED) {
         what = "keeps room for a gang that has waited longer";
+    }
+    if (stop->kind == MST_STOP_RESERVED || (stop->kind == MST_STOP_USER && stop->kept)) {
         rest = mst_arena_printf(arena, ", reserved %.*s for %s", MST_ARG(kept),
-                                ns_of(s, slot) == ns_of(s, s->teams[stop->team].room.holder)
-                                    ? mst_room_holder_text(s, stop->team, arena).p
+                                ns_of(s, slot) == ns_of(s, stop->holder)
+                                    ? mst_stop_holder_text(s, stop, arena).p
                                     : "a job of another namespace");
     }
     return mst_arena_printf(arena,

@@ -251,8 +251,8 @@ struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst
     if (stop.kind != MST_STOP_NONE)
         out.resource =
             mst_arena_str(arena, mst_sym_str(engine->syms, l->counters.v[stop.counter].name));
-    if (stop.kind == MST_STOP_RESERVED)
-        out.holder = mst_room_holder_text(s, stop.team, arena);
+    if (stop.kind == MST_STOP_RESERVED || (stop.kind == MST_STOP_USER && stop.kept))
+        out.holder = mst_stop_holder_text(s, &stop, arena);
     if (stop.kind == MST_STOP_USER)
         out.user = mst_arena_str(arena, mst_sym_str(engine->syms, job->limited_user));
     else

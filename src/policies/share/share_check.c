@@ -133,7 +133,7 @@ static void check_stopped(struct mst_share *s, uint32_t team)
     const struct mst_roster *stopped = &t->rosters[MST_ROSTER_STOPPED];
     if (t->rescan[MST_ROSTER_STOPPED] || t->woken[MST_ROSTER_STOPPED] != MST_SLOT_NONE ||
         s->loosened.rows.n || s->stopped_jobs.rows.n || s->requeues.rows.n ||
-        s->cap_reservers != mst_cap_reservers(s))
+        s->bounded_holders != mst_bounded_holders(s))
         return;
     for (uint32_t i = 0; i < stopped->n; i++) {
         const uint32_t slot = mst_roster_at(stopped, i)->slot;

@@ -106,12 +106,18 @@ struct mst_stop mst_user_stop(const struct mst_share *s, uint32_t slot, const in
     for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
         struct mst_stop at = mst_user_bound(s, &s->jobs.v[slot], r);
         at.requested = amounts[r];
-        if (asked[r] <= 0 || at.used + at.requested <= at.bound)
+        if (asked[r] <= 0 || at.bound == MST_TEAM_UNLIMITED)
             continue;
         if (at.requested > at.bound)
             return at;
-        at.used -= held_for(s, slot, r);
-        if (at.used + at.requested > at.bound)
+        const int64_t reserved = mst_holders_keep_of_user(s, slot, &at);
+        if (at.used + reserved + at.requested <= at.bound)
+            continue;
+        const int64_t held = held_for(s, slot, r);
+        at.used -= held;
+        if (!held && at.used + at.requested <= at.bound)
+            at.kept = reserved;
+        if (at.used + at.kept + at.requested > at.bound)
             stop = at;
     }
     return stop;
