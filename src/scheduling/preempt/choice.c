@@ -163,6 +163,14 @@ static int64_t whole_groups(const struct mst_units *victims)
     return n;
 }
 
+static int64_t firm_cards(const struct mst_units *victims)
+{
+    int64_t cards = 0;
+    for (uint32_t i = 0; i < victims->n; i++)
+        cards += victims->v[i].firm_cards;
+    return cards;
+}
+
 static int compare_starts(const void *a, const void *b, void *ctx)
 {
     (void)ctx;
@@ -220,6 +228,8 @@ int mst_victims_compare(const struct mst_preempt *x, mst_victim_order order,
         c = sign_of(whole_groups(a) - whole_groups(b));
     if (!c)
         c = sign_of((int64_t)a->n - b->n);
+    if (!c)
+        c = sign_of(firm_cards(b) - firm_cards(a));
     if (!c)
         c = by_starts(x, a, b);
     return c ? c : by_uids(x, a, b);

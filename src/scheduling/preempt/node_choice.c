@@ -51,7 +51,7 @@ static struct mst_run_cost cost_as_muster(const struct mst_preempt *x,
     const struct mst_unit *first = &run->units[0];
     cost.v[1] = mst_unit_level(first);
     cost.v[2] = first->rank;
-    cost.v[3] = first->n;
+    cost.v[3] = ((int64_t)first->n << MST_FIRM_CARDS_BITS) - first->firm_cards;
     cost.v[4] = later_is_better(first->gang_start_ns);
     return cost;
 }

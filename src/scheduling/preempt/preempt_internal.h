@@ -15,14 +15,18 @@ typedef enum {
     MST_UNIT_COMPOSITE,
 } mst_unit_rank;
 
+enum { MST_FIRM_CARDS_BITS = 6, MST_FIRM_CARDS_MAX = (1 << MST_FIRM_CARDS_BITS) - 1 };
+
 /* What is evicted as one, or not at all. Lists of them are sorted and copied: 64 bytes. */
 struct mst_unit {
     int32_t priority; /* or the importance that a rule gives it (cluster/victim_rule.h) */
     uint8_t rank, upstream_rank; /* mst_unit_rank; upstream ranks a single member as a group */
     bool counts : 1;             /* towards `minimum` */
     bool stuck : 1;              /* None of its pods does any work. */
-    bool spare;                  /* its gang keeps its minimum without it; of a candidate: it may */
-    uint32_t group;              /* row when it is a whole group, else MST_ROW_NONE */
+    /* Of a single filler: the accelerators of the pods on its node that are no fillers. */
+    uint8_t firm_cards : MST_FIRM_CARDS_BITS;
+    bool spare;     /* its gang keeps its minimum without it; of a candidate: it may */
+    uint32_t group; /* row when it is a whole group, else MST_ROW_NONE */
     uint32_t n;
     uint32_t *pods, *rows; /* rows: where each is, MST_ROW_NONE: on an unknown node */
     int64_t start_ns;      /* the earliest of its pods */

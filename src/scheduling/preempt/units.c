@@ -13,6 +13,7 @@
 #include "cluster/tree.h"
 #include "cluster/unreadable.h"
 #include "dra/report.h"
+#include "packing/packer.h"
 #include "preempt/preempt_internal.h"
 
 #define NS_PER_S INT64_C(1000000000)
@@ -218,14 +219,58 @@ static inline void find_pod(void *ctx, uint32_t pod)
         mst_vec_push(&f->list, unit);
 }
 
+static bool is_filler(const struct mst_cluster *c, uint32_t pod)
+{
+    return mst_pod_victim_priority(c, pod) < 0;
+}
+
+/* Nominees count, so that jobs which arrive within one grace period are packed too. */
+static uint8_t firm_cards_on(const struct finding *f, uint32_t row)
+{
+    const struct mst_framework *fw = f->x->fw;
+    const struct mst_cluster *c = fw->view.cluster;
+    const struct mst_pod_row *pods = c->pods.v;
+    int64_t cards = 0;
+    for (uint32_t i = c->nodes.first_pod[row]; i != MST_ROW_NONE; i = pods[i].node_next)
+        if (!pods[i].deleting && !is_filler(c, i))
+            cards += mst_packer_pod_cards(fw->view.packer, fw->profile, i);
+    for (uint32_t i = mst_cluster_nominated_first(c, row); i != MST_ROW_NONE;
+         i = pods[i].nominated_next)
+        if (pods[i].nominee != MST_NOMINEE_RESERVED && !is_filler(c, i))
+            cards += mst_packer_pod_cards(fw->view.packer, fw->profile, i);
+    return (uint8_t)MST_MIN((cards + MST_CARD - 1) / MST_CARD, (int64_t)MST_FIRM_CARDS_MAX);
+}
+
+/*
+ * Fillers leave nothing free, so the choice of victims places all other jobs, and has to pack them.
+ * The row's units begin at `first`.
+ */
+static void weigh_fillers(struct finding *f, uint32_t row, uint32_t first)
+{
+    const struct mst_view *view = &f->x->fw->view;
+    if (!view->packer || !view->behaviour.improve_victims)
+        return;
+    int cards = -1;
+    for (uint32_t i = first; i < f->list.n; i++) {
+        struct mst_unit *unit = &f->list.v[i];
+        if (unit->priority >= 0 || unit->n > 1)
+            continue;
+        if (cards < 0)
+            cards = firm_cards_on(f, row);
+        unit->firm_cards = cards & MST_FIRM_CARDS_MAX;
+    }
+}
+
 static void find_on_row(struct finding *f, uint32_t row)
 {
+    const uint32_t first = f->list.n;
     const struct mst_cluster *c = f->x->fw->view.cluster;
     uint32_t pod = c->nodes.first_pod[row];
     while (pod != MST_ROW_NONE && c->pods.v[pod].node_next != MST_ROW_NONE)
         pod = c->pods.v[pod].node_next;
     for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_prev)
         find_pod(f, pod);
+    weigh_fillers(f, row, first);
 }
 
 static void apply_rule(struct finding *f)
@@ -335,6 +380,8 @@ static inline int weigh(const struct mst_preempt *x, mst_manner manner, const st
         return a > b ? -1 : 1;
     if (u->n != v->n)
         return u->n > v->n ? -1 : 1;
+    if (u->firm_cards != v->firm_cards && !upstream)
+        return u->firm_cards < v->firm_cards ? -1 : 1;
     int gangs = upstream ? 0 : compare_gangs(x->fw->view.cluster, u, v);
     if (gangs)
         return gangs;

@@ -4,6 +4,7 @@
 #include "packing/packer.h"
 
 #include "dra/supply.h"
+#include "packing/card_count.h"
 #include "packing/time_slices.h"
 #include "packing/usable.h"
 
@@ -240,6 +241,14 @@ struct mst_packed_class *mst_packer_compile(struct mst_packer *p, const struct m
     if (mst_devices_needed(p->cluster->devices, klass))
         k->claims = mst_device_query(p->cluster->devices, klass, arena);
     return k->claims && mst_query_refusal(k->claims).p ? NULL : k;
+}
+
+int64_t mst_packer_pod_cards(const struct mst_packer *packer, uint32_t profile, uint32_t pod)
+{
+    MST_AUTO(mst_card_count) count = {
+        packer->cluster, profile, packer->accelerators, { .declared_only = true }
+    };
+    return mst_card_count_pod(&count, pod);
 }
 
 bool mst_packed_class_takes(const struct mst_packed_class *k)

@@ -37,6 +37,9 @@ int64_t mst_packer_sharers(const struct mst_packed_class *klass, uint32_t row);
 /* Writes for n rows from `begin` a number that is positive if the node has accelerators. */
 void mst_packer_offers(const struct mst_packer *packer, uint32_t begin, uint32_t n, int64_t *out);
 
+/* Returns the accelerators that a pod requests or has claimed, in units of MST_CARD. */
+int64_t mst_packer_pod_cards(const struct mst_packer *packer, uint32_t profile, uint32_t pod);
+
 /* Whether the class requests extended resources that count, or has claims. */
 bool mst_packed_class_takes(const struct mst_packed_class *klass);
 /* About how many pods of the class fit on the row, if some of its accelerators are in use. */
