@@ -111,14 +111,14 @@ snapshots: deps-build deps-tests ## run the commands on snapshots of random time
 	@MUSTER=$(BUILD_PATH)/debug/muster PYTHONPATH=tests/support python3 -B tests/golden/snapshots.py \
 		--count $(or $(TIMELINES),750) --jobs $(JOBS) $(ARGS)
 
-equivalence: release deps-tests ## compare random timelines with a device plugin and with claims (TIMELINES=300)
+equivalence: release deps-tests ## compare random timelines with claims, parent queues and other forms of their jobs (TIMELINES=300)
 	@MUSTER=$(BUILD_PATH)/release/muster PYTHONPATH=tests/support python3 -B tests/golden/equivalence.py \
 		--count $(or $(TIMELINES),300) --jobs $(JOBS) $(ARGS)
 
 .PHONY: self-check
 self-check: deps-build deps-tests ## let the engine check itself on ordinary loads (DAYS=1000; MONTHS=4 at each site of bench/sites)
 	@tools/build checked $(BUILD)/checked muster
-	@MUSTER=$(abspath $(BUILD))/checked/muster PYTHONPATH=tests/support python3 -B tests/golden/self_check.py \
+	@MUSTER=$(BUILD_PATH)/checked/muster PYTHONPATH=tests/support python3 -B tests/golden/self_check.py \
 		--from $(SEED) --days $(or $(DAYS),1000) --months $(or $(MONTHS),4) --jobs $(JOBS) $(ARGS)
 
 remedies: release deps-tests ## apply the remedies of muster explain and simulate them (SITUATIONS=1000)
