@@ -3,7 +3,8 @@
 #
 # Needs debian_root.sh. The functions work on the platform that select_platform has chosen.
 : "${work:?source debian_root.sh first}"
-readonly NEWCOMER=1000 CLONE='/home/newcomer/my projects/muster'
+readonly LOGIN=newcomer NEWCOMER=1000
+readonly CLONE="/home/$LOGIN/my projects/muster"
 
 # select_platform NAME FOLDER - `conda` is a sed script for environment.yml, or empty for Debian's packages.
 # `cflags` is what Ubuntu's compiler turns on by itself.
@@ -29,7 +30,7 @@ select_platform() {
 # processes end with the command.
 enter() {
     # shellcheck disable=SC2016 # The inner shell expands them.
-    env -i PATH=/usr/sbin:/usr/bin HOME=/home/newcomer DEBIAN_FRONTEND=noninteractive ${JOBS:+"JOBS=$JOBS"} \
+    env -i PATH=/usr/sbin:/usr/bin HOME="/home/$LOGIN" DEBIAN_FRONTEND=noninteractive ${JOBS:+"JOBS=$JOBS"} \
         ${http_proxy:+"http_proxy=$http_proxy"} ${https_proxy:+"https_proxy=$https_proxy"} \
         unshare --mount --pid --kill-child sh -ec '
             root=$1 user=$2
@@ -56,7 +57,7 @@ copy_bare_root() {
     if [ ! -d "$base" ]; then
         SUITE=$release bootstrap "$base" --include=make
         echo '127.0.0.1 localhost' >"$base/etc/hosts"
-        chroot "$base" useradd --create-home --uid "$NEWCOMER" newcomer
+        chroot "$base" useradd --create-home --uid "$NEWCOMER" "$LOGIN"
     fi
     cp -a "$base" "$1"
 }
