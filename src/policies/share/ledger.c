@@ -50,6 +50,11 @@ static bool is_current(const struct mst_share *s)
            s->namespace_generation == s->engine->cluster.namespace_generation;
 }
 
+bool mst_ledger_lags(const struct mst_engine *engine)
+{
+    return engine->share && !is_current(engine->share);
+}
+
 const struct mst_ledger *mst_ledger_of(struct mst_engine *engine)
 {
     struct mst_share *s = engine->share;

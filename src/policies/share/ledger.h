@@ -95,6 +95,8 @@ struct mst_ledger {
 
 /* NULL if queues are off. Outside of trials and transactions it catches up first; O(1) if idle. */
 const struct mst_ledger *mst_ledger_of(struct mst_engine *engine);
+/* Returns whether mst_ledger_of would catch up. The moment at which it does can decide ties. */
+bool mst_ledger_lags(const struct mst_engine *engine);
 /*
  * Derives the ledger anew from the objects. Ties depend on when it has caught up, and in a standby
  * that depends on who has read it.
