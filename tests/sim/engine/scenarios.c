@@ -457,7 +457,7 @@ static void broken_gang_dissolves(struct sim *s)
         sim_fail(s, "the gang is released for a loss that it has outlived");
 }
 
-/* After its timeout, a gang's pod runs singly, and gives way to the plan of a team below its share. */
+/* After its timeout, a gang's pod runs singly, and yields to the plan of a team below its share. */
 static void reserving_gang_dissolves(struct sim *s)
 {
     struct sim_queue *teams = sim_declare_teams(s);
