@@ -1,4 +1,6 @@
 /* Order, concurrency, what waits and is merged or dropped, tries and their end. */
+#include <unistd.h>
+
 #include <stdio.h>
 
 #include "writer_helper.h"
@@ -187,6 +189,7 @@ static void test_writer_status_waits_so_long(struct mst_test *t)
     t_int(t, r.client.sent.n, 2);
     rig_wait(&r, 4); /* no answer came: the time alone did it */
     t_ok(t, is_patch(&r, 2) && is_patch(&r, 3));
+    usleep(200 * 1000); /* The other two patches came later, and must be overdue as well. */
     for (uint32_t i = 2; i < 4; i++)
         rig_want(&r, rig_bind(1 + i, names[i], "n"));
     rig_want(&r, rig_bind(5, "e", "n"));
