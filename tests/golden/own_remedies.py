@@ -69,11 +69,12 @@ class Limit(unittest.TestCase):
 
     def test_declare_a_run_time(self):
         c = Cluster(self.run_with(at=HOUR).snapshot(HOUR + MINUTE))
-        first, text = c.answer("blue/small")["fixes"][0], c.explain("blue/small")
-        assert (first["kind"], first["startsInSeconds"]) == ("declareRuntime", 0), first
+        (named, declared, *_), text = c.answer("blue/small")["fixes"], c.explain("blue/small")
+        assert named["kind"] == "nameUser", named  # A colleague would go before the user who runs 16 GPUs.
+        assert (declared["kind"], declared["startsInSeconds"]) == ("declareRuntime", 0), declared
         assert "start    in about 5h" in text and "or       wait about 5h for job/big to end" in text, text
         assert "unknown" not in text + c.run("doctor", "-A") and c.code == 0
-        again = self.run_with(at=HOUR + 5 * MINUTE, deadline=first["changes"][0]["amount"])
+        again = self.run_with(at=HOUR + 5 * MINUTE, deadline=declared["changes"][0]["amount"])
         assert again.starts["small"] == [HOUR + 5 * MINUTE]
 
     def test_advice_awaits_the_same_jobs_as_the_start(self):
