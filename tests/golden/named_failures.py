@@ -290,6 +290,14 @@ class BackoffLimit(Case):
                 del made["status"], made["metadata"]["resourceVersion"], made["metadata"]["uid"]
                 self.assertEqual(self.warns(json.dumps(made)), warned)
 
+    def test_a_running_pod_below_a_higher_class(self):
+        high = stored("scheduling.k8s.io/v1", "PriorityClass", "high", value=10)
+        del high["metadata"]["namespace"]
+        items = [node(), job(1, gang=False, backoffLimit=0, podFailurePolicy=None), rank(0)]
+        self.assertEqual(self.findings(items, code=0), {})
+        with cluster([*items, high]) as flag:
+            self.assertIn("Job lab/fit: one eviction can end the Job", muster("doctor", "-A", flag, code=0).stdout)
+
     def test_the_guides_job_at_any_size(self):
         manifest = re.search(r"# job.yaml\n(.*?)```", GUIDE.read_text(), re.S)[1].replace(": 4\n", ": 64\n")
         self.assertFalse(self.warns(manifest))

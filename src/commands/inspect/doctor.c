@@ -97,6 +97,8 @@ static void assign_pod(struct doctor *d, uint32_t index)
                                       : mst_reconciler_status(server->reconciler, workload).plan;
     if (plan) {
         s->workload = workload + 1;
+        if (row != MST_ROW_NONE)
+            d->subjects[d->group_count + row].workload = workload + 1;
         named |= is_plan_named(d, plan);
     }
     s->unseen |= unseen;
@@ -184,6 +186,7 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
         if (i < d.group_count && d.cluster->groups.v[i].live && root_of(&d, s)->selected)
             mst_doctor_check_group(&d, s);
     }
+    mst_doctor_check_evictions(&d);
     mst_doctor_check_autoscalers(&d);
     mst_doctor_check_devices(&d);
     mst_doctor_check_disks(&d);

@@ -176,43 +176,6 @@ static bool of_job(const struct mst_pod *pod)
     return false;
 }
 
-/* Tells whether a rule of the Job's podFailurePolicy may excuse the peers of a lost pod. */
-static bool ignores_exit_codes(const struct mst_plan *plan)
-{
-    const struct mst_value *rules = mst_value_at(plan->source, "spec.podFailurePolicy.rules");
-    for (uint32_t i = 0; rules && i < rules->span; i++)
-        if (mst_str_is(mst_value_text(rules + i, "action"), "Ignore") &&
-            mst_value_at(rules + i, "onExitCodes"))
-            return true;
-    return false;
-}
-
-/* The ranks of a gang fail when a peer has gone. An owner such as a JobSet restarts its Job. */
-static void check_backoff(struct doctor *d, struct subject *s, const struct mst_group_row *g)
-{
-    const struct mst_plan *plan =
-        s->workload ? mst_reconciler_status(d->run->server.reconciler, s->workload - 1).plan : NULL;
-    if (!plan || plan->finished || plan->sets.n != 1 || g->policy != MST_POLICY_GANG ||
-        !mst_word_in(mst_workload_title(plan->kind), "Job CronJob") || ignores_exit_codes(plan))
-        return;
-    const struct mst_pod_set *set = plan->sets.v;
-    const struct mst_owner *owner = mst_controlling_owner(&plan->head.meta);
-    const long long size = MST_MIN((int64_t)set->parallelism, (int64_t)g->declared_min_count);
-    const long long failures = size - (set->on_disruption == MST_FAILURE_IGNORE);
-    const bool per_index = set->backoff_limit_per_index.set && !set->backoff_limit_per_index.value;
-    if (size < 2 || (owner && !mst_str_is(owner->kind, "CronJob")) ||
-        set->on_disruption == MST_FAILURE_FATAL || (failures <= set->backoff_limit && !per_index))
-        return;
-    const char *field = per_index ? "backoffLimitPerIndex" : "backoffLimit";
-    const char *or_else =
-        per_index ? "" : ", or use backoffLimitPerIndex with maxFailedIndexes: 0 in an Indexed Job";
-    warning(d, s, "backoff-limit",
-            TEXT(d,
-                 "one eviction can end the Job: its %lld ranks may fail together, and its %s is %u",
-                 size, field, per_index ? 0 : set->backoff_limit),
-            TEXT(d, "allow %lld in %s for each restart%s", per_index ? 1 : size, field, or_else));
-}
-
 static void check_members(struct doctor *d, struct subject *s, const struct mst_group_row *g)
 {
     struct mst_gang *gang = &s->gang;
@@ -251,7 +214,6 @@ static void check_members(struct doctor *d, struct subject *s, const struct mst_
     if (last && !last->end.disrupted && !mst_pod_was_refused(d->cluster->syms, &last->pod->u.pod) &&
         mst_map_set(&d->failures, last->text, 0))
         warning(d, s, "failed-pods", last->text, last->advice);
-    check_backoff(d, s, g);
     const struct mst_str phases =
         TEXT(d, "%u Pending, %u Running, %u Succeeded, %u Failed", present - gang->running,
              gang->running, n[MST_STATE_SUCCEEDED], n[MST_STATE_FAILED]);

@@ -2,6 +2,7 @@
  * observe.c - records pod and node events in the slots of pod sets, and adopts existing pods.
  */
 #include "api/unmodelled.h"
+#include "controllers/failure_rules.h"
 #include "controllers/plan_internal.h"
 #include "controllers/reconcile_internal.h"
 
@@ -254,8 +255,8 @@ void mst_reconciler_crash(struct mst_reconciler *r, uint32_t id, struct mst_str 
     const struct mst_pod_set *set = state->set;
     struct mst_workload_state *workload = &r->workloads[state->workload];
     if (!restarts && set->failure_rules)
-        state->slots.v[r->pods.v[id].slot].on_exit =
-            mst_exit_action(set->failure_rules, container, exit_code);
+        state->slots.v[r->pods.v[id].slot].on_exit = mst_failure_action_for(
+            set->failure_rules, (struct mst_pod_exit){ .container = container, .code = exit_code });
     if (restarts && set->restarts_on_crash)
         restart_sets(workload, set);
     if (restarts && set->job && !set->failure && ++state->container_restarts >= set->backoff_limit)

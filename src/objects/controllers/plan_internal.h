@@ -176,9 +176,6 @@ struct mst_job {
 struct mst_draft *mst_plan_add_job(struct mst_planner *p, const struct mst_job *job);
 /* Gives a set the labels and the default failure handling of a Job. */
 void mst_plan_as_job(struct mst_planner *p, struct mst_draft *draft, const struct mst_owner *job);
-/* Returns the action of the first rule of a podFailurePolicy that matches the exit code. */
-mst_failure_action mst_exit_action(const struct mst_value *rules, struct mst_str container,
-                                   int64_t code);
 /* Decides whether the Job controller creates a Workload and a PodGroup, and plans them. */
 void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct mst_draft *draft);
 

@@ -4,6 +4,7 @@
  * Source: spec/api.md 9; kubernetes v1.37 pkg/controller/job, pkg/registry/batch/job.
  */
 #include "api/unmodelled.h"
+#include "controllers/failure_rules.h"
 #include "controllers/plan_internal.h"
 
 enum { BACKOFF_LIMIT = 6 };
@@ -19,49 +20,19 @@ void mst_plan_as_job(struct mst_planner *p, struct mst_draft *draft, const struc
     draft->set.backoff_limit = BACKOFF_LIMIT;
 }
 
-static mst_failure_action action_named(struct mst_str action)
-{
-    if (mst_str_is(action, "Ignore"))
-        return MST_FAILURE_IGNORE;
-    if (mst_str_is(action, "FailIndex"))
-        return MST_FAILURE_INDEX;
-    return mst_str_is(action, "FailJob") ? MST_FAILURE_FATAL : MST_FAILURE_COUNT;
-}
-
-mst_failure_action mst_exit_action(const struct mst_value *rules, struct mst_str container,
-                                   int64_t code)
-{
-    MST_EACH_ELEMENT (rule, rules) {
-        const struct mst_value *codes = mst_value_at(rule, "onExitCodes.values");
-        const struct mst_str only = mst_value_text(rule, "onExitCodes.containerName");
-        bool listed = false;
-        int64_t n;
-        if (!codes || codes->type != MST_ARRAY || (only.n && !mst_str_eq(only, container)))
-            continue;
-        MST_EACH_ELEMENT (value, codes)
-            listed |= mst_value_int(value, &n) && n == code;
-        if (listed != mst_str_is(mst_value_text(rule, "onExitCodes.operator"), "NotIn"))
-            return action_named(mst_value_text(rule, "action"));
-    }
-    return MST_FAILURE_COUNT;
-}
-
-/* The action of the first rule that matches the condition DisruptionTarget. */
-static mst_failure_action disruption_action(struct mst_planner *p, const struct mst_value *rules)
+/* Reading a field through the planner reports a wrong type. */
+static void check_rule_types(struct mst_planner *p, const struct mst_value *rules)
 {
     MST_EACH_ELEMENT (rule, rules) {
         const struct mst_value *patterns = mst_plan_get(p, rule, "onPodConditions", MST_ARRAY);
-        const struct mst_str action = mst_plan_text(p, rule, "action");
+        (void)mst_plan_text(p, rule, "action");
         if (!patterns)
             continue;
         MST_EACH_ELEMENT (pattern, patterns) {
-            if (!mst_str_is(mst_plan_text(p, pattern, "type"), "DisruptionTarget") ||
-                mst_word_in(mst_plan_text(p, pattern, "status"), "False Unknown"))
-                continue;
-            return action_named(action);
+            (void)mst_plan_text(p, pattern, "type");
+            (void)mst_plan_text(p, pattern, "status");
         }
     }
-    return MST_FAILURE_COUNT;
 }
 
 static void read_failure_policy(struct mst_planner *p, const struct mst_value *spec,
@@ -77,7 +48,8 @@ static void read_failure_policy(struct mst_planner *p, const struct mst_value *s
         mst_plan_either(p, spec, "podReplacementPolicy", "TerminatingOrFailed", "Failed") || rules;
     set->failure_rules = rules;
     if (rules)
-        set->on_disruption = disruption_action(p, rules);
+        check_rule_types(p, rules);
+    set->on_disruption = mst_failure_action_for(rules, (struct mst_pod_exit){ .disrupted = true });
 }
 
 static void read_completions(struct mst_planner *p, const struct mst_job *job,
