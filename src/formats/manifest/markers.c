@@ -57,6 +57,9 @@ static const struct marker {
     { MST_LABEL_ADOPT, LABEL | ON_POD },
     { MST_ANN_MOVABLE, ANNOTATION | ON_POD },
     { KUEUE "queue-name", LABEL | ON_WORKLOAD },
+    { KUEUE "priority-class", LABEL },
+    { KUEUE "max-exec-time-seconds", LABEL },
+    { KUEUE "job-min-parallelism", ANNOTATION },
     { KUEUE "pod-group-name", LABEL | ANNOTATION | ON_POD },
     { KUEUE "pod-group-total-count", LABEL | ANNOTATION | ON_POD },
     { KUEUE "podset-required-topology", ANNOTATION | ON_POD | BY_KUEUE },
@@ -69,6 +72,22 @@ static const struct marker {
     { "gpu-memory", ANNOTATION | NEEDS_BINDER },
 };
 
+/* What replaces a marker that only Kueue acts on. */
+static const struct {
+    const char *key, *advice;
+} without_kueue[] = {
+    { KUEUE "queue-name",
+      "let the namespace choose the team queue, or give the pods the label " MUSTER "queue" },
+    { KUEUE "priority-class", "give the pods the priorityClassName of a PriorityClass" },
+    { KUEUE "max-exec-time-seconds", "set activeDeadlineSeconds in the pods' spec" },
+    { KUEUE "job-min-parallelism", "give the pods the labels " GANG "name and min-available" },
+    { KUEUE "podset-required-topology", "make the job a gang and add " MST_ANN_TOPOLOGY_KEY },
+    { KUEUE "podset-preferred-topology",
+      "make the job a gang and add " MST_ANN_TOPOLOGY_PREFERRED },
+    { KUEUE "podset-slice-required-topology",
+      "make each slice a gang and add " MST_ANN_TOPOLOGY_KEY },
+};
+
 struct check {
     const struct mst_scenario *scenario;
     bool configured;
@@ -77,7 +96,8 @@ struct check {
     struct mst_map said;               /* namespace, job and message */
     struct mst_marker_finding subject; /* without texts */
     struct mst_str job;
-    bool inherits; /* the subject is a group, and may have its owner's annotations */
+    bool inherits;  /* the subject is a group, and may have its owner's annotations */
+    bool has_kueue; /* The input has objects of Kueue. */
 };
 
 #define TEXT(c, ...) mst_arena_printf((c)->arena, __VA_ARGS__)
@@ -154,12 +174,40 @@ static const struct marker *check_spelling(struct check *c, struct mst_str key, 
     return NULL;
 }
 
+/* ---- Kueue ---- */
+
+static bool shows_kueue(const struct mst_scenario *s)
+{
+    MST_EACH_ITEM (queue, s->queues)
+        if (mst_str_has_prefix(mst_value_text(queue->source, "apiVersion"), KUEUE))
+            return true;
+    MST_EACH_ITEM (doc, s->docs)
+        if (doc->object.kind == MST_KIND_KUEUE_WORKLOAD)
+            return true;
+    return false;
+}
+
+static void check_without_kueue(struct check *c, const struct marker *m, const struct mst_value *at)
+{
+    for (size_t i = 0; i < MST_COUNT(without_kueue); i++)
+        if (strcmp(m->key, without_kueue[i].key) == 0)
+            add(c, at,
+                TEXT(c,
+                     "the %s %s has no effect without Kueue, and the input has none of Kueue's "
+                     "objects",
+                     noun(m->traits & (LABEL | ANNOTATION)), m->key),
+                TEXT(c, "unless Kueue admits the job, remove it; instead, %s",
+                     without_kueue[i].advice));
+}
+
 /* ---- what holds for pods and pod templates alike ---- */
 
 struct pod_view {
     struct mst_str scheduler;
     bool gang, has_name, has_minimum;
-    bool one_gang; /* All templates of the workload are in the same inferred gang. */
+    bool one_gang;    /* All templates of the workload are in the same inferred gang. */
+    bool under_kueue; /* The job seems to wait for Kueue, or bears the marks of its admission. */
+    bool needs_queue; /* The job is a workload, and team queues are on. */
 };
 
 static void check_honoured(struct check *c, const struct marker *m, const struct pod_view *pod,
@@ -168,12 +216,16 @@ static void check_honoured(struct check *c, const struct marker *m, const struct
     if ((m->traits & OF_GANG) && !pod->gang && !c->configured)
         add(c, at, TEXT(c, "the annotation %s is ignored, since the pods are not a gang", m->key),
             MST_STR("make them one, or remove it"));
+    /* SkyPilot's pods name a queue of Kueue only in order to be a gang. */
+    const bool harmless = !pod->needs_queue && strcmp(m->key, KUEUE "queue-name") == 0;
     if ((m->traits & BY_KUEUE) && !c->subject.advisory)
         add(c, at,
             TEXT(c, "the annotation %s is not simulated: Kueue applies it when it admits the job",
                  m->key),
             TEXT(c, "to simulate it, make the job a gang and add %s",
                  strstr(m->key, "preferred") ? MST_ANN_TOPOLOGY_PREFERRED : MST_ANN_TOPOLOGY_KEY));
+    else if (!c->has_kueue && !pod->under_kueue && !harmless)
+        check_without_kueue(c, m, at);
     if ((m->traits & NEEDS_BINDER) && !mst_str_is(pod->scheduler, "kai-scheduler"))
         add(c, at,
             TEXT(c, "the annotation %s is ignored, so the pod may get a node without GPUs", m->key),
@@ -337,7 +389,9 @@ static void check_workload(struct check *c, const struct mst_plan *plan)
         mst_inference_adopt(&in);
     const bool inferred = (in.wanted && !in.obstacle.n) || mst_inference_largest_job(&in);
     struct pod_view all = { .gang = inferred,
-                            .one_gang = inferred && !in.later.n && !in.exclusive.n };
+                            .one_gang = inferred && !in.later.n && !in.exclusive.n,
+                            .under_kueue = plan->suspended || reaches_pods(plan, KUEUE "workload"),
+                            .needs_queue = c->scenario->queue_kind != MST_KIND_UNKNOWN };
     for (uint32_t i = 0; i < plan->sets.n; i++) {
         const struct mst_pod_set *set = &plan->sets.v[i];
         all.scheduler = mst_admission_scheduler(&c->scenario->admission, c->scenario->syms,
@@ -345,8 +399,9 @@ static void check_workload(struct check *c, const struct mst_plan *plan)
         all.gang |= declares_gang(set);
         if (!i || set->template != set[-1].template)
             check_pod_view(c, &(struct pod_view){
-                                  all.scheduler, false, find_in(set->pod, GANG "name") != NULL,
-                                  find_in(set->pod, GANG "min-available") != NULL, false });
+                                  .scheduler = all.scheduler,
+                                  .has_name = find_in(set->pod, GANG "name") != NULL,
+                                  .has_minimum = find_in(set->pod, GANG "min-available") != NULL });
     }
     for (uint32_t i = 0; i < plan->source->span; i++) {
         const struct mst_value *meta = mst_value_get(plan->source + i, "metadata");
@@ -397,6 +452,8 @@ static void check_object(struct check *c, const struct mst_object *object)
             .has_name = mst_label_text(syms, meta, GANG "name").p != NULL,
             .has_minimum = mst_label_text(syms, meta, GANG "min-available").p != NULL &&
                            !mst_label_text(syms, meta, "pod-group.scheduling.sigs.k8s.io").p,
+            .under_kueue =
+                spec->scheduling_gates.n || mst_meta_annotation(meta, KUEUE "workload").p,
         };
         check_pod_view(c, pod = &view);
         check_movable(c, mst_meta_annotation(meta, MST_ANN_MOVABLE),
@@ -445,6 +502,7 @@ static mst_marker_findings check_all(struct check *c, bool stored)
 {
     const struct mst_scenario *s = c->scenario;
     MST_AUTO(mst_map) workloads = { 0 };
+    c->has_kueue = shows_kueue(s);
     for (uint32_t i = 0; i < s->workloads.n && !s->api.upstream; i++) {
         const struct mst_workload_doc *w = &s->workloads.v[i];
         const struct mst_meta *meta = &w->plan.head.meta;
