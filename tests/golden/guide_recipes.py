@@ -1,31 +1,21 @@
 """The guide's recipes for an earlier start, read from its pages and tried on full clusters with two teams."""
 
 import json
-import re
 import subprocess
 import textwrap
 from copy import deepcopy
 from pathlib import Path
 
 from builders import make, muster
+from guide_pages import read
 from timeline import HOUR, Case, Run, job, main, nodes, team, times
 
-GUIDE = Path(__file__).resolve().parents[2] / "docs/guide"
 SOONER = "run-a-job.md", "Start sooner on a full cluster"
 OVERRUN = "run-a-job.md", "End a job that overruns"
 HOLD = "run-a-job.md", "Put a job on hold"
 PRIORITY = "operate.md", "Raise a job's priority"
 SIZES = "operate.md", "Favour large or small jobs"
 GATHER = "operate.md", "Gather scattered GPUs"
-
-
-def read(section, pattern):
-    """Returns all matches in the section, of which there must be some."""
-    page, title = section
-    text = (GUIDE / page).read_text().partition(f"\n## {title}\n")[2].partition("\n## ")[0]
-    found = re.findall(pattern, text, re.S)
-    assert found, (section, pattern)
-    return found
 
 
 def declared(name, size, hours, **how):
@@ -113,7 +103,7 @@ class StartSooner(Case):
 
 class MoveAhead(Case):
     def test_each_recipe_has_a_test(self):
-        links = read(("teams.md", "Move one waiting job ahead"), r"#([\w-]+)\)|```")
+        links = read(("teams.md", "Move one waiting job ahead"), r"#([\w-]+)\)")  # team_recipes.py runs its commands.
         self.assertEqual(links, ["raise-a-jobs-priority", "put-a-job-on-hold"])
 
     def test_a_priority_passes_the_own_team_and_keeps_the_guarantee(self):
