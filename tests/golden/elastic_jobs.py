@@ -66,6 +66,14 @@ def each(*forms):
 class Guarantees(Case):
     teams = (team("a", 24), team("b", 24))
 
+    def test_a_team_that_uses_its_guarantee_reserves_no_other_teams_node(self):
+        """`next` ranks ahead of what its team runs, but may not evict that."""
+        cases = [(elastic(form, "a/wide", 1, 3), None) for form in ("flat", "ray")] + [(job("a/wide", 3), "meek")]
+        for wide, rank in cases:
+            with self.subTest(wide["kind"]):
+                jobs = wide, job("b/old", 2), job("a/next", 2, at=60, rank=rank), job("b/late", at=1200)
+                self.expect(Run(nodes(6), *jobs, teams=self.teams), late=[1200])
+
     @each(*FORMS)
     def test_two_jobs_do_not_evict_each_other(self, form):
         jobs = elastic(form, "a/rose", 2, 3), elastic(form, "b/navy", 2, 3, 60)

@@ -134,7 +134,7 @@ void mst_ledger_retest(struct mst_engine *engine, uint32_t leaf);
 
 /* Returns at how many levels (bounds.h), from 0, the next unit of a pending job is entitled. */
 uint32_t mst_job_entitled_levels(struct mst_engine *engine, struct mst_ref entity);
-/* Returns whether it would still be at the level if these amounts, by counter, were used too. */
+/* Returns whether the unit fits there beside `taken`, by counter, and the teammates that stay. */
 bool mst_job_is_entitled_beside(struct mst_engine *engine, struct mst_ref entity, uint32_t level,
                                 const int64_t *taken);
 /*

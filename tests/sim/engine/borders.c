@@ -98,25 +98,10 @@ static void settle(struct sim *s)
     }
 }
 
-/* Returns whether another job has reserved a node on which no pod runs. */
-static bool is_kept_from_free_node(const struct sim *s, int pod)
-{
-    const struct sim_world *w = &s->world;
-    unsigned reserved = 0, busy = 0;
-    for (int i = 0; i < SIM_PODS; i++) {
-        if (w->pods[i].live && w->pods[i].node != SIM_NONE)
-            busy |= 1u << w->pods[i].node;
-        else if (w->pods[i].live && !sim_together(w, i, pod))
-            reserved |= sim_reserved_for(s, i);
-    }
-    return (reserved & ~busy) != 0;
-}
-
 static void check_guarantees(struct sim *s)
 {
     const struct sim_world *w = &s->world;
     int used[TEAMS_MAX] = { 0 };
-    bool excused = false;
     for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
         if (p->live && p->node != SIM_NONE)
             used[p->extras.queue - 1]++;
@@ -128,15 +113,10 @@ static void check_guarantees(struct sim *s)
         int need = 1;
         if (p->group != SIM_NONE)
             need = MST_MAX(1, w->groups[p->group].min - sim_running(w, p->group));
-        if ((used[team] + need) * CPU > w->queues.v[team].guarantee.n[SIM_CPU])
-            continue;
-        if (is_kept_from_free_node(s, i))
-            excused = true;
-        else
+        if ((used[team] + need) * CPU <= w->queues.v[team].guarantee.n[SIM_CPU])
             sim_flaw(s, SIM_FLAW_GUARANTEE, "p%d waits for %d nodes that q%d is guaranteed", i,
                      need, team);
     }
-    (void)sim_excuse(s, SIM_EXCUSE_GUARANTEE_RESERVED, excused);
     s->counts[SIM_COUNT_BORDER]++;
 }
 

@@ -160,7 +160,39 @@ static void eviction_before_release_is_seen(struct sim *s)
         sim_fail(s, "the pod does not evict");
 }
 
+/* An executor is not bound if its task group's minimum rises while its claim is written. */
+static void application_grows_during_write(struct sim *s)
+{
+    struct sim_pod member = sim_shape(GANG, 1000, 0);
+    member.role = 1;
+    member.extras.device = SIM_EXTENDED;
+    s->world.groups[GANG] = (struct sim_group){ .form = SIM_YUNIKORN,
+                                                .live = true,
+                                                .gang = true,
+                                                .roles = true,
+                                                .min = 2,
+                                                .timeout_s = 600,
+                                                .cpu = member.cpu,
+                                                .memory = member.memory,
+                                                .zone = SIM_NONE };
+    s->world.pools[0] = 1;
+    SIM_FEATURES(s, list);
+    sim_add_plain_node(s, 0, 8000);
+    sim_send_group(s, GANG);
+    const int pod = sim_submit(s, member);
+    step_until_write(s);
+    if (!s->writes.n)
+        sim_fail(s, "the member is not placed");
+    s->world.groups[GANG].min = 4;
+    sim_changed(s, SIM_NONE, GANG);
+    sim_send_group(s, GANG);
+    sim_pass(s, 5);
+    sim_expect_node(s, pod, SIM_NONE);
+}
+
 const struct sim_script sim_claim_scenarios[] = {
+    { SCENARIO(application_grows_during_write),
+      .features = { &sim_feature_devices, &sim_feature_placeholders } },
     { SCENARIO(nominated_node_loses_devices), .features = { &sim_feature_devices } },
     { SCENARIO(victim_awaits_volume), .features = { &sim_feature_volumes } },
     { SCENARIO(explanation_leaves_no_claim), .features = { &sim_feature_devices } },
