@@ -148,7 +148,7 @@ struct mst_layout {
     int64_t non_preemptible_from; /* a priority */
     bool marks_minimum; /* Exactly its minimum is marked, so no other member needs protection. */
     bool never_preempts, needs_object;
-    bool elastic;       /* Its workload declares one job that can run with only some of its pods. */
+    bool elastic;       /* The workload declares one job that can run with only some of its pods. */
     bool yields;        /* Another gang of its members applies. */
     bool needs_name;    /* its only member is to be annotated by Volcano's controller */
     mst_kind lacks;     /* it is held for want of an object of this kind */

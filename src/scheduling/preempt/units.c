@@ -221,7 +221,7 @@ static inline void find_pod(void *ctx, uint32_t pod)
 
 static bool is_filler(const struct mst_cluster *c, uint32_t pod)
 {
-    return mst_pod_victim_priority(c, pod) < 0;
+    return mst_is_filler_priority(mst_pod_victim_priority(c, pod));
 }
 
 /* Nominees count, so that jobs which arrive within one grace period are packed too. */
