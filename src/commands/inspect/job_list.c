@@ -71,7 +71,7 @@ static void add_engine_facts(struct gathering *g, uint32_t pod, mst_pod_state st
 {
     const struct mst_cluster *c = g->d->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
-    const int64_t cards = mst_job_pod_cards(g->engine, pod);
+    const int64_t cards = mst_job_pod_gpus(g->engine, pod);
     row->priority = p->priority;
     row->grouped |= p->group != MST_ROW_NONE;
     row->batch |= !p->runtime.service && !p->per_node;
@@ -127,7 +127,8 @@ static int64_t container_cards(const struct mst_value *container)
     MST_EACH_MEMBER (key, limits) {
         const struct mst_str name = mst_value_str(key);
         const int64_t amount = mst_sums_amount(name, key + 1);
-        if (amount > 0 && mst_str_contains(name, "/") && mst_are_cards(name, amount))
+        const bool counts = mst_are_cards(name, amount) && !mst_is_network_port(name);
+        if (amount > 0 && mst_str_contains(name, "/") && counts)
             cards += amount * MST_CARD;
     }
     return cards;

@@ -3,6 +3,7 @@
  */
 #include "explain/idle.h"
 
+#include "api/device_names.h"
 #include "backlog/holdings.h"
 #include "cluster/closing.h"
 #include "dra/counts.h"
@@ -249,11 +250,22 @@ static void keep_unlent(struct survey *s, const struct mst_ledger *l, uint32_t i
     }
 }
 
+static struct mst_accelerators without_ports(const struct mst_cluster *c,
+                                             struct mst_accelerators all)
+{
+    struct mst_accelerators kept = { 0 };
+    for (uint32_t i = 0; i < all.n; i++)
+        if (!mst_is_network_port(mst_sym_str(c->syms, all.v[i].name)))
+            kept.v[kept.n++] = all.v[i];
+    return kept;
+}
+
 struct mst_idle mst_idle_of(struct mst_engine *engine, int64_t now_ns, struct mst_arena *arena)
 {
     const struct mst_cluster *c = mst_engine_cluster(engine);
     const mst_sym_list wanted = mst_framework_accelerators(mst_engine_framework(engine, 0));
-    struct survey s = { engine, c, arena, .all = mst_accelerators_find(c, wanted) };
+    struct survey s = { engine, c, arena,
+                        .all = without_ports(c, mst_accelerators_find(c, wanted)) };
     struct mst_mix *mixes = MST_NEW_N(arena, struct mst_mix, s.all.n);
     MST_AUTO(mst_takes_memo) memo = { .declared_only = true };
     s.cells = MST_NEW_N(arena, struct cell, (size_t)c->nodes.count * s.all.n);

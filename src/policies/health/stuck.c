@@ -370,7 +370,7 @@ int64_t mst_stuck_cards(const struct mst_engine *engine)
     for (uint32_t i = 0; i < engine->stuck->watched.rows.n; i++) {
         const uint32_t pod = engine->stuck->watched.rows.v[i];
         if (engine->cluster.pods.v[pod].stuck)
-            cards += mst_job_pod_cards(engine, pod);
+            cards += mst_job_pod_gpus(engine, pod);
     }
     return cards;
 }

@@ -14,7 +14,7 @@
 #include "effects/effects.h"
 #include "queue/queue_backlog.h"
 
-enum { PAIRS_MAX = 20 };
+enum { PAIRS_MAX = 24 };
 
 bool mst_job_log_is_on(const struct mst_engine *engine)
 {
@@ -83,6 +83,12 @@ int64_t mst_job_pod_cards(const struct mst_engine *engine, uint32_t pod)
     return cards;
 }
 
+int64_t mst_job_pod_gpus(const struct mst_engine *engine, uint32_t pod)
+{
+    const int64_t cards = mst_job_pod_cards(engine, pod);
+    return cards ? cards - mst_queue_pod_ports(engine->queue, pod) : 0;
+}
+
 static void add_partitions(const struct mst_engine *engine, struct mst_job_sum *sum,
                            const struct mst_amount *a)
 {
@@ -97,7 +103,7 @@ void mst_job_sum_add(const struct mst_engine *engine, struct mst_job_sum *sum, u
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
     const struct mst_usage *usage = mst_cluster_usage(&engine->cluster, p->usage);
     sum->pods++;
-    const int64_t cards = mst_job_pod_cards(engine, pod);
+    const int64_t cards = mst_job_pod_gpus(engine, pod);
     sum->gpu_pods += cards > 0;
     add(&sum->cards, cards);
     for (uint32_t i = 0; i < usage->amounts.n; i++) {

@@ -7,6 +7,7 @@
  * Invariants: a delay lies between 0 and smallJobsFirst, or the head start where that is not set.
  * Source:     spec/reservations.md 3.
  */
+#include "api/device_names.h"
 #include "cluster/tree.h"
 #include "packing/accelerators.h"
 #include "queue/queue_backlog.h"
@@ -28,25 +29,46 @@ static int64_t claimed_cards(const struct mst_cluster *c, uint32_t pod, mst_sym_
     return cards;
 }
 
+static inline mst_sym_list wanted_by(const struct mst_queue *queue, uint32_t pod)
+{
+    const bool known = queue->o.cluster->pods.v[pod].known_profile;
+    return mst_framework_accelerators(known ? mst_q_framework(queue, pod) : queue->o.frameworks);
+}
+
+static inline int64_t requested_cards(struct mst_cluster *c, const struct mst_amount *a,
+                                      mst_sym_list wanted)
+{
+    if (a->resource >= c->nodes.resource_count || !c->nodes.resource_extended[a->resource])
+        return 0;
+    const int64_t most = MST_MAX(a->amount, mst_nodes_most_extended(&c->nodes, a->resource));
+    const struct mst_accelerator kind = { a->name, a->resource,
+                                          (int32_t)MST_MIN(most, (int64_t)MST_UNITS_MAX) };
+    if (!mst_accelerator_counts(c->syms, wanted, kind))
+        return 0;
+    return MST_MIN(a->amount, (int64_t)MST_UNITS_MAX) * MST_CARD;
+}
+
 int64_t mst_queue_pod_cards(const struct mst_queue *queue, uint32_t pod)
 {
     struct mst_cluster *c = queue->o.cluster;
-    const mst_sym_list wanted = mst_framework_accelerators(
-        c->pods.v[pod].known_profile ? mst_q_framework(queue, pod) : queue->o.frameworks);
+    const mst_sym_list wanted = wanted_by(queue, pod);
     const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
     int64_t cards =
         mst_devices_pod_declares_claims(c->devices, pod) ? claimed_cards(c, pod, wanted) : 0;
-    for (uint32_t i = 0; i < usage->amounts.n; i++) {
-        const struct mst_amount *a = &usage->amounts.v[i];
-        if (a->resource >= c->nodes.resource_count || !c->nodes.resource_extended[a->resource])
-            continue;
-        const int64_t most = MST_MAX(a->amount, mst_nodes_most_extended(&c->nodes, a->resource));
-        const struct mst_accelerator kind = { a->name, a->resource,
-                                              (int32_t)MST_MIN(most, (int64_t)MST_UNITS_MAX) };
-        if (mst_accelerator_counts(c->syms, wanted, kind))
-            cards += MST_MIN(a->amount, (int64_t)MST_UNITS_MAX) * MST_CARD;
-    }
+    for (uint32_t i = 0; i < usage->amounts.n; i++)
+        cards += requested_cards(c, &usage->amounts.v[i], wanted);
     return cards;
+}
+
+int64_t mst_queue_pod_ports(const struct mst_queue *queue, uint32_t pod)
+{
+    struct mst_cluster *c = queue->o.cluster;
+    const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
+    int64_t ports = 0;
+    MST_EACH_ITEM (a, usage->amounts)
+        if (a->resource >= MST_RES_FIXED && mst_is_network_port(mst_sym_str(c->syms, a->name)))
+            ports += requested_cards(c, a, wanted_by(queue, pod));
+    return ports;
 }
 
 int64_t mst_queue_cards(const struct mst_queue *queue, struct mst_ref entity)
