@@ -10,8 +10,9 @@ import unittest
 from pathlib import Path
 
 import timeline
+import trace_days
 from builders import MUSTER
-from trace_sources import ROOT, H, job, line, listed, pod, pod_series, response, series, stamp
+from trace_sources import ROOT, H, job, line, listed, pod, pod_series, response, series, stamp, workload
 
 USER = "scheduling.muster/user"
 SACCT = """JobID|Account|User|Eligible|Start|Elapsed|State|AllocTRES
@@ -100,9 +101,10 @@ class Tables(unittest.TestCase):
             self.assertNotIn("\x1b", history(SACCT.replace("user1", "\x1b[2J"), "-o", output).stdout)
 
     def test_an_empty_history(self):
-        for text in SACCT.splitlines()[0], listed(), response(), line("started", 0, pods=1, gpus=1, waitedSeconds=0):
+        for text in SACCT.splitlines()[0], listed(), response():
             self.assertEqual(rows(text, "month", "--by", "month"), [])
-            self.assertEqual(history(text).stdout, "no finished jobs found\n")
+            self.assertEqual(history(text).stdout, "no jobs found\n")
+            self.assertIn("no record of a job was recognised", history(text).stderr)
             self.assertRegex(history(text, "-o", "csv").stdout, r"^namespace,job,.*,result\n$")
 
     def test_mistakes(self):
@@ -179,16 +181,151 @@ class Kubernetes(unittest.TestCase):
         with subprocess.Popen(command, stdout=subprocess.PIPE) as server:
             try:
                 port = int(server.stdout.readline())
-                answers = ask("tenant"), ask("tenant", "done"), ask("denied", "-A")
+                answers = ask("tenant", "-E", stamp(3 * H)), ask("tenant", "done"), ask("denied", "-A", "done")
                 denied, empty = ask("tenant", "-A"), ask("paged", "-n", "b")
             finally:
                 server.terminate()
-        for done in answers:
-            self.assertIn("1 job, 8.00 GPU hours", done.stdout, done.stderr)
+        for done, total in zip(answers, ("2 jobs, 32", "1 job, 8", "1 job, 8"), strict=True):
+            self.assertIn(f"{total}.00 GPU hours", done.stdout, done.stderr)
             self.assertIn("Objects lack the jobs and pods that were deleted", done.stderr)
         self.assertEqual(denied.returncode, 1)
         self.assertIn("muster history -n NAMESPACE", denied.stderr)
-        self.assertEqual(empty.stdout, "no finished jobs found in namespace b\n")
+        self.assertEqual(empty.stdout, "no jobs found in namespace b\n")
+
+
+def started(at, name="job/x", pods=1, **keys):
+    return line("started", at, name, pods=pods, gpus=8 * pods, waitedSeconds=0, **keys)
+
+
+def ended(at, ran, name="job/x", pods=1):
+    gpus = 8 * pods
+    return line("ended", at, name, pods=pods, gpus=gpus, reason="Finished", ranSeconds=ran, gpuSeconds=gpus * ran)
+
+
+def found(at, ran, **keys):
+    return line("found", at, pods=1, gpus=8, ranSeconds=ran, gpuSeconds=8 * ran, heldGPUs=8, foundAt=stamp(at), **keys)
+
+
+def new_leader(at):
+    return f'I0304 05:00:00.000000 1 runs.c:9] "Job log began" runningJobs=0 at="{stamp(at)}"\n'
+
+
+LATER = started(9 * H, "job/z") + ended(10 * H, H, "job/z")
+
+
+class Running(unittest.TestCase):
+    def test_every_source_counts_until_its_end(self):
+        done, active, admitted = pod("z", 9 * H, 9 * H, 10 * H), job("x", 0, 0, 0, 1), workload("x", 0, 0, 0, 1)
+        active["status"] |= {"conditions": [], "ready": 1}
+        admitted["status"]["conditions"].pop()
+        scraped = trace_days.pod("x", 0, "Running", first_seen=0, unfinished=1) + pod_series("z", H, H, 2 * H)
+        times = f"1|{stamp(0)}|{stamp(0)}|Unknown|{{0}}\n2|{stamp(H)}|{stamp(9 * H)}|{stamp(10 * H)}|{{1}}\n"
+        for text in (
+            started(0) + LATER,
+            *(listed(o, done) for o in (pod("x", 0, 0, None), active, admitted)),
+            trace_days.export({1: scraped}, days=1, until=10 * H),
+            response(*trace_days.pod("x", -H, "Running"), *pod_series("z", H, H, 2 * H)),
+            "JobID|Submit|Start|End|AllocTRES\n" + times.format("gres/gpu=8", "gres/gpu=8"),
+            "job|submit|start|end|gpus|state\n" + times.format("8|running", "8|done"),
+            "id_job,time_submit,time_start,time_end,tres_alloc,state\n1,9,9,0,1001=8,1\n2,9,32409,36009,1001=8,3\n",
+        ):
+            with self.subTest(text[:200]):
+                total = json.loads(history(text, "-o", "json").stdout)["total"]
+                self.assertEqual((total["gpuHours"], total["unfinishedGPUHours"]), (88, 80))
+                self.assertEqual(rows(text, "result end")[0], "Unfinished None")
+                self.assertIn("80.00 of the GPU hours belong to 1 unfinished job", history(text).stderr)
+
+    def test_a_past_period_stays_the_same_when_the_job_ends(self):
+        for text in started(0) + LATER, started(0) + ended(20 * H, 20 * H):
+            self.assertEqual(rows(text, "gpuHours", "-E", stamp(5 * H)), ["40"])
+
+    def test_a_quiet_log_covers_up_to_a_day_more(self):
+        for flags, hours in ((), "0"), (("-E", stamp(5 * H)), "40"), (("-E", stamp(99 * H)), "192"):
+            self.assertEqual(rows(started(0), "gpuHours", *flags), [hours])
+
+    def test_what_waits_uses_nothing(self):
+        waiting, pending = job("x", 0, 0, 0, 1), pod("x-0", 0, 0, None, owner="Job/x") | {"status": {}}
+        admitted = workload("w", 0, 0, 0, 1, "Job/x")
+        for o in waiting, admitted:
+            o["status"]["conditions"].pop()
+        for objects in [waiting], [waiting, admitted, pending]:
+            self.assertEqual(rows(listed(*objects, pod("z", 0, 0, H)), "job"), ["pod/z"])
+
+    def test_a_job_that_the_next_leader_does_not_find_has_ended(self):
+        text = started(0) + new_leader(2 * H) + LATER
+        self.assertEqual(rows(text, "gpuHours result", "x"), ["16 None"])
+        self.assertIn("no end in the log", history(text).stderr)
+        self.assertEqual(rows(text + found(2 * H, 2 * H), "gpuHours result", "x"), ["80 Unfinished"])
+
+    def test_a_job_that_was_found_counts_once_from_its_start(self):
+        for before in "", started(0, group="other"):
+            text = before + new_leader(2 * H) + found(2 * H, 2 * H) + LATER
+            self.assertEqual(rows(text, "gpuHours", "x", "--by", "team"), ["80"])
+
+    def test_a_failover_of_0_7_0_after_every_pod_was_replaced(self):
+        replaced = "".join(line("extended", at * H, pods=1, gpus=8, waitedSeconds=0) for at in (90, 91))
+        text = started(0, pods=2) + replaced + ended(100 * H, 10 * H, pods=2)
+        self.assertEqual(rows(text, "gpus gpuHours result"), ["16 1600 Completed"])
+
+    def test_network_ports_are_no_gpus(self):
+        ports = dict.fromkeys(("nvidia.com/resibp24s0", "nvidia.com/roce_gdr", "nvidia.com/rail0", "rdma/hca"), 1)
+        node, train = timeline.node("dgx"), timeline.pod("train", run=H)
+        node["status"]["allocatable"] |= ports
+        train["spec"]["containers"][0]["resources"]["limits"] |= ports
+        self.assertEqual(rows(log_of(node, train), "gpus gpuHours"), ["8 8"])
+        listing = muster(listed(node, train), "jobs", "-A", "-f", "-", "-o", "json").stdout
+        self.assertRegex(listing, r'"gpus": 8\b')
+
+
+class Files(unittest.TestCase):
+    def ask(self, *texts, more=()):
+        for i, text in enumerate(texts):
+            Path(f"{i}.txt").write_text(text, encoding="utf-16" if i else "utf-8")
+        return muster("", "history", "-f", *(f"{i}.txt" for i in range(len(texts))), *more)
+
+    def test_they_join_in_any_order(self):
+        head = "JobID|Submit|Start|Elapsed|AllocTRES|State\n"
+        row = f"7|{stamp(0)}|{stamp(0)}|{{}}:00:00|gres/gpu=8|{{}}\n"
+        march, april = head + row.format(1, "RUNNING"), head + row.format(3, "COMPLETED")
+        for texts in (
+            (started(0).strip(), ended(3 * H, 3 * H)),
+            (march, april),
+            (april + march,),
+            ("submit,duration,gpus\n0,1h,8", "gpus;submit;duration\n8;0;2h"),
+            (listed(pod("x", 0, 0, None)), listed(pod("x", 0, 0, 3 * H))),
+            (listed(pod("gone", 0, 0, None), pod("y", 0, 0, H)), listed(pod("z", 0, 8 * H, 9 * H))),
+            (response(*pod_series("x", 0, 0, H)), response(*pod_series("y", 0, 0, 2 * H))),
+        ):
+            for order in texts, texts[::-1]:
+                done = self.ask(*order)
+                self.assertIn(", 24.00 GPU hours", done.stdout, (order, done.stderr))
+
+    def test_a_jobs_name_may_follow(self):
+        for more in ["z"], ["job", "z"], ["-f", "0.txt", "job/z"]:
+            self.assertIn("1 job, 8.00 GPU hours", self.ask(started(0), LATER, more=more).stdout)
+
+    def test_messages_name_their_file(self):
+        standby = 'I0304 05:00:00.000000 1 a.c:1] "Standing by"\n'
+        for texts, more, code, message in (
+            ((standby, LATER), (), 0, "0.txt: warning: no line about a job was recognised"),
+            (("", LATER), (), 0, "0.txt: warning: the file is empty"),
+            ((LATER, LATER), (), 0, "line 1 of 1.txt): repeated line"),
+            ((started(0)[:-9], LATER), (), 2, "0.txt:1: error: "),
+            ((LATER, SACCT), (), 2, "1.txt: error: the format differs"),
+            ((LATER,), ("missing.txt",), 2, "missing.txt: error: "),
+        ):
+            done = self.ask(*texts, more=more)
+            self.assertEqual(done.returncode, code, done)
+            self.assertIn(message, done.stderr)
+
+    def test_exports_of_a_log_collector(self):
+        texts = ["\t".join(LATER.splitlines())]
+        for wrap in lambda entry: json.dumps({"log": entry}), lambda entry: f"log={json.dumps(entry)}":
+            table = io.StringIO()
+            csv.writer(table).writerows([["@timestamp", "@message"], *([1, wrap(e)] for e in LATER.splitlines())])
+            texts.append(table.getvalue())
+        for text in texts:
+            self.assertEqual(rows(text, "gpuHours result"), ["8 Completed"], text)
 
 
 timeline.main()

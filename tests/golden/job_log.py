@@ -66,6 +66,8 @@ class Log(Case):
         Run(nodes(2), members("g", 3, [0], gpus=0, run=9 * HOUR), members("g", 3, [1, 2], run=HOUR))
         assert (only("Job ended")["ranSeconds"], only("Job ended")["gpuSeconds"]) == (9 * HOUR, 16 * HOUR)
         assert only("Job started")["waitedSeconds"] == 0
+        expected = {"pods": 2, "gpus": 16, "heldGPUs": 0, "gpuSeconds": 16 * HOUR, "at": "2026-06-01T01:00:00Z"}
+        assert only("Job shrank").items() >= expected.items()
 
     def test_a_failure_has_its_exit_code_and_node(self):
         early, late = members("g", 3, [0], on="n0", run=60), members("g", 3, [2], on="n2", run=HOUR)

@@ -577,6 +577,16 @@ class Models(Case):
 
 
 class Report(Case):
+    def test_a_replay_without_kueues_quotas_warns(self):
+        def warns(o, *flags):
+            report = self.report(listed(o), "--nodes", f"1:{NODE}", *flags, codes=(0,))
+            return any("Kueue" in warning for warning in report["warnings"])
+
+        for o in workload("w", 0, 60, H, 1), pod("p", 0, 60, H, labels={"kueue.x-k8s.io/queue-name": "q"}):
+            self.assertTrue(warns(o))
+            self.assertFalse(warns(o, "--queues", str(ROOT / "examples/trace/teams/queues.yaml")))
+        self.assertFalse(warns(pod("p", 0, 60, H)))
+
     def test_recorded_waits_and_gpu_hours(self):
         text = "submit,start,duration,gpus,team\n0,0,1h,8,a\n0,7200,2h,4,b\n"
         table = muster(text, "--nodes", f"2:{NODE}").stdout

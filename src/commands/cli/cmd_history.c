@@ -1,5 +1,5 @@
 /*
- * cmd_history.c - muster history: the jobs that have finished, and what they have used.
+ * cmd_history.c - muster history: the jobs that have run, and what they have used.
  */
 #include "api/names.h"
 #include "cli/live.h"
@@ -68,6 +68,13 @@ static int read_query(const struct mst_args *args, struct mst_accounting_query *
     return MST_EXIT_OK;
 }
 
+static bool reads_cluster(const struct mst_args *args)
+{
+    MST_AUTO(mst_buf) paths = { 0 };
+    const struct mst_str all = mst_args_all(args, "trace", &paths);
+    return !all.n || (all.n == sizeof("cluster") && strcmp(all.p, "cluster") == 0);
+}
+
 /* Reading a cluster narrows the query to the context's namespace, whose name `trace` keeps. */
 static int read_history(const struct mst_args *args, struct mst_accounting_query *query,
                         struct mst_trace *trace)
@@ -80,7 +87,10 @@ static int read_history(const struct mst_args *args, struct mst_accounting_query
             args->command,
             "flag --user-label %s: expected the key of a pod label, such as example.com/owner",
             label);
-    if (mst_str_is(source.path, "cluster")) {
+    struct mst_trace_options options = { .accounting = true, .user_label = label };
+    if (mst_args_has(args, "until"))
+        options.until_s = MST_MIN(query->period.until_ms / 1000, mst_wall_now() / MST_NS_PER_S);
+    if (reads_cluster(args)) {
         MST_AUTO(mst_live) live = { .wants_history = true, .confined = true };
         const int code = mst_live_read(&live, args, NULL);
         if (code)
@@ -93,8 +103,8 @@ static int read_history(const struct mst_args *args, struct mst_accounting_query
             return MST_EXIT_OK;
         }
         source.text = mst_buf_span(&text);
+        options.present_s = live.read_s;
     }
-    const struct mst_trace_options options = { .accounting = true, .user_label = label };
     return mst_trace_input_read(args, &source, options, trace);
 }
 
@@ -169,13 +179,17 @@ static const struct mst_flag flags[] = {
       .letter = 'o',
       .arg = "FORMAT",
       .values = "table|wide|json|csv",
-      .help = "output format (default table); wide adds the submission, the end and a task's pod" },
+      .help = "output format (default table); wide adds the submission, the end and a task's pod,\n"
+              "or to totals the unfinished GPU hours" },
     { .name = "trace",
       .letter = 'f',
       .arg = "FILE|-",
       .file = true,
+      .repeats = true,
+      .many_files = true,
       .help = "read this history instead of the cluster: the scheduler's log, an export of\n"
-              "Prometheus, kubectl or sacct, or any other file of muster simulate --trace" },
+              "Prometheus, kubectl or sacct, or any other file of muster simulate --trace;\n"
+              "several files of one format may follow" },
     { .name = "user-label",
       .arg = "KEY",
       .help = "the pod label that names the user, if you have set queues.userLabel" },
@@ -185,14 +199,15 @@ static const struct mst_flag flags[] = {
 
 const struct mst_command mst_command_history = {
     .name = "history",
-    .summary = "list finished jobs, and add up GPU hours by user, team or month",
+    .summary = "list past and running jobs, and add up GPU hours by user, team or month",
     .usage = "[JOB] [-n NAMESPACE|-A] [flags]",
     .about =
-        "Prints one row for each finished job, like Slurm's sacct, or with --by totals, like\n"
+        "Prints one row for each job that has run, like Slurm's sacct, or with --by totals, like\n"
         "sreport. JOB selects jobs by name: train, job/train, or Slurm's JobID.\n"
         "\n"
         "WAIT and RUN cover all attempts of a job. With dates, RUN, GPU-HOURS and EVICTIONS count\n"
-        "only what lies between them. A dash is a value that the source lacks.\n"
+        "only what lies between them. A dash is a value that the source lacks. Jobs that still\n"
+        "run count until the source ends, with the result Unfinished.\n"
         "\n"
         "By default it reads the cluster's objects, for which one namespace's rights suffice.\n"
         "Deleted jobs and evicted pods are missing there; the scheduler's log has them.\n"
@@ -205,7 +220,7 @@ const struct mst_command mst_command_history = {
     .names_job = true,
     .examples = "  muster history --since 7d\n"
                 "  muster history -A --by user --since 2026-03 --until 2026-04\n"
-                "  muster history --trace muster.log --by month --by team -o csv\n"
+                "  muster history -f logs/*.log --by month --by team -o csv\n"
                 "  muster history --trace examples/trace/sacct.txt\n",
     .plugin = true,
     .run = run,

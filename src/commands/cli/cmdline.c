@@ -3,6 +3,7 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "cli/command.h"
 #include "sim/clock.h"
@@ -84,6 +85,18 @@ static void add_boolean(struct mst_args *args, const struct mst_flag *flag, cons
                        flag->name, value);
 }
 
+/* A word that is no file is left to the command, unless it looks like a mistyped path. */
+static bool is_further_file(const char *first, const char *word)
+{
+    struct stat file;
+    if (word[0] == '-')
+        return !word[1];
+    if (stat(word, &file) == 0)
+        return !S_ISDIR(file.st_mode);
+    const char *ending = strrchr(word, '.'), *first_ending = strrchr(first, '.');
+    return strchr(word, '*') || (ending && first_ending && strcmp(ending, first_ending) == 0);
+}
+
 /* One flag at argv[at]; returns the index of the next word. */
 static int take_flag(struct mst_args *args, int argc, char *const *argv, int at,
                      struct mst_buf *errors)
@@ -130,6 +143,9 @@ static int take_flag(struct mst_args *args, int argc, char *const *argv, int at,
                        flag->values ? flag->values : flag->arg);
     else
         add_given(args, flag, value, errors);
+    if (value && flag->many_files)
+        while (at + 1 < argc && is_further_file(value, argv[at + 1]))
+            add_given(args, flag, argv[++at], errors);
     return at + 1;
 }
 

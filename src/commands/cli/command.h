@@ -25,6 +25,7 @@ struct mst_flag {
     const char *help;   /* one line, may hold newlines for more */
     bool repeats;       /* may be given more than once */
     bool file;          /* the value is a path, for completion */
+    bool many_files;    /* Further paths may follow the value, as from a shell's `*`. */
     bool boolean;       /* no value, or =true or =false; the last one counts */
 };
 

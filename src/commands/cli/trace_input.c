@@ -37,7 +37,20 @@ static bool take_format(const char *value, struct mst_trace_options *options)
 struct trace_file {
     struct mst_file_reader reader;
     struct mst_diags *diags;
+    struct mst_file *named; /* by --trace */
+    uint32_t count, opened;
 };
+
+static const char *open_file(void *ctx)
+{
+    struct trace_file *file = ctx;
+    if (file->opened == file->count)
+        return NULL;
+    const struct mst_file *next = &file->named[file->opened++];
+    mst_file_reader_done(&file->reader);
+    file->diags->file = next->path;
+    return mst_file_reader_init(&file->reader, next, file->diags) ? next->path.p : NULL;
+}
 
 static bool read_piece(void *ctx, struct mst_buf *out)
 {
@@ -52,16 +65,21 @@ int mst_trace_input_read(const struct mst_args *args, const struct mst_file *sou
     MST_AUTO(mst_diags) diags = { .file = source->path };
     struct mst_str *renames = MST_NEW_N(&arena, struct mst_str, args->given.n);
     options.renames = renames;
+    struct trace_file file = { .reader.fd = -1,
+                               .diags = &diags,
+                               .named = MST_NEW_N(&arena, struct mst_file, args->given.n) };
     MST_EACH_ITEM (given, args->given) {
+        if (strcmp(given->flag->name, "trace") == 0)
+            file.named[file.count++].path = mst_str_of(given->value);
         if (strcmp(given->flag->name, "trace-column") == 0)
             renames[options.rename_count++] = mst_str_of(given->value);
         if (strcmp(given->flag->name, "trace-format") == 0 && !take_format(given->value, &options))
             return mst_usage_error(args->command,
                                    "flag --trace-format: its values contradict each other");
     }
-    struct trace_file file = { .diags = &diags };
     MST_AUTO(mst_trace_stream) stream = mst_trace_stream_of(read_piece, &file);
-    const bool ok = mst_file_reader_init(&file.reader, source, &diags) &&
+    stream.open = file.count > 1 ? open_file : NULL;
+    const bool ok = (stream.open || mst_file_reader_init(&file.reader, source, &diags)) &&
                     mst_trace_read_stream(out, &stream, &options, &diags);
     mst_file_reader_done(&file.reader);
     mst_diags_show(&diags);

@@ -27,7 +27,10 @@
 bool mst_trace_page_lists(const struct mst_snapshot_document *page, const char *plurals);
 /* Appends the pages that describe jobs. */
 void mst_trace_input_collect(const struct mst_snapshot *snapshot, struct mst_buf *text);
-/* Adds the flags above to `options`, reads, and prints what is wrong. Returns an exit code. */
+/*
+ * Adds the flags above to `options`, reads, and prints what is wrong. Returns an exit code.
+ * If --trace names several files, they are read instead of `source`.
+ */
 int mst_trace_input_read(const struct mst_args *args, const struct mst_file *source,
                          struct mst_trace_options options, struct mst_trace *out);
 

@@ -113,6 +113,11 @@ static void add_use(struct mst_accounted_total *total, const struct mst_accounte
     total->gpu_seconds += use.gpu_seconds;
     total->evictions += use.evictions;
     total->shows_evictions |= row->shows_evictions;
+    if (row->record->result == MST_TRACE_UNFINISHED) {
+        total->unfinished_jobs++;
+        total->unfinished_gpu_seconds += use.gpu_seconds;
+        total->unfinished_until_ms = MST_MAX(total->unfinished_until_ms, row->end_ms);
+    }
     if (row->job->waited_ms < 0)
         return;
     total->jobs_with_wait++;

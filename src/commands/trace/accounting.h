@@ -43,6 +43,9 @@ struct mst_accounted_total {
     uint32_t jobs, jobs_with_wait, evictions;
     bool shows_evictions;
     double gpu_seconds, waits_s;
+    uint32_t unfinished_jobs;
+    double unfinished_gpu_seconds;
+    int64_t unfinished_until_ms; /* the latest time that those jobs are known to have run */
 };
 
 struct mst_accounting {

@@ -79,6 +79,8 @@ static void put_total(const struct printer *p, const struct mst_accounted_total 
           .number = ratio(total->waits_s, total->jobs_with_wait) },
         { "EVICTIONS", "evictions", MST_SHEET_NUMBER,
           .number = if_known(total->shows_evictions, total->evictions) },
+        { "UNFINISHED", "unfinishedGPUHours", MST_SHEET_HOURS,
+          .number = total->unfinished_gpu_seconds / 3600, .hidden = p->narrow },
     };
     put(p->sheet, cells, MST_COUNT(cells));
 }
@@ -124,6 +126,22 @@ static void note_missing_columns(const struct printer *p)
         note(p, "No job has GPUs; Slurm records them only if AccountingStorageTRES has gres/gpu");
 }
 
+static void note_unfinished(const struct printer *p)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    const struct mst_accounted_total *total = &p->a->total;
+    mst_buf_printf(&text, "%.2f of the GPU hours belong to %u unfinished job%s",
+                   total->unfinished_gpu_seconds / 3600, total->unfinished_jobs,
+                   mst_trace_plural(total->unfinished_jobs));
+    if (mst_trace_has_dates(p->a->trace)) {
+        mst_buf_text(&text, ", counted until ");
+        mst_time_print(MST_MIN(total->unfinished_until_ms, p->a->query.period.until_ms) / 1000, 0,
+                       &text);
+    }
+    mst_buf_char(&text, '\0');
+    note(p, text.p);
+}
+
 static void put_notes(const struct printer *p)
 {
     const struct mst_trace *trace = p->a->trace;
@@ -134,6 +152,10 @@ static void put_notes(const struct printer *p)
     }
     if (trace->jobs.n)
         note_missing_columns(p);
+    if (p->a->total.unfinished_jobs)
+        note_unfinished(p);
+    if (!trace->jobs.n && !trace->remarks.n)
+        note(p, "Warning: no record of a job was recognised in the input");
     MST_EACH_ITEM (remark, trace->remarks)
         note(p, mst_trace_remark_text(trace, remark, &p->sheet->scratch).p);
 }
@@ -165,7 +187,7 @@ static void put_table(const struct printer *p, struct mst_buf *out)
                        mst_trace_plural(a->total.jobs), a->total.gpu_seconds / 3600);
         return;
     }
-    mst_buf_text(out, "no finished jobs found");
+    mst_buf_text(out, "no jobs found");
     if (a->query.ns)
         mst_buf_printf(out, " in namespace %s", a->query.ns);
     if (a->trace->jobs.n)

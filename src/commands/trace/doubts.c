@@ -57,8 +57,8 @@ void mst_trace_doubt_queue(struct mst_trace_reader *r)
 
 static void remark_on_all(struct mst_trace *trace, const char *text)
 {
-    mst_vec_push(&trace->remarks,
-                 (struct mst_trace_remark){ text, false, trace->jobs.n, trace->jobs.v[0].line });
+    mst_vec_push(&trace->remarks, (struct mst_trace_remark){ text, false, trace->jobs.n,
+                                                             trace->jobs.v[0].line, NULL });
 }
 
 void mst_trace_doubt_jobs(struct mst_trace_reader *r)

@@ -223,6 +223,9 @@ static bool name_site_tres(struct mst_trace_reader *r, struct mst_str name, stru
     const bool gpus = mst_trace_word_in(name, "gpus|gpu");
     if (!has_tres(r) || !mst_trace_is_site_tres(id) || (!gpus && !mst_str_is(name, "ignore")))
         return false;
+    MST_EACH_ITEM (known, r->site_tres) /* from an earlier file */
+        if (known->id.p == id.p)
+            return true;
     mst_vec_push(&r->site_tres, (struct mst_site_tres){ .id = id, .gpus = gpus });
     r->gpu_tres_given |= gpus;
     return true;

@@ -7,9 +7,10 @@
 
 #include "codec/doc.h"
 
-enum { WRAPPINGS_MAX = 4, FALSE_BRACES_MAX = 8 };
+enum { WRAPPINGS_MAX = 4, FALSE_BRACES_MAX = 8, HEAD_BYTES = 4096 };
 
-const char *const mst_entry_messages[] = { "Job started", "Job extended", "Job ended" };
+const char *const mst_entry_messages[] = { "Job started", "Job found", "Job extended",
+                                           "Job shrank",  "Job ended", "Job log began" };
 
 struct text {
     struct mst_str rest;
@@ -78,13 +79,21 @@ static bool take_prefix(struct mst_str *rest, const char *prefix)
     return found;
 }
 
+/* A cell of CSV doubles its quotes, and its backslashes belong to the text inside. */
+static bool is_csv_cell(struct mst_str rest)
+{
+    take_until(&rest, "\"\\");
+    return mst_str_has_prefix(rest, "\"\"");
+}
+
 /* Takes a string whose opening quote is gone. Returns whether the string is closed. */
 static bool take_string(struct search *s, struct mst_str *rest, struct mst_str *out)
 {
     MST_AUTO(mst_buf) text = { 0 };
+    const char *stops = is_csv_cell(*rest) ? "\"" : "\"\\";
     bool closed = false;
     while (rest->n && !closed) {
-        mst_buf_str(&text, take_until(rest, "\"\\"));
+        mst_buf_str(&text, take_until(rest, stops));
         if (take_prefix(rest, "\\\"") || take_prefix(rest, "\"\""))
             mst_buf_char(&text, '"');
         else if (take_prefix(rest, "\\/"))
@@ -125,6 +134,24 @@ static bool ends_with_header(struct mst_str text)
     return n >= 3 && memcmp(text.p + n - 3, ".c:", 3) == 0;
 }
 
+/* Takes one of the lines that an export has joined with tabs. Each begins like "I0602 ". */
+static struct mst_str take_joined_line(struct mst_str *rest)
+{
+    const char *end = rest->p + rest->n;
+    for (const char *tab = rest->p; (tab = memchr(tab, '\t', (size_t)(end - tab))); tab++)
+        if (end - tab > 6 && isupper((unsigned char)tab[1]) && isdigit((unsigned char)tab[2]) &&
+            tab[6] == ' ')
+            return take(rest, (size_t)(tab + 1 - rest->p));
+    return take(rest, rest->n);
+}
+
+/* Text and JSON both name the source of a line, as in "job_log.c:117". */
+bool mst_log_begins(struct mst_str text)
+{
+    const char *at = memmem(text.p, MST_MIN(text.n, (size_t)HEAD_BYTES), ".c:", 3);
+    return at && at + 3 < text.p + text.n && isdigit((unsigned char)at[3]);
+}
+
 /* ---- JSON ---- */
 
 /* Returns false if the value is no entry of muster's. Some collectors rename `msg`. */
@@ -135,7 +162,8 @@ static bool read_object(struct search *s, const struct mst_value *v)
         message = mst_value_text(v, "message");
     if (kind_of(message) == MST_ENTRY_OTHER)
         return message.n && mst_value_get(v, "caller");
-    if (!mst_value_get(v, "pods") && !mst_value_get(v, "caller"))
+    if (!mst_value_get(v, "pods") && !mst_value_get(v, "runningJobs") &&
+        !mst_value_get(v, "caller"))
         return false; /* The wrapping repeats the message. */
     struct mst_log_entry entry = { .kind = kind_of(message) };
     MST_EACH_MEMBER (key, v)
@@ -192,7 +220,8 @@ void mst_log_entries_find(struct mst_str line, struct mst_arena *arena, mst_log_
                           void *ctx)
 {
     struct search s = { .arena = arena, .each = each, .ctx = ctx };
-    add_text(&s, line, 0);
+    while (line.n)
+        add_text(&s, take_joined_line(&line), 0);
     for (uint32_t i = 0; i < s.texts.n; i++)
         scan(&s, s.texts.v[i]);
     mst_vec_done(&s.texts);

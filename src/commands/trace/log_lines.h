@@ -13,8 +13,11 @@
 
 typedef enum {
     MST_ENTRY_STARTED,
+    MST_ENTRY_FOUND,
     MST_ENTRY_EXTENDED,
+    MST_ENTRY_SHRANK,
     MST_ENTRY_ENDED,
+    MST_ENTRY_LOG_BEGAN,
     MST_ENTRY_OTHER
 } mst_entry_kind;
 
@@ -34,6 +37,8 @@ typedef void mst_log_entry_sink(void *ctx, const struct mst_log_entry *entry);
 /* Texts of the entries point into `line` or `arena`. The cost is linear in the line. */
 void mst_log_entries_find(struct mst_str line, struct mst_arena *arena, mst_log_entry_sink *each,
                           void *ctx);
+/* Returns whether the text begins like muster's log, which may have no entry about a job. */
+bool mst_log_begins(struct mst_str text);
 /* Returns the first value of the key, or an empty text. */
 struct mst_str mst_log_entry_get(const struct mst_log_entry *entry, const char *key);
 

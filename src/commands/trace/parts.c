@@ -41,6 +41,7 @@ struct mst_part *mst_parts_at(struct mst_parts *all, struct mst_str key, uint32_
         return part;
     part = MST_NEW(&all->arena, struct mst_part);
     part->line = line;
+    part->file = all->rows->trace->file;
     mst_map_set(&all->by_key, key, (uintptr_t)part);
     mst_vec_push(&all->list, part);
     return part;
@@ -130,6 +131,7 @@ void mst_parts_labels(struct mst_parts *all, struct mst_part *part, const struct
             part->group = mst_parts_text(all, value);
         if (key_in(key, MST_LABEL_QUEUE "|kueue.x-k8s.io/queue-name"))
             part->queue = mst_parts_text(all, value);
+        all->rows->trace->has_kueue |= key_in(key, "kueue.x-k8s.io/queue-name");
         take_launched_job(all, part, key, value);
         if (key_in(key, mst_model_labels))
             part->model = mst_parts_text(all, value);
@@ -221,14 +223,34 @@ static int by_workload_and_start(const void *a, const void *b, void *ctx)
     return order ? order : (later > 0) - (later < 0);
 }
 
+/* Accounting counts what still runs. A running owner stands in only if no pod is known. */
+static void end_running_parts(const struct mst_workload_part *first,
+                              const struct mst_workload_part *end)
+{
+    bool has_pods = false;
+    for (const struct mst_workload_part *m = first; m < end; m++)
+        has_pods |= m->part->kind == MST_PART_PODS;
+    for (const struct mst_workload_part *m = first; m < end; m++) {
+        struct mst_part *part = m->part;
+        if (!part->running_s || !part->started_s || (has_pods && part->kind != MST_PART_PODS))
+            continue;
+        part->ended_s = MST_MAX(part->running_s, part->started_s);
+        part->end = MST_END_FINISHED;
+        part->result = MST_TRACE_UNFINISHED;
+    }
+}
+
 void mst_parts_read(struct mst_trace_reader *r, mst_trace_format format,
                     struct mst_trace_stream *stream, const struct mst_trace_options *options)
 {
     if (!mst_trace_header_set(r, format, mst_parts_titles(r->accounting), options))
         return;
-    struct mst_parts all = {
-        .rows = r, .stream = stream, .user_label = options->user_label, .syms = mst_syms_new()
-    };
+    struct mst_parts all = { .rows = r,
+                             .stream = stream,
+                             .user_label = options->user_label,
+                             .present_s = options->present_s,
+                             .until_s = options->until_s,
+                             .syms = mst_syms_new() };
     const uint32_t errors_before = r->diags->error_count;
     if (format == MST_TRACE_OBJECTS)
         mst_objects_read(&all);
@@ -244,9 +266,12 @@ void mst_parts_read(struct mst_trace_reader *r, mst_trace_format format,
     for (uint32_t first = 0, end = 0; first < count; first = end) {
         while (end < count && compare_workloads(&members[end], &members[first]) == 0)
             end++;
+        if (r->accounting)
+            end_running_parts(members + first, members + end);
         mst_parts_add_jobs(&all, members + first, members + end);
     }
     mst_vec_done(&all.list);
+    mst_vec_done(&all.stints);
     mst_map_done(&all.by_key);
     mst_map_done(&all.owners);
     mst_map_done(&all.admitted);

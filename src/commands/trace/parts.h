@@ -22,6 +22,7 @@ struct mst_sightings {
     int64_t first_s;             /* in any phase */
     int64_t last_active_s;       /* pending or running */
     int64_t unfinished_s;        /* the end of the latest export that found the pod active */
+    int64_t sampled_s;           /* the time of the latest instant query that has the pod */
     int64_t completed_s;         /* when a container last ended */
     int64_t requested_s, last_s; /* the first and last samples of the pod's requests */
     bool any, active, finished;
@@ -38,9 +39,12 @@ struct mst_part {
     double amounts[MST_TRACE_RESOURCES];   /* of all its pods, as in mst_trace_job */
     double ran_s;        /* the pods' mean run time, if not from the start to the end; else 0 */
     int64_t restarted_s; /* when replacements last joined; 0: never */
+    int64_t running_s;   /* when a source last showed the part running; 0: never */
+    const char *file;    /* with `line`, as in mst_trace */
     uint32_t pods, limit_s, line;
-    uint32_t ended_pods; /* as a Job's status counts them */
-    uint32_t past_s;     /* how long a Workload ran before its last admission */
+    uint32_t first_stint, stint_count; /* in mst_parts; none: the times above say when it ran */
+    uint32_t ended_pods;               /* as a Job's status counts them */
+    uint32_t past_s;                   /* how long a Workload ran before its last admission */
     uint16_t partitions_per_pod;
     uint16_t user_rank; /* of the key that gave the user; the lowest wins */
     mst_part_end end;
@@ -59,8 +63,10 @@ struct mst_parts {
     struct mst_trace_reader *rows;
     struct mst_syms *syms;
     MST_VEC(struct mst_part *) list;
+    MST_VEC(struct mst_trace_stint) stints; /* with GPU seconds as their work */
     struct mst_trace_stream *stream;
     const char *user_label;          /* as in the options */
+    int64_t present_s, until_s;      /* likewise */
     const char *remark;              /* counted for every job, unless NULL */
     struct mst_map by_key;           /* Pods and Jobs that may own others have an mst_parts_key. */
     struct mst_map owners;           /* likewise, for objects of other kinds */
@@ -91,7 +97,7 @@ void mst_decisions_read(struct mst_parts *all);
 
 struct mst_workload_part {
     struct mst_str workload; /* "NAMESPACE/KIND/NAME" */
-    const struct mst_part *part;
+    struct mst_part *part;
 };
 
 enum { MST_TERMINATION_MAX_S = 120 }; /* A replacement may overlap a terminating pod for so long. */

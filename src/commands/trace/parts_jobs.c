@@ -37,7 +37,8 @@ struct job {
     struct attempt last;
     double work;
     int64_t later_waits_s; /* of the attempts after the first */
-    bool completed;        /* Deleted pods were added. */
+    bool still_runs;
+    bool completed; /* Deleted pods were added. */
 };
 
 struct workload {
@@ -113,7 +114,7 @@ static bool goes_on(const struct workload *w)
 static mst_trace_result result_of(const struct workload *w)
 {
     const struct mst_part *owner = w->owner, *last = &w->job.last.sum;
-    if (goes_on(w))
+    if (w->job.still_runs || goes_on(w))
         return MST_TRACE_UNFINISHED;
     if (!owner || w->has_tasks || last->started_s < owner->created_s ||
         last->started_s > owner->ended_s)
@@ -260,6 +261,7 @@ static void finish_job(struct workload *w)
     for (const struct mst_str *cell = cells; cell < cells + MST_COUNT(cells); cell++)
         mst_vec_push(&r->csv.cells,
                      (struct mst_csv_cell){ cell->n ? *cell : MST_STR(""), job->first.line, 0 });
+    mst_trace_set_file(r, job->first.file);
     add_remarks(w, &t);
     const uint32_t index = r->trace->jobs.n;
     mst_trace_row_read(r);
@@ -298,7 +300,7 @@ static void add_attempt(struct workload *w, struct attempt *attempt)
         finish_job(w);
     if (!w->has_tasks)
         add_deleted_pods(w, attempt);
-    w->stints.v[w->stints.n - 1].evicted = sum->result == MST_TRACE_EVICTED;
+    w->stints.v[w->stints.n - 1].evicted = sum->end == MST_END_EVICTED;
     if (!job->attempts) {
         job->first = *sum;
         job->first_stint = attempt->first_stint;
@@ -308,6 +310,7 @@ static void add_attempt(struct workload *w, struct attempt *attempt)
     }
     if (weight_of(sum) > weight_of(&job->largest))
         job->largest = *sum;
+    job->still_runs |= sum->result == MST_TRACE_UNFINISHED;
     job->attempts++;
     job->work += attempt->work;
     job->last = *attempt;
@@ -333,6 +336,10 @@ static void add_stint(struct workload *w, int64_t from_s, double length_s, doubl
 /* A launcher stays while its workers wait for a restart, and after they have finished. */
 static void add_stints(struct workload *w, const struct mst_part *part, double ran_s)
 {
+    for (uint32_t i = 0; i < part->stint_count; i++)
+        mst_vec_push(&w->stints, w->all->stints.v[part->first_stint + i]);
+    if (part->stint_count)
+        return;
     const double length_s = (double)(part->ended_s - part->started_s);
     if (!part->has_launcher || ran_s >= length_s) {
         add_stint(w, part->started_s, length_s, weight_of(part) * ran_s);
@@ -425,6 +432,9 @@ static bool take_part(const struct workload *w, const struct mst_part *part)
     const char *why = why_unusable(part);
     if (!why && rank_of(part) == rank_of(w->best))
         return true;
+    if (w->all->rows->accounting && why && part->pods && !part->started_s && !part->ended_s)
+        why = "not started";
+    mst_trace_set_file(w->all->rows, part->file);
     if (part->kind <= w->best->kind)
         mst_trace_remark(w->all->rows->trace, why ? why : "launcher or other pod without GPUs",
                          true, part->line);

@@ -16,7 +16,10 @@ struct source {
     const struct mst_value *object;
     struct mst_part common; /* what all pod templates of the object share */
     uint32_t templates;
-    bool damaged; /* A count of the object was reported. */
+    int64_t latest_s;                   /* of the times in the current file */
+    MST_VEC(struct mst_part *) running; /* in that file */
+    bool runs;                          /* The object has pods on nodes, unless it has ended. */
+    bool damaged;                       /* A count of the object was reported. */
 };
 
 /* Returns a list, which is empty if the value is none. */
@@ -158,12 +161,21 @@ static void add_pods(struct source *s, const struct mst_value *template, int64_t
     }
     const struct mst_str key = key_of(s);
     struct mst_part *part = mst_parts_at(all, key, 0);
-    if (part->ended_s && part->created_s != common->created_s) /* The name was reused. */
+    const bool has_run = part->ended_s || part->running_s;
+    if (has_run && part->created_s != common->created_s) /* The name was reused. */
         part =
             mst_parts_at(all, MST_SCRATCH(all, "%s %lld", key.p, (long long)common->created_s), 0);
     if (part->ended_s)
         return;
+    const bool runs = s->runs && !common->ended_s;
+    const int64_t running_s = part->running_s;
+    if (running_s && !runs && !common->ended_s) /* Another file has seen the object run. */
+        return;
     *part = *common;
+    if (runs) {
+        part->running_s = running_s;
+        mst_vec_push(&s->running, part);
+    }
     part->pods = (uint32_t)MST_MIN(count, (int64_t)MST_TRACE_PODS_MAX + 1);
     part->limit_s = (uint32_t)limit_s;
     mst_api_default(&api, pod);
@@ -198,7 +210,9 @@ static void read_pod(struct source *s, struct mst_part *part)
     const bool failed = mst_trace_word_in(phase, "failed");
     if (!part->ended_s && (failed || since(s, "ready", "false", 0)))
         part->ended_s = since(s, "ready", "false", part->started_s);
-    if (failed || mst_trace_word_in(phase, "succeeded"))
+    const bool ended = failed || mst_trace_word_in(phase, "succeeded");
+    s->runs = !ended && part->started_s;
+    if (ended)
         part->ended_unseen = part->started_s && !part->ended_s;
     else
         part->ended_s = 0;
@@ -242,6 +256,8 @@ static void read_workload(struct source *s, struct mst_part *part)
     part->queue = mst_parts_text(s->all, mst_value_text(s->object, "spec.queueName"));
     part->started_s = since(s, "admitted", "true", 0);
     part->ended_s = since(s, "finished", "true", 0);
+    s->runs = part->started_s > 0;
+    s->all->rows->trace->has_kueue = true;
     MST_EACH_ELEMENT (set, list_at(s->object, "spec.podSets"))
         add_pods(s, mst_value_at(set, "template"), admitted_count(s, set));
 }
@@ -271,6 +287,7 @@ static void read_kind(struct source *s, struct mst_part *part, struct mst_str ki
             since(s, "complete|failed", "true", time_at(s->object, "status.completionTime"));
         part->ended_pods = (uint32_t)(count_at(s, s->object, "status.succeeded", 0) +
                                       count_at(s, s->object, "status.failed", 0));
+        s->runs = count_at(s, s->object, "status.ready", 0) > 0;
         add_job(s, s->object, 1);
     } else if (mst_str_is(kind, "jobset.x-k8s.io/JobSet")) {
         part->kind = MST_PART_JOB_SET;
@@ -278,6 +295,8 @@ static void read_kind(struct source *s, struct mst_part *part, struct mst_str ki
         part->owner = part->name;
         part->started_s = since(s, "suspended", "false", part->created_s);
         part->ended_s = since(s, "completed|failed", "true", 0);
+        MST_EACH_ELEMENT (role, list_at(s->object, "status.replicatedJobsStatus"))
+            s->runs |= count_at(s, role, "ready", 0) > 0;
         MST_EACH_ELEMENT (role, list_at(s->object, "spec.replicatedJobs"))
             add_job(s, mst_value_at(role, "template"), count_at(s, role, "replicas", 1));
     } else if (mst_str_is(kind, "kueue.x-k8s.io/Workload")) {
@@ -285,6 +304,17 @@ static void read_kind(struct source *s, struct mst_part *part, struct mst_str ki
     } else {
         mst_trace_remark(s->all->rows->trace, "not a Pod, Job, JobSet or Workload", true,
                          part->line);
+    }
+}
+
+/* An export does not say when it was made. The heartbeat of a Node comes closest. */
+static void note_latest_time(struct source *s)
+{
+    s->latest_s = MST_MAX(s->latest_s, s->common.created_s);
+    s->latest_s = MST_MAX(s->latest_s, s->common.ended_s);
+    MST_EACH_ELEMENT (c, list_at(s->object, "status.conditions")) {
+        s->latest_s = MST_MAX(s->latest_s, time_at(c, "lastTransitionTime"));
+        s->latest_s = MST_MAX(s->latest_s, time_at(c, "lastHeartbeatTime"));
     }
 }
 
@@ -299,11 +329,13 @@ static bool on_document(void *ctx, const struct mst_document *document)
     s->object = document->value;
     s->templates = 0;
     s->damaged = false;
+    s->runs = false;
     s->common =
         (struct mst_part){ .ns = ns.n ? mst_parts_text(all, ns) : MST_STR("default"),
                            .name = mst_parts_text(all, mst_value_text(meta, "name")),
                            .created_s = time_at(meta, "creationTimestamp"),
                            .line = s->object->line,
+                           .file = all->rows->trace->file,
                            .remark = "no pods found, so a wait for nodes counts as run time" };
     MST_EACH_ELEMENT (ref, list_at(meta, "ownerReferences")) {
         if (!mst_value_at(ref, "controller") || mst_value_at(ref, "controller")->type != MST_TRUE)
@@ -319,6 +351,7 @@ static bool on_document(void *ctx, const struct mst_document *document)
     read_kind(s, &s->common,
               MST_SCRATCH(all, "%.*s/%.*s", strchr(version, '/') ? (int)strcspn(version, "/") : 0,
                           version, MST_ARG(document->kind)));
+    note_latest_time(s);
     return mst_parts_have_room(all, all->list.n + mst_map_count(&all->owners));
 }
 
@@ -333,11 +366,25 @@ static bool read_more(void *ctx, struct mst_buf *out)
     return n > 0;
 }
 
-void mst_objects_read(struct mst_parts *all)
+static void read_file(struct mst_parts *all)
 {
     struct source s = { .all = all };
     mst_documents_read(&(struct mst_documents_options){ .read = read_more,
                                                         .each = on_document,
                                                         .ctx = &s },
                        all->rows->diags);
+    const int64_t present_s = MST_MAX(all->present_s, s.latest_s);
+    for (uint32_t i = 0; i < s.running.n; i++) {
+        struct mst_part *part = s.running.v[i];
+        if (!part->ended_s)
+            part->running_s = MST_MAX(part->running_s, present_s);
+    }
+    mst_vec_done(&s.running);
+}
+
+void mst_objects_read(struct mst_parts *all)
+{
+    do
+        read_file(all);
+    while (mst_trace_next_file(all->rows, all->stream));
 }

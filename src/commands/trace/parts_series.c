@@ -116,6 +116,14 @@ static bool has_completed(const struct mst_sightings *seen)
     return seen->completed_s >= MST_MAX(seen->last_active_s, active_s);
 }
 
+/* In a reply without a heading, only the phase shows that a pod still runs. */
+static bool runs_at_query(const struct mst_sightings *seen)
+{
+    if (!seen->sampled_s || !seen->active || seen->finished || has_completed(seen))
+        return false;
+    return !seen->last_s || seen->last_s + SIGHTING_DELAY_MAX_S >= seen->sampled_s;
+}
+
 static void settle_times(const struct reader *r, struct mst_part *part)
 {
     const struct mst_sightings *seen = &part->seen;
@@ -125,8 +133,12 @@ static void settle_times(const struct reader *r, struct mst_part *part)
         infer_creation(part, &r->requests);
     const bool still_runs =
         seen->any && !seen->finished && seen->unfinished_s == r->requests.until_s;
-    if (still_runs)
+    if (still_runs) {
+        part->running_s = r->requests.until_s;
         return;
+    }
+    if (!seen->any && runs_at_query(seen))
+        part->running_s = seen->last_s ? seen->last_s : seen->sampled_s;
     if (has_completed(seen)) {
         part->ended_s = seen->completed_s;
     } else if (seen->last_s) {
@@ -225,6 +237,9 @@ static void read_series(struct reader *r, const struct mst_value *v)
     part->kind = job ? MST_PART_JOB : MST_PART_PODS;
     part->pods = !job;
     const double value = number_in(last, 2);
+    if (!range)
+        part->seen.sampled_s =
+            MST_MAX(part->seen.sampled_s, (int64_t)MST_MIN(number_in(last, 1), (double)UINT32_MAX));
     if (!take_sighting(r, part, metric, labels, (int64_t)value))
         take_series(all, part, metric, labels, value);
     /* The samples of a range query stand in for the times that no series gives. */
@@ -345,11 +360,13 @@ void mst_series_read(struct mst_parts *all)
         .all = all,
         .requests = { .diags = diags },
     };
-    mst_json_init(&r.js, all->stream->rest, &all->scratch);
-    do
-        read_reply(&r);
-    while (diags->error_count == errors_before && next_reply(&r));
-    mst_series_requests_fail(&r.requests);
+    do {
+        mst_json_init(&r.js, all->stream->rest, &all->scratch);
+        do
+            read_reply(&r);
+        while (diags->error_count == errors_before && next_reply(&r));
+        mst_series_requests_fail(&r.requests);
+    } while (mst_trace_next_file(all->rows, all->stream));
     if (diags->error_count == errors_before)
         mst_series_requests_check(&r.requests);
     for (uint32_t i = 0; i < all->list.n; i++)

@@ -25,7 +25,8 @@ static bool follows_success(const struct mst_workload_part *first,
             success = NULL;
         }
         busy_until_s = MST_MAX(busy_until_s, pod->ended_s);
-        const bool succeeded = pod->ended_s > pod->started_s && pod->end == MST_END_FINISHED;
+        const bool succeeded = pod->ended_s > pod->started_s && pod->end == MST_END_FINISHED &&
+                               pod->result != MST_TRACE_UNFINISHED;
         if (succeeded && (!success || pod->ended_s < success->ended_s))
             success = pod;
     }

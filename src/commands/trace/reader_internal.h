@@ -69,7 +69,8 @@ struct mst_trace_reader {
     struct mst_csv csv;
     struct mst_notation notation;
     struct mst_trace_source sources[FIELDS];
-    bool accounting; /* as in the options */
+    bool accounting;           /* as in the options */
+    mst_trace_format detected; /* from the first file; MST_TRACE_CSV for all with a header */
     bool has_moment;
     bool cells_have_units;       /* a time is written like 11h */
     mst_moment_kind moment_kind; /* of the first time in the file */
@@ -118,6 +119,11 @@ void mst_swf_read(struct mst_trace_reader *r, struct mst_str text);
 void mst_sacct_json_read(struct mst_trace_reader *r, struct mst_str text);
 void mst_parts_read(struct mst_trace_reader *r, mst_trace_format format,
                     struct mst_trace_stream *stream, const struct mst_trace_options *options);
+
+/* Moves on to the next file, which must have the same format. False at the end or after errors. */
+bool mst_trace_next_file(struct mst_trace_reader *r, struct mst_trace_stream *stream);
+/* Sets the file that remarks and odd rows are about, unless that is NULL. */
+void mst_trace_set_file(struct mst_trace_reader *r, const char *file);
 
 /* After a whole value, starts `js` on the next one of its text. False at the end. */
 bool mst_trace_next_export(struct mst_json *js);

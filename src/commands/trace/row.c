@@ -125,6 +125,17 @@ static bool start_is_placeholder(const struct row *row)
            start.ms < submit.ms;
 }
 
+/* Outside Slurm, an empty end may be a gap in the table, so a result must say that the job runs. */
+static bool runs_without_run_time(const struct row *row)
+{
+    const struct mst_trace_reader *r = row->r;
+    if (!r->accounting || has(row, F_DURATION) || has(row, F_END) || !has(row, F_START))
+        return false;
+    if (!has(row, F_RESULT))
+        return r->notation.slurm && r->sources[F_END].present;
+    return mst_trace_result_of(cell(row, F_RESULT), r->trace->format) == MST_TRACE_UNFINISHED;
+}
+
 static const char *why_skipped(const struct row *row)
 {
     const struct mst_trace_source *s = row->r->sources;
@@ -145,7 +156,8 @@ static const char *why_skipped(const struct row *row)
         return "no pods or nodes";
     if (!has(row, F_SUBMIT) && !has(row, F_ELIGIBLE))
         return "no submit time";
-    if (!has(row, F_DURATION) && !(has(row, F_START) && has(row, F_END)))
+    const bool has_run_time = has(row, F_DURATION) || (has(row, F_START) && has(row, F_END));
+    if (!has_run_time && !runs_without_run_time(row))
         return "no run time";
     if (!has(row, F_DURATION) && start_is_placeholder(row))
         return "never started";
@@ -200,15 +212,16 @@ static void read_times(struct row *row)
         assume(row, "start before submit time, so no recorded wait");
     else if (has(row, F_WAIT))
         job->waited_ms = read_duration(row, F_WAIT);
-    job->duration_ms =
-        has(row, F_DURATION) ? read_duration(row, F_DURATION) : read_moment(row, F_END) - start_ms;
+    if (has(row, F_DURATION))
+        job->duration_ms = read_duration(row, F_DURATION);
+    else if (has(row, F_END))
+        job->duration_ms = read_moment(row, F_END) - start_ms;
     if (job->duration_ms < 0)
         check(row, F_END, "is before the start; correct it, or add a column duration");
     else if (job->duration_ms > MST_DURATION_MAX_NS / MST_NS_PER_MS)
         check(row, F_END, "is over 100 years after the start; check the unit");
     if (still_runs(row))
-        assume_either(row, "still running, replayed with the run time so far",
-                      "still running, counted with the run time so far");
+        assume_either(row, "still running, replayed with the run time so far", NULL);
     if (row->r->accounting || !has(row, F_LIMIT) ||
         mst_trace_word_in(cell(row, F_LIMIT),
                           "unlimited|infinite|infinity|partition_limit|invalid"))
@@ -473,7 +486,8 @@ static void add_record(struct row *row)
                  (struct mst_trace_record){ .gpus = MST_MAX(row->amounts[MST_TRACE_GPUS], 0.0),
                                             .first_stint = trace->stints.n,
                                             .stint_count = 1,
-                                            .result = result });
+                                            .result = result,
+                                            .lacks_run_time = runs_without_run_time(row) });
     mst_vec_push(&trace->stints, (struct mst_trace_stint){ start_ms, start_ms + job->duration_ms, 1,
                                                            result == MST_TRACE_EVICTED });
 }

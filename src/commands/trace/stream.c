@@ -14,6 +14,17 @@ struct mst_trace_stream mst_trace_stream_of(mst_trace_read_piece *read, void *ct
                                       .rest = MST_STR("") };
 }
 
+const char *mst_trace_stream_next_file(struct mst_trace_stream *stream)
+{
+    const char *name = stream->open ? stream->open(stream->ctx) : NULL;
+    stream->raw.n = 0;
+    stream->text.n = 0;
+    stream->rest = MST_STR("");
+    stream->charset = MST_TEXT_UNDETECTED;
+    stream->ended = !name;
+    return name;
+}
+
 void mst_trace_stream_fill(struct mst_trace_stream *stream, size_t bytes)
 {
     if (stream->ended || stream->rest.n >= bytes)

@@ -10,8 +10,12 @@
 /* Appends some bytes of the input; false at its end. */
 typedef bool mst_trace_read_piece(void *ctx, struct mst_buf *out);
 
+/* Makes the next file the input, and returns its name. NULL: there is none, or it is unreadable. */
+typedef const char *mst_trace_open_file(void *ctx);
+
 struct mst_trace_stream {
     mst_trace_read_piece *read;
+    mst_trace_open_file *open; /* only for several files, of which none is open at first */
     void *ctx;
     size_t record_bytes_max; /* of one series or line */
     uint32_t records_max;    /* objects, or lines about jobs */
@@ -23,6 +27,8 @@ struct mst_trace_stream {
 
 /* Returns a stream with the limits of docs/traces.md. */
 struct mst_trace_stream mst_trace_stream_of(mst_trace_read_piece *read, void *ctx);
+/* Drops the rest of the current file, and returns as `open` does. */
+const char *mst_trace_stream_next_file(struct mst_trace_stream *stream);
 /* Reads until `rest` has so many bytes or the input ends. Invalidates spans into the text. */
 void mst_trace_stream_fill(struct mst_trace_stream *stream, size_t bytes);
 /* Drops what `js`, a reader of `rest`, has passed, and puts a whole record before that reader. */

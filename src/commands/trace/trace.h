@@ -68,7 +68,8 @@ struct mst_trace_record {
     double gpus; /* not rounded */
     uint32_t first_stint, stint_count;
     mst_trace_result result;
-    struct mst_str pod; /* of a job that is one independent pod of its workload; else absent */
+    bool lacks_run_time; /* The job still runs, and its row has only a start. */
+    struct mst_str pod;  /* of a job that is one independent pod of its workload; else absent */
 };
 
 /* A text, and where it first occurs. */
@@ -87,6 +88,7 @@ struct mst_trace_remark {
     const char *text;
     bool skipped;
     uint32_t rows, first_line;
+    const char *file; /* of that line, as in mst_trace */
 };
 
 struct mst_trace_column {
@@ -118,6 +120,8 @@ struct mst_trace {
     mst_trace_format format;
     int64_t origin_ms;               /* the first submit time as the file gives it */
     bool lacks_eligible, lacks_gres; /* what an export from Slurm cannot tell */
+    bool has_kueue;                  /* Jobs have a Workload or a queue of Kueue. */
+    const char *file; /* the one of several files that new remarks are about; else NULL */
     struct mst_buf ids;
     struct mst_arena arena;
 };
@@ -132,6 +136,8 @@ struct mst_trace_options {
     uint32_t rename_count;
     const char *user_label; /* NULL: muster's own, and those of launchers */
     bool accounting;        /* Each job gets a record, and there may be no job at all. */
+    int64_t present_s;      /* when the objects were listed; 0: unknown */
+    int64_t until_s;        /* the end of the period in question, but at most now; 0: none */
 };
 
 /*

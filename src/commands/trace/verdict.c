@@ -36,6 +36,9 @@ void mst_verdict_warn(struct mst_trace_view *view, const struct mst_trace_report
         report->comparisons[0].all.trend == MST_WAITS_LESS)
         WARN(view, "the objects lack any pods that were evicted or deleted, which favours the "
                    "replay; Prometheus and muster's log have them");
+    if (report->trace->has_kueue && !report->runs[0].queues)
+        WARN(view, "the jobs ran under Kueue, and the replay ignores its quotas, which favours the "
+                   "replay; write them as team queues for --queues");
     if (report->trace->lacks_gres)
         WARN(view, "no job has GPUs; AllocTRES lists them only if AccountingStorageTRES in "
                    "slurm.conf has gres/gpu");

@@ -1,0 +1,161 @@
+/*
+ * run_log.c - counts the GPU seconds of each run, and writes its lines in the log of decisions.
+ *
+ * Every line between a start and an end says what the run has used and now holds. The log thus
+ * gives the GPU hours of a job that still runs, or whose leader has stopped.
+ *
+ * Source: docs/operations.md, "The log of decisions".
+ */
+#include "dra/cards.h"
+#include "engine/runs_internal.h"
+
+/* The pods of a job that ends mostly leave within this time, and then need no line of their own. */
+#define LOSS_WAIT_NS (60 * MST_NS_PER_S)
+
+static double gpu_seconds_at(const struct run *run, int64_t at_ns)
+{
+    const double passed_s = (double)(at_ns - run->counted_ns) / MST_NS_PER_S;
+    return run->gpu_seconds + passed_s * (double)run->held_cards / MST_CARD;
+}
+
+void mst_run_count(struct mst_engine *engine, struct run *run, int64_t change)
+{
+    if (!change)
+        return;
+    mst_runs_log_losses(engine, engine->now_ns);
+    run->gpu_seconds = gpu_seconds_at(run, engine->now_ns);
+    run->counted_ns = engine->now_ns;
+    run->held_cards += change;
+    mst_assert(run->held_cards >= 0);
+    if (change > 0 || !run->names || !run->started_ns)
+        return;
+    if (!run->loss.pods) {
+        run->loss.due_ns = engine->now_ns + LOSS_WAIT_NS;
+        mst_map_set(&engine->runs->shrunk, MST_KEY(run->id), (uintptr_t)run);
+    }
+    run->loss.pods++;
+    run->loss.cards -= change;
+}
+
+void mst_run_forget_loss(struct mst_engine *engine, struct run *run)
+{
+    if (run->loss.pods)
+        mst_map_delete(&engine->runs->shrunk, MST_KEY(run->id));
+    run->loss = (struct loss){ 0 };
+}
+
+/* ---- lines ---- */
+
+enum { PAIRS_MAX = 16 };
+
+/* The keys of a line beyond those that all lines have. */
+struct line {
+    struct mst_log_pair pairs[PAIRS_MAX];
+    size_t count;
+    struct mst_arena texts;
+};
+
+static void add(struct line *line, struct mst_log_pair pair)
+{
+    mst_assert(line->count < PAIRS_MAX);
+    line->pairs[line->count++] = pair;
+}
+
+static void line_done(struct line *line)
+{
+    mst_arena_done(&line->texts);
+}
+
+static void add_use(struct line *line, const struct run *run, int64_t at_ns)
+{
+    add(line, MST_KINT("ranSeconds", (at_ns - run->started_ns + MST_NS_PER_S / 2) / MST_NS_PER_S));
+    add(line, MST_KINT("gpuSeconds", (int64_t)MST_MIN(gpu_seconds_at(run, at_ns) + 0.5, 1e18)));
+    if (!run->ended_ns)
+        add(line, MST_KNUMBER("heldGPUs", mst_cards_text(run->held_cards, &line->texts)));
+    if (!run->found_ns)
+        return;
+    MST_AUTO(mst_buf) text = { 0 };
+    struct mst_log_pair found = mst_job_time("foundAt", run->found_ns / MST_NS_PER_S, &text);
+    found.str = mst_arena_str(&line->texts, found.str);
+    add(line, found);
+}
+
+static void add_origin(struct line *line, const struct mst_engine *engine, const struct run *run)
+{
+    add(line, MST_KSTR("user", mst_sym_str(engine->syms, run->origin.user)));
+    add(line, MST_KSTR("launchedAs", mst_sym_str(engine->syms, run->origin.launched_as)));
+}
+
+void mst_run_log_start(struct mst_engine *engine, struct run *run, struct mst_logged_job *job)
+{
+    MST_AUTO(line) line = { 0 };
+    mst_run_forget_loss(engine, run);
+    job->sum = run->fresh;
+    add(&line, mst_job_waited(engine, &job->sum));
+    add(&line, MST_KINT("priority", job->priority));
+    add(&line, MST_KINT("milliCPU", job->sum.cpu));
+    add(&line, MST_KINT("memoryBytes", job->sum.memory));
+    add(&line, MST_KINT("gpuPods", job->sum.gpu_pods));
+    add_origin(&line, engine, run);
+    if (job->sum.partitions) {
+        const struct mst_str name = mst_sym_str(engine->syms, job->sum.partition);
+        add(&line, MST_KSTR("partitions", mst_arena_printf(&line.texts, "%.*s=%lld", MST_ARG(name),
+                                                           (long long)job->sum.partitions)));
+    }
+    if (job->never_preempts)
+        add(&line, MST_KSTR("preemptionPolicy", MST_STR("Never")));
+    add(&line, MST_KSTR("nodes", mst_buf_span(&run->nodes)));
+    if (run->started_ns)
+        add_use(&line, run, engine->now_ns);
+    mst_job_line(engine, run->started_ns ? "Job extended" : "Job started", job,
+                 mst_str_of(run->how), line.pairs, line.count);
+}
+
+void mst_run_log_found(struct mst_engine *engine, struct run *run, struct mst_logged_job *job)
+{
+    MST_AUTO(line) line = { 0 };
+    job->sum = run->most;
+    add_use(&line, run, engine->now_ns);
+    add_origin(&line, engine, run);
+    mst_job_line(engine, "Job found", job, MST_STR("Running"), line.pairs, line.count);
+}
+
+static void log_loss(struct mst_engine *engine, struct run *run)
+{
+    MST_AUTO(line) line = { 0 };
+    struct mst_logged_job job = *run->names;
+    job.sum = (struct mst_job_sum){ .pods = run->loss.pods, .cards = run->loss.cards };
+    job.at_ns = run->counted_ns;
+    add_use(&line, run, job.at_ns);
+    add_origin(&line, engine, run);
+    mst_job_line(engine, "Job shrank", &job, MST_STR("PodsLeft"), line.pairs, line.count);
+    mst_run_forget_loss(engine, run);
+}
+
+void mst_runs_log_losses(struct mst_engine *engine, int64_t until_ns)
+{
+    const struct mst_map_entry *entry;
+    if (!mst_map_count(&engine->runs->shrunk))
+        return;
+    for (uint32_t i = 0; mst_map_next(&engine->runs->shrunk, &i, &entry);) {
+        struct run *run = (struct run *)(uintptr_t)entry->value;
+        if (run->loss.due_ns > until_ns)
+            return;
+        log_loss(engine, run);
+    }
+}
+
+void mst_run_log_end(struct mst_engine *engine, struct run *run)
+{
+    MST_AUTO(line) line = { 0 };
+    run->names->sum = run->most;
+    run->names->at_ns = run->ended_ns;
+    add_use(&line, run, run->ended_ns);
+    add_origin(&line, engine, run);
+    add(&line, MST_KSTR("jobUID", mst_str_of(run->names->uid)));
+    add(&line, MST_KSTR("node", mst_sym_str(engine->syms, run->end.node)));
+    if (run->end.exit_code)
+        add(&line, MST_KINT("exitCode", run->end.exit_code));
+    mst_job_line(engine, "Job ended", run->names, mst_sym_str(engine->syms, run->end.why),
+                 line.pairs, line.count);
+}

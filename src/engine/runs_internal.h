@@ -1,0 +1,89 @@
+/*
+ * runs_internal.h - the runs of jobs, which runs.c tracks and run_log.c logs.
+ */
+#ifndef MST_RUNS_INTERNAL_H
+#define MST_RUNS_INTERNAL_H
+
+#include "config/queue_args.h"
+#include "effects/job_log.h"
+
+/* Why a pod has left. */
+struct cause {
+    mst_sym why;
+    mst_sym node;      /* of a failed pod */
+    int64_t exit_code; /* 0: unknown */
+};
+
+/* What a pod's labels say about it. Either field may be MST_SYM_NONE. */
+struct origin {
+    mst_sym user;        /* unless that is the namespace */
+    mst_sym launched_as; /* "SkyPilot/NAME" */
+};
+
+/* The pods with GPUs that have left a group since its last line. */
+struct loss {
+    uint32_t pods;
+    int64_t cards, due_ns;
+};
+
+struct run {
+    uint64_t id; /* the key in `by_id` */
+    uint32_t binding, running, awaited;
+    uint32_t starts; /* how often pods have joined */
+    int64_t started_ns;
+    int64_t ended_ns;   /* set while the line of the end is due */
+    int64_t found_ns;   /* when this instance took the run over; 0: it has started the run */
+    int64_t held_cards; /* of the confirmed pods */
+    int64_t counted_ns; /* when `held_cards` last changed */
+    double gpu_seconds; /* until then */
+    struct loss loss;
+    const char *how;          /* how the latest pods have got their nodes */
+    struct cause end;         /* of the first pod that has left since then, or the first failure */
+    struct mst_job_sum fresh; /* the confirmed pods that no line has told of */
+    struct mst_job_sum staying; /* the confirmed pods that neither terminate nor lack their node */
+    struct mst_job_sum most;    /* the run at its largest */
+    struct mst_logged_job *names; /* on the heap, for a group or an ended run */
+    struct origin origin;         /* of the latest start, or else of the last pod */
+    struct mst_buf nodes;         /* of the fresh pods */
+};
+
+struct member {
+    struct run *run;
+    int64_t cards, exit_code;
+    uint32_t starts; /* of the run, when the pod began to leave */
+    bool confirmed, stays, has_result, failed;
+};
+
+/* A pod that has left for no known reason. */
+struct departure {
+    struct run *run;
+    uint64_t uid;
+    uint32_t starts;
+    mst_sym node;
+    int64_t due_ns;
+};
+
+struct mst_runs {
+    MST_VEC(struct member) members; /* by row of the pod */
+    MST_VEC(struct origin) origins; /* likewise; empty if the log is off */
+    struct mst_queue_args queues;
+    struct mst_map by_id;      /* the latest run of each group or standalone pod */
+    struct mst_map departures; /* by `uid`, the oldest first */
+    struct mst_map shrunk;     /* the runs with a loss, by `id`, the oldest first */
+    int64_t due_ns;            /* No departure is due earlier. */
+};
+
+/* Counts the GPU seconds until now. From then on, the run holds `change` cards more. */
+void mst_run_count(struct mst_engine *engine, struct run *run, int64_t change);
+
+/* Logs "Job started" or "Job extended" for the fresh pods. */
+void mst_run_log_start(struct mst_engine *engine, struct run *run, struct mst_logged_job *job);
+void mst_run_log_found(struct mst_engine *engine, struct run *run, struct mst_logged_job *job);
+/* Logs the lines "Job shrank" that are due by `until_ns`. */
+void mst_runs_log_losses(struct mst_engine *engine, int64_t until_ns);
+/* Cancels the run's line "Job shrank", if one is to come. */
+void mst_run_forget_loss(struct mst_engine *engine, struct run *run);
+/* The run must have `names`. */
+void mst_run_log_end(struct mst_engine *engine, struct run *run);
+
+#endif

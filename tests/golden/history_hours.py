@@ -1,0 +1,150 @@
+"""The log gives each team's GPU hours within 1 % of the bindings, which come from a recording of the pods.
+
+With the argument --long, it runs two months of each site of bench/sites that has GPUs, and 100 timelines.
+"""
+
+import json
+import random
+import re
+import subprocess
+import sys
+import time
+import unittest
+from collections import Counter
+from pathlib import Path
+
+from builders import GPU, MUSTER
+from random_timeline import START_S
+from site_months import DAY, MONTH, SITES, Month
+from timeline import CLASSES, HOUR, job, main, members, nodes, service, team, times
+
+LONG = "--long" in sys.argv
+TERM, LEADERS = 8 * HOUR, 4
+
+
+def stamp(seconds):
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(START_S + seconds))
+
+
+def lead(objects, teams, seconds, *flags):
+    """Runs one leader. Returns its process, the past bindings as (team, GPUs, from, until), and the others by pod."""
+    Path("in.json").write_text("\n".join(map(json.dumps, objects)))
+    Path("queues.json").write_text(json.dumps(teams))
+    Path("recording").unlink(missing_ok=True)
+    command = [MUSTER, "simulate", "-f", "in.json", "--until", f"{seconds}s", "-v", "2", "--record", "recording"]
+    command += ["--queues", "queues.json"] if teams else []
+    done = subprocess.run([*command, *flags], capture_output=True, text=True, check=False)
+    assert done.returncode in (0, 3), done.stderr
+    running, bindings = {}, []
+    for text in Path("recording").read_text().splitlines():
+        event = json.loads(text) if '"kind":"Pod"' in text[:99] else {}
+        if not (o := event.get("set") or event.get("remove")):
+            continue
+        at, meta = event["at"] / 1e9 - START_S, o.get("metadata", o)
+        if "remove" in event or o["status"]["phase"] in ("Succeeded", "Failed"):
+            if meta["name"] in running:
+                bindings.append((*running.pop(meta["name"]), at))
+        elif o["spec"].get("nodeName"):
+            gpus = int(o["spec"]["containers"][0]["resources"]["limits"].get(GPU, 0))
+            running.setdefault(meta["name"], (meta["namespace"], gpus, at))
+    return done, bindings, running
+
+
+def draw_workload(draw, name):
+    how = {"at": draw.randrange(1, TERM), "gpus": draw.choice((1, 2, 4, 8))}
+    kind, run = draw.choice(("job", "gang", "gang", "head", "service")), draw.randrange(HOUR, 2 * TERM)
+    if kind == "service":
+        return [service("Deployment", name, 1, how["at"], gpus=1)]
+    if kind == "head":  # The workers end at different times, and the head never does.
+        workers = [members(name, 3, [i], run=run // i, **how)[0] for i in (1, 2)]
+        return members(name, 3, [0], at=how["at"], gpus=0) + workers
+    o = job(name, draw.randint(2, 3) if kind == "gang" else 1, run=run, **how)
+    o["metadata"]["annotations"]["simulate.muster/fail-at"] = f"{how['at'] + draw.randrange(60, TERM)}s"
+    return [o]
+
+
+def replacement(pod, at):
+    """The simulator does not replace the pods of a stored workload."""
+    meta = {key: value for key, value in pod["metadata"].items() if key not in ("uid", "creationTimestamp")}
+    meta |= {"name": meta["name"] + "r", "annotations": meta.get("annotations", {}) | times(at)}
+    return pod | {"metadata": meta, "spec": pod["spec"] | {"nodeName": ""}, "status": {}}
+
+
+def plan_faults(draw, objects, now):
+    """Drains one node until the next failover, and fails the pods of another. Heartbeats set the clock."""
+    machines = [o for o in objects if o["kind"] == "Node"]
+    for o in machines:
+        o["spec"] = {}
+        o["status"]["conditions"] = [{"type": "Ready", "status": "True", "lastHeartbeatTime": stamp(now)}]
+    drained, failing = draw.sample(machines, 2)
+    drained["spec"]["unschedulable"] = True
+    failing["metadata"]["annotations"] = {"simulate.muster/fail-at": f"{draw.randrange(1, TERM)}s"}
+    at = draw.randrange(1, TERM)
+    for o in [o for o in objects if o["kind"] == "Pod" and o["spec"].get("nodeName") == drained["metadata"]["name"]]:
+        if o["status"]["phase"] == "Running":
+            objects.append(replacement(o, at + draw.choice((0, 40, 600))))
+            o["metadata"].setdefault("annotations", {}).update(times(delete=at))
+
+
+def job_of(name):
+    return name.partition("-")[0]
+
+
+def failovers(seed):
+    """Returns each leader's log, and the bindings. One job is deleted in each time without a leader."""
+    draw, objects, now, logs, bindings = random.Random(seed), CLASSES + nodes(8), 0, [], []
+    for term in range(LEADERS):
+        plan_faults(draw, objects, now)
+        objects += [o for i in range(6) for o in draw_workload(draw, f"{'ab'[i % 2]}/t{term}j{i}")]
+        objects.append(job(f"a/last{term}", at=TERM - 9, gpus=0, run=1))  # The leader works until its end.
+        done, ended, running = lead(objects, [team("a", 32), team("b", 32)], TERM, "-o", "json")
+        gap, deleted = draw.randint(2, 60), job_of(draw.choice(sorted(running)))
+        now += TERM + gap
+        logs.append(done.stderr)
+        bindings += ended + [(*rest, now - gap * (job_of(name) == deleted)) for name, rest in running.items()]
+        stored = json.loads(re.sub(r"simulate\.muster/(?!run-for)", "past/", done.stdout))["items"]
+        objects = [o for o in stored if job_of(o["metadata"]["name"]) != deleted and o["kind"] != "ConfigMap"]
+    return logs, bindings
+
+
+class Hours(unittest.TestCase):
+    def compare(self, logs, bindings, since, until):
+        """Returns the error of the worst team."""
+        files = [Path(f"{i}.log") for i in range(len(logs))]
+        for file, log in zip(files, reversed(logs), strict=True):
+            file.write_text(log)
+        flags = "--by", "team", "--since", stamp(since), "--until", stamp(until), "-o", "json"
+        report = json.loads(subprocess.check_output([MUSTER, "history", "-f", *files, *flags]))
+        got, bound = {row["team"]: row["gpuHours"] for row in report["totals"]}, Counter()
+        for name, gpus, begin, end in bindings:
+            bound[name] += gpus * max(min(end, until) - max(begin, since), 0) / HOUR
+        self.assertEqual(got.keys(), bound.keys())
+        error = max(abs(got[name] / hours - 1) for name, hours in bound.items())
+        self.assertLess(error, 0.01, (got, bound))
+        return error
+
+    def test_a_report_on_the_next_morning(self):
+        months = [(name, seed) for name, site in SITES.items() if site.resource == GPU for seed in (1, 2)]
+        length = MONTH if LONG else 4 * DAY
+        for site, seed in months if LONG else [("elastic", 1)]:
+            with self.subTest(site=site, seed=seed):
+                month = Month(site, seed)
+                done, ended, running = lead(month.objects, month.teams, length + 9 * HOUR)
+                error = self.compare([done.stderr], ended + [(*rest, length) for rest in running.values()], 0, length)
+                print(f"{site}, seed {seed}: error up to {error:.3%}")
+
+    def test_failovers_and_drains(self):
+        seeds, errors, lines = range(100 if LONG else 5), [], Counter()
+        for seed in seeds:
+            with self.subTest(seed=seed):
+                logs, bindings = failovers(seed)
+                errors += [self.compare(logs, bindings, since, LEADERS * TERM - HOUR) for since in (0, 1.5 * TERM)]
+                lines.update(re.findall(r'"Job (\w+)"', "".join(logs)))
+        print(f"{len(seeds)} timelines: error up to {max(errors):.3%}; lines: {dict(lines)}")
+        for message in "found", "extended", "shrank", "ended":
+            self.assertGreater(lines[message], len(seeds), message)
+
+
+if LONG:
+    sys.argv.remove("--long")
+main()
