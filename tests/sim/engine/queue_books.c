@@ -355,6 +355,15 @@ static int jobs_beside(const struct sim *s, const struct sim_plan *plan, int pod
     return count;
 }
 
+/* Returns whether `other` reserves nodes, and may do so ahead of the pod. */
+static bool may_reserve_ahead(const struct sim *s, const struct sim_plan *plan, int other, int pod)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_pod *o = &w->pods[other];
+    return !plan->unopposed && sim_waits(o) && sim_reserves(w, o) &&
+           (o->group != SIM_NONE || o->priority >= sim_least_priority(w, &w->pods[pod]));
+}
+
 /* Returns the most pods that may count against the user of the pod's job, beside the pod. */
 static int pods_of_user(const struct sim *s, const struct sim_plan *plan, int pod, int queue)
 {
@@ -368,7 +377,8 @@ static int pods_of_user(const struct sim *s, const struct sim_plan *plan, int po
         const struct sim_pod *p = &w->pods[i];
         if (i != pod && p->live && p->charge.maybe >> queue & 1 && users >> p->extras.user & 1)
             count += plan->at[i] != SIM_NONE || sim_node_of(s, i) != SIM_NONE ||
-                     sim_together(w, i, pod) || may_hold(s, plan, i, pod);
+                     sim_together(w, i, pod) || may_hold(s, plan, i, pod) ||
+                     may_reserve_ahead(s, plan, i, pod);
     }
     for (int group = 0; group < SIM_GROUPS; group++)
         count += sim_placeholders_max(s, group);
