@@ -3,6 +3,8 @@ from collections.abc import Callable
 from statistics import mean
 from typing import Any, NamedTuple
 
+from kueue import layouts as kueue
+
 Line = dict[str, Any]
 Lines = list[Line]
 Rows = list[list[str]]
@@ -12,6 +14,7 @@ class Table(NamedTuple):
     layout: Callable[..., Rows]
     commands: list[str]
     page: str = "docs/benchmarks.md"
+    simulated: bool = True
 
 
 def where(lines: Lines, **labels: object) -> Lines:
@@ -192,6 +195,11 @@ TABLES = {
     "time-limits": Table(time_limits, [f"waits DATA --loads 90 --draws 1 --peers --max-runtime {limit}"
                                        for limit in ("Never", "24h")]),
     "causes": Table(causes, ["causes"]),
+    "kueue-teams": Table(kueue.weeks, ["kueue/run weeks DATA"]),
+    "kueue-one-queue": Table(kueue.weeks, ["kueue/run weeks DATA --one-queue"]),
+    "kueue-stream": Table(kueue.stream, ["kueue/run stream"]),
+    "kueue-check": Table(kueue.check, ["kueue/run check DATA"], simulated=False),
+    "kueue-live": Table(kueue.live, ["kueue/run live"], simulated=False),
     "notebooks": Table(notebooks, ["notebooks --json"], "docs/guide/launchers.md"),
     "gains": Table(gains, [*STREAMS, WEEK, CARDS, *SHARING], "README.md"),
 }
