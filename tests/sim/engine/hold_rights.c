@@ -85,6 +85,17 @@ bool sim_hold_yields(const struct sim *s, const struct sim_hold *h, int pod)
            sim_is_within(w->queues.v[branch].guarantee, (struct sim_amounts){ 0 }, ~0u);
 }
 
+/* A hold's cards are those of its largest model, which may be an earlier pod of the same name. */
+static struct sim_amounts least_amounts(const struct sim *s, const struct sim_hold *h)
+{
+    struct sim_amounts least = h->amounts;
+    const struct sim_pod *m;
+    for (uint32_t at = 0; (m = sim_hold_model(s, h, &at));)
+        if (!m->extras.device)
+            least.n[SIM_CARDS] = 0;
+    return least;
+}
+
 bool sim_hold_may_yield(const struct sim *s, const struct sim_hold *h, int pod)
 {
     const struct sim_world *w = &s->world;
@@ -104,7 +115,7 @@ bool sim_hold_may_yield(const struct sim *s, const struct sim_hold *h, int pod)
         return false;
     const struct sim_plan plan = sim_plan_of(s, false);
     const struct sim_books b = sim_books_of(s, &plan, SIM_NONE);
-    return sim_is_within(h->amounts, (struct sim_amounts){ 0 }, w->queues.shared) ||
+    return sim_is_within(least_amounts(s, h), (struct sim_amounts){ 0 }, w->queues.shared) ||
            !sim_is_within(b.usage[leaf].high, sim_kept_by(w, &b, leaf, own, false).low,
                           w->queues.shared);
 }
