@@ -1,4 +1,4 @@
-"""Finds the programs of the practice cluster: on PATH, from conda-forge, or compiled."""
+"""Finds the programs of the practice cluster and of the real containers: on PATH, from conda-forge, or compiled."""
 import os
 import re
 import shutil
@@ -40,20 +40,40 @@ def from_path() -> Programs:
     return programs
 
 
+def cached(name: str) -> Path:
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache").absolute()
+    return cache / "muster" / f"{name}-{CONDA_VERSION}"
+
+
 def from_conda() -> Programs:
     """Includes Helm, which the tutorial needs."""
-    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache").absolute()
     names = (*NAMES, "helm")
-    directory = conda.install(cache / "muster" / f"playground-{CONDA_VERSION}", PACKAGES, names)
+    directory = conda.install(cached("playground"), PACKAGES, names)
     return {name: directory / name for name in names}
 
 
-def compiled() -> Programs:
-    built = subprocess.run([Path(__file__).parents[1] / "build", *NAMES], stdout=subprocess.PIPE, text=True,
+def compiled_is_implied() -> bool:
+    return bool(os.environ.get("K8S_BIN") or os.environ.get("E2E_KUBERNETES"))
+
+
+def compiled(names: tuple[str, ...] = NAMES) -> Programs:
+    built = subprocess.run([Path(__file__).parents[1] / "build", *names], stdout=subprocess.PIPE, text=True,
                            check=False)
     if built.returncode:
-        raise RuntimeError("the control plane could not be compiled")
-    return {name: Path(built.stdout.strip(), name).absolute() for name in NAMES}
+        raise RuntimeError(f"{', '.join(names)} could not be compiled")
+    return {name: Path(built.stdout.strip(), name).absolute() for name in names}
+
+
+def with_kubelet(compile_them: bool) -> Programs:
+    """Adds kube-scheduler and Kubernetes' unchanged kubelet, which tests/e2e/build calls real-kubelet."""
+    names = (*NAMES, "kube-scheduler")
+    if compile_them:
+        return compiled((*names, "real-kubelet"))
+    try:
+        directory = conda.install(cached("nodes"), (*PACKAGES, f"kubernetes-node={CONDA_VERSION}"), (*names, "kubelet"))
+    except (Skip, RuntimeError) as error:
+        raise RuntimeError(f"{error}\nWith --compile, Go builds Kubernetes instead.") from error
+    return {name: directory / name for name in names} | {"real-kubelet": directory / "kubelet"}
 
 
 def quickest() -> Programs:

@@ -33,12 +33,16 @@ def own_tests(parser: argparse.ArgumentParser, names: list[str]) -> list[tuple[s
     return tests
 
 
-def programs(parser: argparse.ArgumentParser) -> tuple[str, str]:
-    """The path of muster, and the directory of the control plane, which is built if need be."""
+def muster_program(parser: argparse.ArgumentParser) -> str:
     muster = os.path.abspath(os.environ.get("MUSTER") or E2E.parents[1] / "build/release/muster")
     if not os.access(muster, os.X_OK):
         parser.error(f"{muster}: no such program; `make release`, or set MUSTER")
-    return muster, subprocess.check_output(
+    return muster
+
+
+def programs(parser: argparse.ArgumentParser) -> tuple[str, str]:
+    """The path of muster, and the directory of the control plane, which is built if need be."""
+    return muster_program(parser), subprocess.check_output(
         [E2E / "build", "etcd", "kube-apiserver", "kube-controller-manager", "kubectl"], text=True).strip()
 
 

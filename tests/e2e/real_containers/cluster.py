@@ -4,7 +4,7 @@ import secrets
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from harness import audit, procs
+from harness import audit, plane_programs, procs
 from harness.env import PODS, SCHEDULER, Env, condition
 from harness.plane import Plane
 
@@ -16,7 +16,6 @@ DEVICE_PLUGIN, DRA = "device-plugin", "dra"
 JOBS = "/apis/batch/v1/namespaces/{}/jobs"
 SLICES = "/apis/resource.k8s.io/v1/resourceslices"
 MUSTER_PODS = PODS.format("kube-system") + "?labelSelector=app.kubernetes.io/name%3Dmuster"
-PATIENCE = 240  # seconds; no scenario is about how fast a busy machine starts a container
 COREFILE = ".:53 {{\n bind {}\n kubernetes cluster.local {{\n  kubeconfig {} e2e\n  ttl 1\n }}\n}}\n"
 
 
@@ -55,6 +54,14 @@ def ending(pod: dict) -> tuple[int, str] | None:
 
 class Cluster(Env):
     plane_type = NodePlane
+    patience = 240  # seconds; no scenario is about how fast a busy machine starts a container
+    drivers: tuple[str, ...] = ("device-plugin", "dra-driver")
+    chart_values: dict = {}
+
+    @classmethod
+    def programs(cls) -> plane_programs.Programs:
+        """Obtains what the fixture needs beside Kubernetes. The programs later appear in `self.binaries`."""
+        return plane_programs.compiled((*cls.drivers, "rank"))
 
     def start_nodes(self, runtime: Path, capture: bool, archive: Path | None) -> None:
         """The nodes pull muster from a registry if there is an archive, and otherwise import the program."""
@@ -81,7 +88,8 @@ class Cluster(Env):
         self._wait_nodes()
         self.api.create("/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": "high"}, "value": 1000})
         procs.run(["helm", "--kubeconfig", self.plane.kubeconfig, "install", "muster", f"{self.root}/deploy",
-                   "-n", "kube-system", "--set", f"image.repository={domain}/muster"], timeout=PATIENCE)
+                   "-n", "kube-system", "--set", f"image.repository={domain}/muster", "-f", "-"],
+                  input=json.dumps(self.chart_values), timeout=self.patience)
         self.until("both pods of muster are ready", lambda: [
             condition(pod, "Ready")[0] for pod in self.api.items(MUSTER_PODS)] == ["True"] * 2)
 
@@ -89,7 +97,7 @@ class Cluster(Env):
         built = Path(self.binaries)
         return [images.pack("pause:1", {"pause": runtime / "debian/usr/bin/catatonit"},
                             Entrypoint=["pause", "-P"], User="65535:65535"),
-                images.pack("drivers:1", {name: built / name for name in ("device-plugin", "dra-driver")}),
+                images.pack("drivers:1", {name: built / name for name in self.drivers}),
                 images.pack("rank:1", {"rank": built / "rank"}, Entrypoint=["rank"])]
 
     def _wait_nodes(self) -> None:
@@ -102,7 +110,7 @@ class Cluster(Env):
         self.until("all nodes are ready", ready)
 
     def until(self, what: str, holds: Callable[[], object]):
-        return procs.until(what, PATIENCE, holds, every=0.5)
+        return procs.until(what, self.patience, holds, every=0.5)
 
     # --- a test's own -----------------------------------------------------------------------------
 
@@ -179,6 +187,11 @@ class Cluster(Env):
 
     def signal(self, pod: dict, name: str) -> None:
         self.nodes[pod["spec"]["nodeName"]].signal(pod, name)
+
+    def evict(self, pod: dict) -> None:
+        name = pod["metadata"]["name"]
+        self.api.create(f"{PODS.format(self.ns)}/{name}/eviction",
+                        {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}})
 
     def finish(self, job: str) -> None:
         """Tells the last rank that the work is done, which the others can learn only from their connections."""

@@ -6,6 +6,7 @@ import platform
 import re
 import subprocess
 import tarfile
+from collections.abc import Sequence
 from pathlib import Path
 
 # The domain is reserved for tests, and the nodes cannot pull from it.
@@ -28,10 +29,13 @@ def libraries(program: Path) -> list[str]:
     return re.findall(r"(/\S+) \(0x", listed)
 
 
-def pack(name: str, programs: dict[str, Path], **config: object) -> bytes:
-    """An image with the programs in /usr/bin, and their libraries. `config` has fields such as Entrypoint."""
+def pack(name: str, programs: dict[str, Path], copies: Sequence[Path] = (), **config: object) -> bytes:
+    """An image with the programs in /usr/bin, the `copies` at their own paths, and the libraries of both.
+
+    `config` has fields such as Entrypoint."""
     files = {f"usr/bin/{command}": path for command, path in programs.items()}
-    files |= {library[1:]: Path(library) for path in programs.values() for library in libraries(path)}
+    files |= {str(path)[1:]: path for path in copies}
+    files |= {library[1:]: Path(library) for path in files.values() for library in libraries(path)}
     layer = archive({target: path.read_bytes() for target, path in files.items()})
     image = {"os": "linux", "architecture": {"x86_64": "amd64", "aarch64": "arm64"}[platform.machine()],
              "config": {"Env": ["PATH=/usr/bin"], **config},

@@ -55,6 +55,10 @@ def make_bridge() -> None:
        *(f"address add {address} dev {BRIDGE}" for address in (f"{GATEWAY}/24", f"{API}/32", f"{DNS}/32")))
 
 
+def container_id(pod: dict) -> str:
+    return pod["status"]["containerStatuses"][0]["containerID"].removeprefix("containerd://")
+
+
 class Node:
     """`kubelet.kill()` stops the kubelet while its containers keep running, and `kubelet.start()` brings it back."""
 
@@ -118,8 +122,22 @@ class Node:
 
     def signal(self, pod: dict, name: str) -> None:
         """Sends a signal to the pod's container, behind the back of Kubernetes."""
-        container = pod["status"]["containerStatuses"][0]["containerID"].removeprefix("containerd://")
-        self.run("ctr", "-n", "k8s.io", "task", "kill", "-s", name, container)
+        self.run("ctr", "-n", "k8s.io", "task", "kill", "-s", name, container_id(pod))
+
+    def _pid(self, pod: dict) -> str:
+        """The first process of the pod's container, as the node numbers it."""
+        tasks = self.root / "run/containerd/io.containerd.runtime.v2.task/k8s.io"
+        return (tasks / container_id(pod) / "init.pid").read_text()
+
+    def signal_children(self, pod: dict, name: str) -> None:
+        """Signals the workers of a launcher. `name` lacks the prefix SIG."""
+        pid = self._pid(pod)
+        children = (self.root / f"proc/{pid}/task/{pid}/children").read_text().split()
+        self.run("sh", "-c", 'kill -s "$@"', "sh", name, *children)
+
+    def disconnect(self, pod: dict) -> None:
+        """The pod's peers get no answer and no reset, as from a machine that has died."""
+        ip("link set eth0 down", prefix=(*self.enter, "nsenter", "-t", self._pid(pod), "-n"))
 
     def fail_gpu(self, number: int) -> None:
         """The device plugin reports the GPU as unhealthy, which the Node shows up to 10 s later."""
