@@ -150,6 +150,10 @@ endif
 containers: dist deps-oci deps-e2e deps-containers ## test muster as a pod on real kubelets and containerd (as root, with cgroup v1; ARGS=WORD)
 	@MUSTER=$(DIST)/muster exec tests/e2e/containers --archive $(DIST).tar.gz $(ARGS)
 
+.PHONY: training
+training: $(if $(MUSTER),,release) deps-e2e deps-containers ## train examples/pytorch in those containers, through evictions and faults (MUSTER=PROGRAM, ARGS=WORD)
+	@MUSTER='$(or $(MUSTER),$(abspath $(BUILD))/release/muster)' exec tests/e2e/training $(ARGS)
+
 kueue: release deps-e2e ## test muster under the real Kueue and JobSet controllers (builds them once)
 	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/kueue
 

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # `make containers` is absent: it needs cgroup v1, and these runners have only v2.
+        # `make containers` and `make training` are absent: they need cgroup v1, and these runners have only v2.
         targets:
         - seeds queue-seeds hold-seeds daemon-seeds
         - asan-seeds
