@@ -61,7 +61,7 @@ static void check_bypasses(struct doctor *d)
             continue;
         if (own ? mst_word_in(mst_str_of(text_of(d, p->scheduler_name)), own) : p->known_profile)
             continue;
-        const int64_t cards = mst_job_pod_cards(d->run->engine, pod);
+        const int64_t cards = mst_job_pod_gpus(d->run->engine, pod);
         const struct mst_team_choice choice =
             mst_team_choose(l->tree, mst_job_queue_request(c, pod));
         const bool listed = choice.leaf != l->tree->fallback || choice.hold == MST_TEAM_AMBIGUOUS;
