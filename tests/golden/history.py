@@ -69,6 +69,12 @@ class Tables(unittest.TestCase):
         self.assertEqual(rows(SACCT, "month user gpuHours", "--by=user", "--by=month", "-E", "2026-02-01T01:00"),
                          ["2026-01 user1 16", "2026-02 user1 8"])
 
+    def test_teams_and_users_share_their_month(self):
+        for flags, shares in (("--by month --by team", [1, 32 / 33, 1 / 33]), ("--by month", [16 / 49, 33 / 49]),
+                              ("--by month --by user", [1, 32 / 33, 1 / 33]), ("--by team", [48 / 49, 1 / 49])):
+            for found, share in zip(rows(SACCT, "share", "-E", "2026-03", *flags.split()), shares, strict=True):
+                self.assertAlmostEqual(float(found), share, 3, flags)
+
     def test_filters(self):
         for flags, want in (("-u USER2,user3", ["1", "0"]), ("-u user", []), ("--team vision", ["40", "8"]),
                             ("-S 2026-02 -E 2026-03", ["24", "8", "1"]), ("-E 2026-02-01T00:00+01:00", ["8"])):

@@ -58,9 +58,11 @@ class Table(unittest.TestCase):
 
     def test_filters(self):
         for flags, names in {"--team b": "notebook", "--team d": "train notebook next", "--team c": "",
+                             "--team b,a": "train notebook next", "-u ana,bo": "train next", "-u an,,b,": "notebook",
                              "--user bo": "next", "-n a": "train next", "-n a -u b": ""}.items():
             assert list(rows(busy(), *flags.split())) == names.split(), flags
         assert 'no team "typo"' in refusal(busy(), "jobs", "--team", "typo")
+        assert 'no team "typo"' in refusal(busy(), "jobs", "--team", "a,typo")
         assert "no team queues" in refusal(Cluster(nodes(1)), "jobs", "--team", "a")
 
     def test_long_names_keep_their_ends_within_120_columns(self):

@@ -12,23 +12,40 @@ static bool any_waits(const struct mst_job_list *list)
     return false;
 }
 
+/* Splits the flag's value at its commas. */
+static mst_strs names_of(const struct mst_args *args, const char *flag, struct mst_arena *arena)
+{
+    const char *rest = mst_args_text(args, flag, NULL);
+    if (!rest)
+        return (mst_strs){ 0 };
+    mst_strs names = { MST_NEW_N(arena, struct mst_str, strlen(rest) + 1), 0 };
+    do {
+        const size_t n = strcspn(rest, ",");
+        names.v[names.n++] = mst_arena_str(arena, (struct mst_str){ rest, n });
+        rest += n + (rest[n] == ',');
+    } while (*rest);
+    return names;
+}
+
 static int answer(struct mst_job_view *view)
 {
+    MST_AUTO(mst_arena) arena = { 0 };
     const struct mst_job_filter filter = { .scope = view->scope,
-                                           .team = mst_args_text(view->args, "team", NULL),
-                                           .user = mst_args_text(view->args, "user", NULL) };
+                                           .teams = names_of(view->args, "team", &arena),
+                                           .users = names_of(view->args, "user", &arena) };
     const bool has_nodes = mst_engine_cluster(view->run.engine)->nodes.count > 0;
-    if (filter.team && !mst_share_is_on(view->run.engine))
+    if (filter.teams.n && !mst_share_is_on(view->run.engine))
         return mst_usage_error(view->args->command,
                                "flag --team: there are no team queues, or you may not read them; "
                                "select a namespace with -n");
-    if (filter.team && !mst_job_list_knows_team(&view->list, filter.team))
-        return mst_usage_error(view->args->command,
-                               "flag --team: there is no team \"%s\"; muster top queues lists them",
-                               filter.team);
+    MST_EACH_ITEM (team, filter.teams)
+        if (!mst_job_list_knows_team(&view->list, team->p))
+            return mst_usage_error(
+                view->args->command,
+                "flag --team: there is no team \"%s\"; muster top queues lists them", team->p);
     const bool any = view->list.rows.n > 0;
     mst_job_list_filter(&view->list, &filter);
-    if (filter.user && any && !view->list.rows.n && view->setup->live.confined)
+    if (filter.users.n && any && !view->list.rows.n && view->setup->live.confined)
         mst_print_error("muster jobs: you may not read which label names the users here, so only "
                         "the usual ones count; list the jobs without --user\n");
     if (!has_nodes)
@@ -58,13 +75,13 @@ static int run(const struct mst_args *args)
 static const struct mst_flag flags[] = {
     MST_NAMESPACE_FLAGS,
     { .name = "team",
-      .arg = "NAME",
-      .help = "only the jobs of this team queue and those below it" },
+      .arg = "NAME,...",
+      .help = "only the jobs of these team queues and those below them" },
     { .name = "user",
       .letter = 'u',
-      .arg = "NAME",
-      .help = "only the jobs of this user: the label scheduling.muster/user, or else the\n"
-              "namespace" },
+      .arg = "NAME,...",
+      .help = "only the jobs of these users: the label scheduling.muster/user, or else\n"
+              "the user that a launcher names, or else the namespace" },
     MST_WATCH_FLAGS,
     { .name = "output",
       .letter = 'o',
@@ -101,7 +118,7 @@ const struct mst_command mst_command_jobs = {
     .examples = "  muster jobs\n"
                 "  muster jobs train -w\n"
                 "  muster jobs -A --team vision\n"
-                "  muster jobs -A --user alice -o json\n"
+                "  muster jobs -A --user alice,bob -o json\n"
                 "  muster jobs -f examples/busy-cluster --nodes 4:nvidia.com/gpu=8\n",
     .plugin = true,
     .run = run,

@@ -189,6 +189,40 @@ bool mst_args_parse(const struct mst_command *command, int argc, char *const *ar
     return errors->n == before;
 }
 
+const struct mst_flag *mst_flag_of_word(const struct mst_command *command, const char *word)
+{
+    if (word[0] != '-' || !word[1])
+        return NULL;
+    if (word[1] == '-')
+        return by_name(command, mst_str_of(word + 2));
+    return word[2] ? NULL : by_letter(command, word[1]);
+}
+
+/* Returns whether `next` is the value of the flag `word`, while the command is still unknown. */
+static bool is_value_of(const char *word, const char *next)
+{
+    const bool has_value = word[1] == '-' ? strchr(word, '=') != NULL : word[2] != 0;
+    if (has_value)
+        return false;
+    uint32_t count;
+    const struct mst_command *const *commands = mst_commands(&count);
+    const struct mst_command *named = mst_command_find(next);
+    const struct mst_flag *flag = named ? mst_flag_of_word(named, word) : NULL;
+    for (uint32_t i = 0; i < count && !flag; i++)
+        flag = mst_flag_of_word(commands[i], word);
+    if (flag)
+        return flag->arg != NULL;
+    return !named && next[0] != '-';
+}
+
+int mst_args_command_index(int argc, char *const *argv)
+{
+    int at = 0;
+    while (at < argc && argv[at][0] == '-' && argv[at][1])
+        at += at + 1 < argc && is_value_of(argv[at], argv[at + 1]) ? 2 : 1;
+    return at;
+}
+
 void mst_args_done(struct mst_args *args)
 {
     mst_vec_done(&args->given);

@@ -84,6 +84,10 @@ const struct mst_command *mst_command_find(const char *name);
 bool mst_args_parse(const struct mst_command *command, int argc, char *const *argv,
                     struct mst_args *out, struct mst_buf *errors);
 void mst_args_done(struct mst_args *args);
+/* Returns the index of the first word that is neither a flag nor a flag's value, or `argc`. */
+int mst_args_command_index(int argc, char *const *argv);
+/* Returns the flag that "--name" or "-n" stands for, or NULL. */
+const struct mst_flag *mst_flag_of_word(const struct mst_command *command, const char *word);
 
 /* True when the flag was given; it must be one of the command's (asserted). */
 bool mst_args_has(const struct mst_args *args, const char *name);

@@ -49,14 +49,8 @@ static void offer_flags(struct mst_buf *out, struct mst_str begun,
 /* The flag whose value comes after this word, or NULL. */
 static const struct mst_flag *flag_before(const struct mst_command *command, const char *word)
 {
-    for (uint32_t i = 0; i < command->flag_count; i++) {
-        const struct mst_flag *flag = &command->flags[i];
-        const bool by_letter = word[0] == '-' && word[1] && word[1] == flag->letter && !word[2];
-        const bool by_name = word[0] == '-' && word[1] == '-' && strcmp(word + 2, flag->name) == 0;
-        if (flag->arg && (by_letter || by_name))
-            return flag;
-    }
-    return NULL;
+    const struct mst_flag *flag = mst_flag_of_word(command, word);
+    return flag && flag->arg ? flag : NULL;
 }
 
 void mst_complete(int count, char *const *words, struct mst_buf *out)

@@ -49,6 +49,18 @@ static bool is_help(int argc, char *const *argv)
                           strcmp(argv[1], "-h") == 0));
 }
 
+/* As in kubectl, flags may come before the command. */
+static void move_command_first(int count, char **words)
+{
+    const int at = mst_args_command_index(count, words);
+    if (at == count)
+        return;
+    char *name = words[at];
+    for (int i = at; i > 0; i--)
+        words[i] = words[i - 1];
+    words[0] = name;
+}
+
 int main(int argc, char **argv)
 {
     /* A closed pipe is an error of the write, which says what was not written. */
@@ -68,10 +80,11 @@ int main(int argc, char **argv)
         fwrite(help.p, 1, help.n, stderr);
         return MST_EXIT_BAD_INPUT;
     }
-    const char *name = argv[1];
     const struct mst_command *command = mst_command_of_program(argv[0]);
     if (command)
         return run(command, argc - 1, argv + 1, false);
+    move_command_first(argc - 1, argv + 1);
+    const char *name = argv[1];
     if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0)
         name = "help";
     if (strcmp(name, "--version") == 0)

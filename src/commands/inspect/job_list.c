@@ -282,7 +282,7 @@ void mst_job_list_done(struct mst_job_list *list)
 
 struct filtering {
     const struct mst_job_filter *filter;
-    struct mst_map teams;
+    struct mst_map teams, users;
 };
 
 static struct mst_queues_view queues_of(struct mst_job_list *list)
@@ -320,9 +320,9 @@ bool mst_job_list_knows_team(struct mst_job_list *list, const char *team)
 static bool passes(const struct mst_job_row *row, const void *ctx)
 {
     const struct filtering *f = ctx;
-    if (f->filter->team && !(row->prospect.team.n && mst_map_has(&f->teams, row->prospect.team)))
+    if (f->filter->teams.n && !(row->prospect.team.n && mst_map_has(&f->teams, row->prospect.team)))
         return false;
-    if (f->filter->user && !mst_str_is(row->user, f->filter->user))
+    if (f->filter->users.n && !mst_map_has(&f->users, row->user))
         return false;
     const bool waits =
         row->waiting || row->state == MST_JOB_WAITING || row->state == MST_JOB_PARTIAL;
@@ -334,11 +334,14 @@ static bool passes(const struct mst_job_row *row, const void *ctx)
 void mst_job_list_filter(struct mst_job_list *list, const struct mst_job_filter *filter)
 {
     struct filtering f = { .filter = filter };
-    if (filter->team)
-        add_team_and_descendants(list, filter->team, &f.teams);
+    MST_EACH_ITEM (team, filter->teams)
+        add_team_and_descendants(list, team->p, &f.teams);
+    MST_EACH_ITEM (user, filter->users)
+        mst_map_set(&f.users, *user, 0);
     list->scope = filter->scope;
     keep_if(list, passes, &f);
     mst_map_done(&f.teams);
+    mst_map_done(&f.users);
 }
 
 /* Zero stands for unknown, and comes last. */

@@ -60,7 +60,7 @@ void mst_job_list_done(struct mst_job_list *list);
 
 struct mst_job_filter {
     struct mst_ns_scope scope;
-    const char *team, *user; /* NULL: any */
+    mst_strs teams, users; /* NUL-terminated names; none: any */
     bool only_waiting;
 };
 /* Drops the other rows. A team includes those below it. */

@@ -174,6 +174,20 @@ static int by_month_and_use(const void *a, const void *b, void *ctx)
     return order ? order : mst_str_cmp(x->user, y->user);
 }
 
+/* Teams and users share their month. A whole month has a share of all months. */
+static void set_wholes(struct mst_accounting *a)
+{
+    const bool splits_months = a->query.by_month && (a->query.by_team || a->query.by_user);
+    struct mst_accounted_total *totals = a->totals.v;
+    for (uint32_t first = 0, end = 0; first < a->totals.n; first = end) {
+        double of_month = 0;
+        while (end < a->totals.n && totals[end].month_ms == totals[first].month_ms)
+            of_month += totals[end++].gpu_seconds;
+        for (uint32_t i = first; i < end; i++)
+            totals[i].whole_gpu_seconds = splits_months ? of_month : a->total.gpu_seconds;
+    }
+}
+
 struct mst_accounting mst_accounting_of(const struct mst_trace *trace,
                                         const struct mst_accounting_query *query)
 {
@@ -193,6 +207,7 @@ struct mst_accounting mst_accounting_of(const struct mst_trace *trace,
             mst_vec_push(&a.jobs, row);
     }
     mst_sort(a.totals.v, a.totals.n, sizeof(*a.totals.v), by_month_and_use, NULL);
+    set_wholes(&a);
     return a;
 }
 

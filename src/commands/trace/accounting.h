@@ -43,6 +43,7 @@ struct mst_accounted_total {
     uint32_t jobs, jobs_with_wait, evictions;
     bool shows_evictions;
     double gpu_seconds, waits_s;
+    double whole_gpu_seconds; /* what `gpu_seconds` is a share of */
     uint32_t unfinished_jobs;
     double unfinished_gpu_seconds;
     int64_t unfinished_until_ms; /* the latest time that those jobs are known to have run */

@@ -74,7 +74,7 @@ static void put_total(const struct printer *p, const struct mst_accounted_total 
         { "JOBS", "jobs", MST_SHEET_NUMBER, .number = total->jobs },
         { "GPU-HOURS", "gpuHours", MST_SHEET_HOURS, .number = total->gpu_seconds / 3600 },
         { "SHARE", "share", MST_SHEET_SHARE,
-          .number = ratio(total->gpu_seconds, p->a->total.gpu_seconds), .hidden = overall },
+          .number = ratio(total->gpu_seconds, total->whole_gpu_seconds), .hidden = overall },
         { "MEAN-WAIT", "meanWaitSeconds", MST_SHEET_SECONDS,
           .number = ratio(total->waits_s, total->jobs_with_wait) },
         { "EVICTIONS", "evictions", MST_SHEET_NUMBER,

@@ -52,6 +52,9 @@ static struct mst_set_state *set_of(struct mst_reconciler *r, const struct mst_o
 
 static struct mst_set_state *find_adopter(struct mst_reconciler *r, const struct mst_meta *pod)
 {
+    /* A chart's test pod often has the labels of its Deployment, but is no replica. */
+    if (mst_meta_annotation(pod, "helm.sh/hook").p)
+        return NULL;
     for (uint32_t i = 0; i < r->adopters.n; i++) {
         struct mst_set_state *state = r->adopters.v[i];
         const struct mst_plan *plan = r->workloads[state->workload].status.plan;
