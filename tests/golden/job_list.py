@@ -65,13 +65,23 @@ class Table(unittest.TestCase):
         assert 'no team "typo"' in refusal(busy(), "jobs", "--team", "a,typo")
         assert "no team queues" in refusal(Cluster(nodes(1)), "jobs", "--team", "a")
 
-    def test_long_names_keep_their_ends_within_120_columns(self):
+    def test_long_names_stay_whole(self):
         long = "x" * 50
         c = Cluster(nodes(1), queues(team(long, 8, 8)),
                     *(of_user(long, job(f"{long}/{long}-lr{i}", HOUR, size=2)) for i in range(2)))
-        text = c.run("jobs")
-        assert max(map(len, text.splitlines())) == 120 and "x-lr0" in text and "x-lr1" in text, text
-        assert f"job/{long}-lr0" in c.run("jobs", "-o", "wide")
+        assert [line.split()[:4] for line in c.run("jobs").splitlines()[1:3]] == [
+            [long, f"job/{long}-lr{i}", long, long] for i in range(2)]
+
+    def test_other_tables_keep_names_whole_too(self):
+        long = "x" * 50
+        c = Cluster(nodes(3), job("a/train", HOUR, on=[0, 1, 2]))
+        for i in range(3):
+            c.text = c.text.replace(f'"n{i}"', f'"{long}{i}"')
+        assert f" {long}0,{long}1,+1 " in c.run("status", "-o", "wide")
+        trace = f"job,team,submit,duration,gpus\n{long}-job,a,0,60,64\nb,{long}-team,0,60,1\nc,a,0,60,1\n"
+        text = subprocess.run([MUSTER, "simulate", "--trace", "-", "--nodes", f"1:{GPU}=8"], input=trace, text=True,
+                              capture_output=True, check=False).stdout
+        assert f"{long}-job " in text and f"{long}-team " in text, text
 
     def test_a_sweep_is_one_row(self):
         sweep = job("c/sweep", HOUR, size=3, total=3, gpus=4, deadline=2 * HOUR)

@@ -88,7 +88,7 @@ static const struct mst_flag flags[] = {
       .arg = "FORMAT",
       .values = "table|wide|json",
       .help = "output format (default table); wide adds pods, priority, the time left,\n"
-              "the nodes, the time of the start and what it waits for, and cuts no text" },
+              "the nodes, the time of the start and what it waits for" },
     MST_SETUP_FLAGS,
 };
 

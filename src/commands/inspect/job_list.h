@@ -91,7 +91,6 @@ void mst_job_row_explain(struct mst_job_list *list, const struct mst_job_row *ro
 /* ---- job_list_print.c ---- */
 
 const char *mst_job_state_name(mst_job_state state);
-/* Unless `wide`, the table has at most 120 columns. */
 void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours,
                         struct mst_buf *out);
 void mst_job_list_json(const struct mst_job_list *list, struct mst_json_writer *w);

@@ -8,8 +8,6 @@
 #include "manifest/job_names.h"
 #include "view/table.h"
 
-enum { WIDTH_MAX = 120 };
-
 const char *mst_job_state_name(mst_job_state state)
 {
     static const char *const names[] = {
@@ -184,7 +182,6 @@ void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours
         { "AT", false, 0 },        { "LEFT", true, 0 },  { "NODES", false, 0 },
         { "NOTE", false, 0 },
     };
-    static const uint32_t weights[MST_COUNT(columns)] = { 1, 3, 1, 1, [9] = 3 };
     if (!list->rows.n && list->scope.all) {
         mst_buf_text(out, "no jobs found\n");
         return;
@@ -206,8 +203,6 @@ void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours
     struct mst_table table = { .columns = columns + first, .column_count = end - first, .gap = 2 };
     MST_EACH_ITEM (row, list->rows)
         add_row(list, row, wide, &table);
-    if (!wide)
-        mst_table_fit(&table, WIDTH_MAX, weights + first);
     mst_table_print(&table, colours, out);
     mst_table_done(&table);
     if (!wide)

@@ -42,9 +42,13 @@ static void add_age(struct mst_table *table, const struct mst_group_status *grou
 static void add_names(const struct mst_syms *syms, const mst_sym *names, uint32_t count,
                       mst_style style, struct mst_table *table)
 {
+    enum { LIST_WIDTH = 56 }; /* Names that would begin beyond this column are only counted. */
     MST_AUTO(mst_buf) text = { 0 };
-    for (uint32_t i = 0; i < count; i++)
+    uint32_t i = 0;
+    for (; i < count && text.n < LIST_WIDTH; i++)
         mst_buf_printf(&text, "%s%.*s", i ? "," : "", MST_ARG(mst_sym_str(syms, names[i])));
+    if (i < count)
+        mst_buf_printf(&text, ",+%u", count - i);
     mst_table_add(table, style, mst_buf_span(&text));
 }
 
@@ -124,7 +128,7 @@ static void print_groups(struct mst_status_list *list, int64_t now_s, bool wide,
         { "MIN", true, 0 },        { "MEMBERS", true, 0 },  { "BOUND", true, 0 },
         { "RUNNING", true, 0 },    { "PENDING", true, 0 },  { "STATE", false, 0 },
         { "AGE", true, 0 },        { "PRIORITY", true, 0 }, { "WORKLOAD", false, 0 },
-        { "NODES", false, 60 },    { "DOMAINS", false, 0 }, { "MODELS", false, 0 },
+        { "NODES", false, 0 },     { "DOMAINS", false, 0 }, { "MODELS", false, 0 },
         { "MESSAGE", false, 0 },
     };
     struct mst_table table = { .columns = wide ? all : narrow,

@@ -11,7 +11,7 @@
 #include "trace/gpu_models.h"
 #include "trace/verdict.h"
 
-enum { TEAMS_SHOWN = 20, UNFIT_SHOWN = 5, LABEL_WIDTH = 24, NAME_WIDTH = 40, REASON_WIDTH = 100 };
+enum { TEAMS_SHOWN = 20, UNFIT_SHOWN = 5, LABEL_WIDTH = 24, REASON_WIDTH = 100 };
 
 struct builder {
     struct mst_trace_view *view;
@@ -279,9 +279,9 @@ static struct mst_table *add_wait_section(const struct builder *b, const char *t
                                           const char *key)
 {
     struct mst_column columns[] = {
-        { key, false, NAME_WIDTH }, { "JOBS", true, 0 },    { "GPU HOURS", true, 0 },
-        { "RUN", false, 0 },        { "STARTED", true, 0 }, { "MEAN", true, 0 },
-        { "MEDIAN", true, 0 },      { "P99", true, 0 },     { "LONGEST", true, 0 },
+        { key, false, 0 },     { "JOBS", true, 0 },    { "GPU HOURS", true, 0 },
+        { "RUN", false, 0 },   { "STARTED", true, 0 }, { "MEAN", true, 0 },
+        { "MEDIAN", true, 0 }, { "P99", true, 0 },     { "LONGEST", true, 0 },
     };
     if (!b->labelled)
         memmove(columns + 3, columns + 4, sizeof(columns) - 4 * sizeof(*columns));
@@ -355,7 +355,7 @@ static void add_unfit(const struct builder *b)
     const struct mst_column columns[] = {
         { "RUN", false, 0 },
         { "LINE", true, 0 },
-        { "JOB", false, NAME_WIDTH },
+        { "JOB", false, 0 },
         { "GPUS", true, 0 },
         { "REASON", false, report->wide ? 0 : REASON_WIDTH },
     };

@@ -115,51 +115,6 @@ static uint32_t *widths_of(const struct mst_table *table)
     return widths;
 }
 
-/* The jobs of a sweep differ only at the end of their names. */
-static struct mst_str cut_middle(struct mst_arena *arena, struct mst_str text, uint32_t max)
-{
-    if (width_of(text) <= max)
-        return text;
-    const uint32_t kept = (max - 3) / 2;
-    struct mst_str tail = { text.p + text.n, 0 };
-    while (width_of(tail) < kept)
-        tail = (struct mst_str){ tail.p - 1, tail.n + 1 };
-    return mst_arena_printf(arena, "%s%.*s", cut(arena, text, max - kept).p, MST_ARG(tail));
-}
-
-/* Returns the column that is widest for its weight and can shrink, or the number of columns. */
-static uint32_t roomiest(const struct mst_table *table, const uint32_t *widths,
-                         const uint32_t *weights)
-{
-    enum { WIDTH_MIN = 9 };
-    uint32_t best = table->column_count;
-    for (uint32_t i = 0; i < table->column_count; i++) {
-        if (!weights[i] || widths[i] <= WIDTH_MIN || widths[i] <= strlen(table->columns[i].title))
-            continue;
-        if (best == table->column_count || widths[i] * weights[best] > widths[best] * weights[i])
-            best = i;
-    }
-    return best;
-}
-
-void mst_table_fit(struct mst_table *table, uint32_t width, const uint32_t *weights)
-{
-    const uint32_t columns = table->column_count;
-    uint32_t *widths = widths_of(table);
-    uint32_t total = (columns - 1) * gap_of(table);
-    for (uint32_t i = 0; i < columns; i++)
-        total += widths[i];
-    for (uint32_t i; total > width && (i = roomiest(table, widths, weights)) < columns; total--)
-        widths[i]--;
-    for (uint32_t i = 0; i < table->cells.n; i++) {
-        struct mst_str *text = &table->cells.v[i].text;
-        const uint32_t column = i % columns;
-        *text = column + 1 == columns ? cut(&table->arena, *text, widths[column])
-                                      : cut_middle(&table->arena, *text, widths[column]);
-    }
-    mst_free(widths);
-}
-
 struct layout {
     const struct mst_table *table;
     uint32_t *widths;

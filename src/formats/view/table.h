@@ -48,11 +48,6 @@ struct mst_table {
 void mst_table_add(struct mst_table *table, mst_style style, struct mst_str text);
 void mst_table_addf(struct mst_table *table, mst_style style, const char *format, ...)
     MST_PRINTF(3, 4);
-/*
- * Shortens cells until a row has at most `width` characters. Columns share the room by `weights`;
- * one of weight 0 stays whole. The last column loses its end, and the others their middle.
- */
-void mst_table_fit(struct mst_table *table, uint32_t width, const uint32_t *weights);
 /* Titles and rows; columns as wide as their widest cell, and no trailing space. */
 void mst_table_print(const struct mst_table *table, bool colours, struct mst_buf *out);
 void mst_table_done(struct mst_table *table);
