@@ -5,7 +5,7 @@ import unittest
 import urllib.request
 from pathlib import Path
 
-from dumps import GPU, MUSTER, at, cluster, crashes, muster, node, pod, present, running, spec, stored
+from dumps import GPU, MUSTER, at, cluster, crashes, muster, node, pod, present, running, spec, stored, waits
 
 GUIDE = Path(__file__).resolve().parents[2] / "docs/guide/run-a-job.md"
 EVICTIONS = {"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget", "status": "True"}]}
@@ -86,6 +86,28 @@ class Case(unittest.TestCase):
         for answer in [*answers, muster("explain", "job/lab/fit", text=snapshot).stdout]:
             for text in texts:
                 self.assertIn(text, answer)
+
+
+class StuckAccelerators(Case):
+    """A list names each pod for which MusterJobsCannotRun fires, also outside gangs."""
+
+    def test_each_error_in_each_phase(self):
+        ended = [{"name": "c", "restartCount": 2, "state": {"terminated": {"exitCode": 1}}}]
+        errors = "RunContainerError", "ImagePullBackOff", "InvalidImageName", "CreateContainerConfigError"
+        for states in crashes(), ended, *map(waits, errors):
+            for phase, check in ("Running", "crash"), ("Pending", "start"):
+                items = [node(), pod(nodeName="n1", status={"phase": phase, "containerStatuses": states})]
+                found = self.findings(items)
+                self.assertEqual(list(found), [check])
+                self.assertEqual(found, self.findings(items, "pod/p"))
+                self.assertEqual(json.loads(self.ask(items, "jobs", code=0))["items"][0]["state"], "Failing")
+
+    def test_each_way_to_hold_a_device(self):
+        status = {"phase": "Running", "containerStatuses": crashes()}
+        for fields in ({"resourceClaims": [{"name": "gpu", "resourceClaimName": "gpu"}]},
+                       {"initContainers": [spec()["containers"][0] | {"name": "init"}]}):
+            self.assertIn("crash", self.findings([node(), pod(nodeName="n1", status=status, gpus=0, **fields)]))
+        self.assertEqual(self.findings([node(), pod(nodeName="n1", status=status, gpus=0)], code=0), {})
 
 
 class DeadNode(Case):

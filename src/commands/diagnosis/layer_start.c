@@ -4,6 +4,7 @@
  * Such pods have a hold beside any other of their job, because they may be why the rest waits.
  */
 #include "adapters/listing.h"
+#include "api/device_names.h"
 #include "api/members.h"
 #include "controllers/spark.h"
 #include "diagnosis/diagnosis_internal.h"
@@ -128,6 +129,30 @@ static bool is_member(struct mst_diagnosis *d, uint32_t index, struct mst_gang_l
     return mst_gang_listing_group(gangs, index, pod).n > 0;
 }
 
+/* Any claim counts, since the input may lack the objects that tell its kind. */
+static bool has_accelerators(const struct mst_diagnosis *d, const struct mst_pod *pod,
+                             struct mst_arena *arena)
+{
+    mst_requests requests = { 0 };
+    mst_pod_requests(d->syms, pod, 0, arena, &requests);
+    MST_EACH_ITEM (request, requests)
+        if (request->amount > 0 && mst_is_accelerator(SYM_STR(d, request->name)))
+            return true;
+    return pod->spec.claims.n > 0;
+}
+
+/* A list covers the faults of gangs, and the crashes that muster_stuck_accelerators counts. */
+static bool is_fault_reported(struct mst_diagnosis *d, uint32_t index,
+                              struct mst_gang_listing *gangs, struct mst_arena *arena)
+{
+    const struct mst_object *pod = mst_facts_object(&d->facts, index);
+    if (d->options.named)
+        return true;
+    if (has_accelerators(d, &pod->u.pod, arena) && mst_pod_crashes(d->scenario, pod))
+        return true;
+    return is_member(d, index, gangs);
+}
+
 void mst_find_unstarted(struct mst_diagnosis *d)
 {
     const uint32_t first = d->holds.n;
@@ -143,7 +168,7 @@ void mst_find_unstarted(struct mst_diagnosis *d)
         const bool stalls = mst_pod_unstarted(d->scenario, pod, &arena).level;
         const bool observed = has_started(d, pod) || pod->u.pod.status.container_statuses.n;
         const uint32_t level = stalls || observed ? level_of(d, pod, &arena) : MST_STALL_NONE;
-        if (!stalls && (level < MST_STALL_FAILED || !(d->options.named || is_member(d, i, &gangs))))
+        if (!stalls && (level < MST_STALL_FAILED || !is_fault_reported(d, i, &gangs, &arena)))
             continue;
         struct mst_hold *hold = mst_hold_for_unstarted(d, i);
         /* The worst pod comes first, since the others may only wait for it. */
