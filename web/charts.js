@@ -12,9 +12,9 @@ function ticksUntil(end) {
 }
 
 /** @param {number} end */
-function timeAxis(end) {
+function timeAxis(end, origin = "0s") {
   return el("div", "axis", ...ticksUntil(end).map((at) => {
-    const tick = el("span", at > 0.95 * end ? "last" : "", formatDuration(at));
+    const tick = el("span", at > 0.95 * end ? "last" : "", at ? formatDuration(at) : origin);
     tick.style.left = `${(100 * at) / end}%`;
     return tick;
   }));

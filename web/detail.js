@@ -96,6 +96,8 @@ function gangFacts(view, gang) {
     ["Notes", gang.notes],
     ["Started at", start && formatDuration(start.from)],
     ["Wait", gang.wait ? formatDuration(gang.wait) : undefined],
+    ["Ran", formatRunTime(gang, "ranSeconds")],
+    ["Left", formatRunTime(gang, "secondsLeft")],
     ["Estimated start", formatStart(gang, model)],
     ["Domains", gang.domains && el("div", "", ...gang.domains.map((level) => el("div", "", domainsText(level))))],
     ["Models", gang.models?.join(", ")],

@@ -81,6 +81,17 @@ function formatDuration(ms) {
   return [first, first + 1].filter((i) => parts[i]).map((i) => parts[i] + "dhms"[i]).join(" ");
 }
 
+/** From two minutes on, in whole minutes, as the commands round it. @param {number} ms */
+function formatWait(ms) {
+  const unit = ms < 120000 ? 1000 : 60000;
+  return formatDuration(Math.round(ms / unit) * unit);
+}
+
+/** @param {number} ms */
+function formatFromNow(ms) {
+  return ms < 2000 ? "now" : `in ${formatWait(ms)}`;
+}
+
 /** @param {string} resource */
 function isBytes(resource) {
   return /^(memory$|ephemeral-storage$|hugepages-)/.test(resource);

@@ -35,14 +35,27 @@ function stateLabel(gang) {
   return el("span", good ? "good" : neutral ? "dim" : "bad", state);
 }
 
+/** @param {Model} model @param {Gang} gang */
+function expectedStartOf({ status }, gang) {
+  const item = status.forecast?.items.find(({ namespace, job }) => namespace === gang.namespace && job === gang.label);
+  return gang.expectedStart ?? item?.expectedStart;
+}
+
 /** @param {Gang} gang @param {Model} model */
 function formatStart(gang, model) {
   const start = isPending(gang) && expectedStartOf(model, gang);
-  if (!start) return undefined;
-  const left = Date.parse(start) - model.now;
-  if (left < 2000) return "now";
-  const unit = left < 120000 ? 1000 : 60000; // as the commands round it
-  return `in ${formatDuration(Math.round(left / unit) * unit)}`;
+  return start ? formatFromNow(Date.parse(start) - model.now) : undefined;
+}
+
+/** A time of `muster jobs`, for a row with bound pods. @param {Gang} gang @param {"ranSeconds" | "secondsLeft"} key */
+function runSeconds({ bound, listed }, key) {
+  return bound ? listed?.[key] : undefined;
+}
+
+/** @param {Gang} gang @param {"ranSeconds" | "secondsLeft"} key */
+function formatRunTime(gang, key) {
+  const seconds = runSeconds(gang, key);
+  return seconds === undefined ? undefined : formatWait(1000 * seconds);
 }
 
 /** The trees in which a gang matches the search and the namespace. @param {Gang[]} gangs */
@@ -113,7 +126,7 @@ function columnsOf(model) {
     { title: hasTimeline(model) ? "State at the end" : "State", className: "", cell: stateLabel },
     { title: "Health", className: "wide",
       cell: ({ health, state }) => (health === "Running" || health === state ? undefined : health) },
-    { title: "Bound", className: "number", cell: ({ bound, members }) => (members ? `${bound}/${members}` : undefined) },
+    { title: "Bound", className: "number wide", cell: ({ bound, members }) => (members ? `${bound}/${members}` : undefined) },
     { title: unitName(resource), id: "Request", className: "number wide", key: (gang) => requestOf(gang, resource) || undefined,
       cell: (gang) => (requestOf(gang, resource) ? formatAmount(resource, requestOf(gang, resource)) : undefined) },
     { title: "Domains", className: "number wide", cell: domainsCell },
@@ -121,12 +134,14 @@ function columnsOf(model) {
     { title: "Priority", className: "number wide", cell: ({ priority }) => priority?.toString(), key: ({ priority }) => priority },
     { title: "Arrived", className: "number wide", key: ({ spans }) => spans[0]?.from,
       cell: ({ spans }) => duration(hasTimeline(model) ? spans[0]?.from : undefined) },
-    { title: "Wait", className: "number", key: ({ wait }) => wait,
+    { title: "Ran", className: "number wide run-time", cell: (gang) => formatRunTime(gang, "ranSeconds"), key: (gang) => runSeconds(gang, "ranSeconds") },
+    { title: "Left", className: "number wide run-time", cell: (gang) => formatRunTime(gang, "secondsLeft"), key: (gang) => runSeconds(gang, "secondsLeft") },
+    { title: "Wait", className: hasTimeline(model) ? "number" : "number wide", key: ({ wait }) => wait,
       cell: ({ wait }) => duration(wait || hasTimeline(model) ? wait : undefined) },
     { title: "Place", className: "number wide", cell: placeCell, key: ({ place }) => place && `${place.queue ?? ""} ${place.position}` },
-    { title: "Est. start", className: "number wide", cell: (gang) => formatStart(gang, model),
+    { title: "Est. start", className: "number", cell: (gang) => formatStart(gang, model),
       key: (gang) => (isPending(gang) ? expectedStartOf(model, gang) : undefined) },
-    { title: "Cause", className: "why wide", cell: causeCell },
+    { title: "Cause", className: "why", cell: causeCell },
   ];
 }
 

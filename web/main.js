@@ -60,7 +60,7 @@ function renderGangs() {
   const matching = filterGangs(view.gangs);
   renderRows(view, matching, rowLimit, rowOrder);
   renderCauses(matching);
-  renderStarts(view.model, matching);
+  renderPlan(view, matching);
   if (hasTimeline(view.model)) {
     renderTimeline(matching, rowLimit, view.model.end);
     renderWaits(matching);
@@ -127,6 +127,7 @@ async function select(id) {
   byId("side").scrollTop = 0;
   await renderSelection();
   revealMembers();
+  revealBars();
 }
 
 /** @param {Model} model */
@@ -160,6 +161,23 @@ function show(model) {
   buildMap(model);
   renderAmounts();
   renderSelection();
+}
+
+function regroup() {
+  openedRows.length = 0;
+  buildMap(view.model);
+  renderGangs();
+}
+
+/** Opens a merged row of the plan, or goes back. @param {MouseEvent} event */
+function onPlanClick({ target }) {
+  const button = target instanceof Element && target.closest("button");
+  if (!button) return;
+  if (button === byId("plan-back")) openedRows.pop();
+  else openedRows.push({ name: button.name, nodes: new Set(button.value.split(" ")) });
+  renderGangs();
+  byId("plan-lanes").scrollTop = 0;
+  byId(openedRows.length ? "plan-back" : "plan-span").focus({ preventScroll: true });
 }
 
 function filterChanged() {
@@ -204,7 +222,7 @@ function onKey(event) {
 }
 
 function listen() {
-  const menus = { level: () => buildMap(view.model), resource: renderAmounts, namespace: filterChanged };
+  const menus = { level: regroup, resource: renderAmounts, namespace: filterChanged, "plan-span": renderGangs };
   for (const [id, render] of Object.entries(menus)) {
     byId(id).addEventListener("change", () => {
       byId(id).dataset.chosen = "true";
@@ -219,6 +237,7 @@ function listen() {
   byId("columns").addEventListener("keydown", moveInHeadings);
   byId("columns").addEventListener("click", onHeadingClick);
   byId("time").addEventListener("input", () => setTime((Number(control("time").value) / SLIDER_STEPS) * view.model.end));
+  byId("plan").addEventListener("click", onPlanClick);
   byId("utilisation").addEventListener("click", onChartClick);
   window.addEventListener("resize", () => view && fitMap(view.model));
   byId("map").addEventListener("mouseover", onMapPointer);

@@ -44,14 +44,19 @@
  *   after?: string[]}} Start
  * @typedef {{basis: "none" | "declared" | "finishedJobs" | "ages", finishedJobs: number, items: Start[]}} Forecast
  *   `muster forecast -o json`
+ * @typedef {{namespace: string, job: string, group?: string, startsInSeconds?: number, endsInSeconds?: number,
+ *   end: "declared" | "assumed" | "evicted" | "unknown", podRequests: Amounts, nodes: string[]}} Booking
+ *   An item of its plan. `nodes` has an entry for each pod. Running pods have no start.
  *
  * @typedef {{
  *   namespace: string, name: string, job: string, team?: string, user: string, state: string, grouped: boolean,
  *   priority: number, pods: number, waitingPods: number, gpus: number, gpusInUse: number, nodes: string[],
+ *   ranSeconds?: number, secondsLeft?: number,
  * }} Job A row of `muster jobs -o json`.
  *
  * @typedef {object} Model
  * @property {{items: Job[]}} [jobList] absent in a simulation
+ * @property {{items: Booking[], stopsInSeconds?: number}} [plan] likewise
  * @property {"cluster" | "files" | "simulation"} mode
  * @property {string[]} sources
  * @property {string} notes
@@ -77,7 +82,7 @@
  * @typedef {{from: number, to: number, running: boolean}} Span
  * @typedef {Status & {
  *   id: string, kind: string, label: string, rootId: string, depth: number, tracks: Track[], spans: Span[],
- *   size: number, wait?: number, cause?: Cause, requests?: Amounts, listed?: Job, place?: Place,
+ *   size: number, wait?: number, cause?: Cause, requests?: Amounts, listed?: Job, place?: Place, equalPods?: string[],
  * }} Gang A row of the table: a group, a tree, or an entry of `ungrouped`. `tracks` are those of all PodGroups in it.
  *
  * @typedef {object} View
@@ -93,6 +98,11 @@ const COMPOSITE = "CompositePodGroup";
 /** @param {string} kind @param {Named} object */
 function gangId(kind, object) {
   return `${kind}/${object.namespace}/${object.name}`;
+}
+
+/** @param {Gang} gang */
+function isGroup({ kind }) {
+  return kind === "PodGroup" || kind === COMPOSITE;
 }
 
 /** @param {Gang} gang */
@@ -205,6 +215,13 @@ function addRunningPods(gangs, model) {
   }
 }
 
+/** A group that the user named lacks its job's name, but the plan has both. @param {Gang[]} gangs @param {Model} model */
+function listNamedGroups(gangs, { plan, jobList }) {
+  const jobs = new Map(jobList?.items.map((job) => [`${job.namespace}/${job.job}`, job]));
+  const byGroup = new Map(plan?.items.map(({ namespace, group = "", job }) => [`${namespace}/${group}`, jobs.get(`${namespace}/${job}`)]));
+  for (const gang of gangs.filter(isGroup)) gang.listed ??= byGroup.get(`${gang.namespace}/${gang.name}`);
+}
+
 /** A finished job may leave its generated group behind. @param {Gang} gang */
 function isLeftOver({ label, name, listed, members, cause }) {
   return label !== name && !listed && !members && !cause;
@@ -250,6 +267,7 @@ function gangsOf(model) {
   for (const gang of gangs) completeGang(gang, model);
   if (model.jobList) {
     addRunningPods(gangs, model);
+    listNamedGroups(gangs, model);
     gangs = gangs.filter((gang) => !isLeftOver(gang));
   }
   /** @param {Gang} gang */

@@ -8,6 +8,7 @@ import { test } from "node:test";
 import {
   count, directory, gang, job, manifest, muster, node, open, pick, report, screenshot, see, serve, sortBy, start, texts,
 } from "./support.js";
+import "./plan.test.js";
 
 const RACKS = ["-f", "examples/rack-gang"];
 const SHARED = ["-f", "examples/shared-cluster", "--until", "3h", "--nodes",
@@ -658,20 +659,6 @@ test("a real API server: empty, then updated, lost and back", async (t) => {
   await see(page, "#summary", "8/32");
   assert.ok(await page.locator("#problem").isHidden());
   assert.equal(await ui.stop(), 0);
-});
-
-test("the coming starts are those of muster forecast, and lead to their jobs", async (t) => {
-  const input = ["-f", "examples/busy-cluster", "--nodes", "4:nvidia.com/gpu=8"];
-  const { items } = JSON.parse(muster("forecast", ...input, "-o", "json").stdout);
-  const page = await open(t, (await serve(t, ...input)).url);
-  await see(page, "#starts-basis", "By declared run times, if no other job arrives");
-  const lanes = await texts(page, "#start-lanes .lane[title]");
-  assert.deepEqual(lanes.map((text) => text.split(" ")[0]), items.filter((item) => item.expectedStart).map(({ job }) => job));
-  await see(page, "#start-lanes .lane", "job/finetune 16 GPUsin 2h 30m");
-  await see(page, "#rows tr", "in 2h 30m");
-  await screenshot(page, "starts");
-  await page.click("#start-lanes .lane:has-text('job/finetune')");
-  await see(page, "#detail", "finetune");
 });
 
 test("a replay opens with its verdict, and its charts have dates, a scale, teams and the capacity", async (t) => {

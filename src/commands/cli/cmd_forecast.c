@@ -33,15 +33,24 @@ static int answer_from_events(struct mst_job_view *view)
     return code;
 }
 
-static int answer_from_starts(struct mst_job_view *view, struct mst_starts *starts)
+static int answer_from_starts(struct mst_job_view *view, const struct mst_starts_options *options)
 {
+    struct mst_diagnosis *d = &view->diagnosis;
     if (mst_args_has(view->args, "publish")) {
-        mst_job_list_forecast(&view->list, starts);
+        mst_job_list_forecast(&view->list, mst_diagnosis_forecast(d, options));
         return mst_publish_starts(&view->setup->live, &view->list);
     }
-    const struct mst_forecast_list list =
-        mst_forecast_list(&view->diagnosis, starts, &view->scope, &view->list.arena);
-    return print(&list, view->args);
+    struct mst_forecast_plan *plan = NULL;
+    if (strcmp(mst_args_text(view->args, "output", "table"), "json") == 0)
+        plan = mst_forecast_plan_new(d, options);
+    else
+        (void)mst_diagnosis_forecast(d, options);
+    struct mst_forecast_list list =
+        mst_forecast_list(d, d->starts, &view->scope, &view->list.arena);
+    list.plan = plan;
+    const int code = print(&list, view->args);
+    mst_forecast_plan_free(plan);
+    return code;
 }
 
 static int answer(struct mst_job_view *view)
@@ -54,7 +63,7 @@ static int answer(struct mst_job_view *view)
     if (view->setup->live.confined)
         return answer_from_events(view);
     (void)mst_args_duration(view->args, "until", &options.until_ns); /* `run` has checked it. */
-    return answer_from_starts(view, mst_diagnosis_forecast(&view->diagnosis, &options));
+    return answer_from_starts(view, &options);
 }
 
 static int run_once(const struct mst_args *args)

@@ -10,6 +10,7 @@
 #ifndef MST_STARTS_H
 #define MST_STARTS_H
 
+#include "forecast/bookings.h"
 #include "forecast/job_timers.h"
 #include "forecast/ranks.h"
 #include "forecast/run_times.h"
@@ -53,6 +54,10 @@ struct mst_start {
 /* Returns it in any run of the scenario. The row is MST_ROW_NONE if it is gone. */
 struct mst_ref mst_start_entity(const struct mst_start *start, const struct mst_cluster *c);
 
+/* Returns the field `job` for an entity of the run, to which `pod` belongs. */
+struct mst_str mst_start_job_name(const struct mst_run *run, struct mst_ref entity,
+                                  const struct mst_pod *pod, struct mst_arena *arena);
+
 /* A step costs as much as there are nodes and lines of jobs. This budget takes some seconds. */
 #define MST_FORECAST_WORK INT64_C(400000000)
 
@@ -61,6 +66,7 @@ struct mst_starts_options {
     int64_t until_ns; /* how far to look, whatever it costs; MST_NEVER: as the budget allows */
     uint32_t effort;  /* The budget is so many times that of a command that only adds times. */
     int64_t *work;    /* If set, a budget of several runs, which until_ns does not lift. */
+    struct mst_booking_watch watch;
 };
 
 struct mst_starts;

@@ -58,6 +58,7 @@ struct mst_starts {
     bool asked, over;
     struct mst_starts_summary summary;
     struct mst_status_line progress;
+    struct mst_booking_watch watch;
 };
 
 /* Lends the forecast's documents to the scenario, or takes them back. */
@@ -69,5 +70,8 @@ struct mst_start **mst_starts_slot(struct mst_starts *s, const char *kind, struc
 void mst_starts_go(struct mst_starts *s, const struct mst_start *awaited);
 /* Returns whether the forecast has reached a deadline, which may be 0 for none. */
 bool mst_starts_have_passed(const struct mst_starts *s, int64_t deadline_s);
+/* bookings.c: reports to the watch that a pod has a node. `start` may be NULL. */
+void mst_starts_book(const struct mst_starts *s, uint32_t row, const struct mst_served *served,
+                     const struct mst_start *start);
 
 #endif

@@ -196,5 +196,7 @@ void mst_forecast_list_json(const struct mst_forecast_list *list, struct mst_jso
     MST_EACH_ITEM (job, list->jobs)
         job_json(list, job, w);
     mst_jw_array_end(w);
+    if (list->plan)
+        mst_forecast_plan_json(list->plan, &list->scope, w);
     mst_jw_object_end(w);
 }

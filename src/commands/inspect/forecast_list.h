@@ -7,6 +7,7 @@
 #include "codec/json.h"
 #include "diagnosis/diagnosis.h"
 #include "forecast/start_text.h"
+#include "inspect/forecast_plan.h"
 #include "inspect/scope.h"
 
 struct mst_listed_job {
@@ -16,6 +17,7 @@ struct mst_listed_job {
 
 struct mst_forecast_list {
     struct mst_starts *starts;
+    const struct mst_forecast_plan *plan; /* The JSON includes it, unless it is NULL. */
     struct mst_ns_scope scope;
     struct mst_str idle;                  /* The scope is one job, which is suspended. */
     MST_LIST(struct mst_listed_job) jobs; /* in the order of their starts */

@@ -3,6 +3,7 @@
  */
 #include "inspect/web_model.h"
 
+#include "inspect/forecast_plan.h"
 #include "inspect/job_list.h"
 #include "inspect/report_internal.h"
 #include "inspect/status.h"
@@ -258,6 +259,17 @@ static void job_list_json(struct mst_diagnosis *diagnosis, struct mst_json_write
     mst_job_list_done(&list);
 }
 
+/* The rest of the model reads the forecast that is made here. */
+static void plan_json(const struct mst_web_model *m, struct mst_json_writer *w)
+{
+    const struct mst_starts_options options = { .like = &m->run->options,
+                                                .until_ns = MST_NEVER,
+                                                .effort = 1 };
+    struct mst_forecast_plan *plan = mst_forecast_plan_new(m->diagnosis, &options);
+    mst_forecast_plan_json(plan, &(struct mst_ns_scope){ .all = true }, w);
+    mst_forecast_plan_free(plan);
+}
+
 void mst_web_model_json(const struct mst_web_model *m, struct mst_buf *out)
 {
     static const char *const modes[] = { "cluster", "files", "simulation" };
@@ -284,6 +296,8 @@ void mst_web_model_json(const struct mst_web_model *m, struct mst_buf *out)
     mst_jw_put_int(&w, "end", m->history->at_ms);
     nodes_json(m, &w);
     resources_json(m->history, &w);
+    if (m->diagnosis && m->history->nodes.n)
+        plan_json(m, &w);
     status_json(m, diagnosis, &w);
     if (m->mode != MST_WEB_SIMULATION)
         job_list_json(diagnosis, &w);

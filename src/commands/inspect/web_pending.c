@@ -23,6 +23,7 @@ enum {
 struct entry {
     struct mst_web_subject subject; /* of equal pods, the first */
     uint32_t pods;                  /* equal ones */
+    const uint32_t *next_equal;     /* by row */
     const struct mst_start *start;  /* the one with the best place; NULL if none has a place */
 };
 
@@ -105,8 +106,10 @@ static void add_equal_pods(struct pending *p, const struct mst_equal_pods *equal
                 first = row;
             start = best_placed(p, mst_pod_ref(row), start);
         }
-        if (count)
-            add_entity(p, mst_pod_ref(first), count, start);
+        if (!count)
+            continue;
+        add_entity(p, mst_pod_ref(first), count, start);
+        p->entries.v[p->entries.n - 1].next_equal = equal->next;
     }
 }
 
@@ -233,6 +236,13 @@ static void pods_json(struct pending *p, const struct entry *entry, struct mst_j
     mst_jw_put_int(w, "priority", p->cluster->pods.v[row].priority);
     mst_jw_put_int(w, "ageSeconds", MST_MAX(age_of(p, pod), (int64_t)0));
     amounts_json(p, "requests", requests, w);
+    if (job.n)
+        return;
+    mst_jw_put_array(w, "equalPods");
+    for (uint32_t other = row; other != MST_ROW_NONE; other = entry->next_equal[other])
+        if (p->cluster->pods.v[other].live)
+            mst_jw_str(w, p->cluster->pods.v[other].name);
+    mst_jw_array_end(w);
 }
 
 static void hold_json(const struct mst_hold *hold, struct mst_json_writer *w)

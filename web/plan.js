@@ -1,0 +1,194 @@
+// The plan: the nodes' coming hours, as the forecast expects them.
+
+/**
+ * @typedef {object} PlanFrame What all rows share.
+ * @property {Model} model
+ * @property {Resource} resource
+ * @property {Use[][]} uses by node
+ * @property {number} end the time at the right edge
+ * @property {number} pixels the height of a row
+ * @property {(booking: Booking) => Gang | undefined} gangOf
+ * @property {(booking: Booking) => boolean} matches whether the search leaves its job
+ */
+
+const PLAN_SPANS = [0.25, 1, 3, 6, 12, 24, 48, 96, 168, 720, 8784].map((hours) => hours * 3600000);
+const ROW_PIXELS = { few: 32, many: 16 };
+const FEW_ROWS = 12;
+const LABEL_PIXELS = 12;
+const OUTLINE_PIXELS = 6;
+
+/** The merged rows that the reader has opened, the innermost last. @type {{name: string, nodes: Set<string>}[]} */
+const openedRows = [];
+
+/** @param {Booking} booking */
+function isPlanned({ startsInSeconds }) {
+  return startsInSeconds !== undefined;
+}
+
+/** The names by which the forecast may know a row of the table. @param {Gang} gang */
+function planNamesOf(gang) {
+  return [gang.label, ...(isGroup(gang) ? [gang.name] : []), ...(gang.equalPods ?? []).map((pod) => `pod/${pod}`)];
+}
+
+/** Of a job's rows, a planned booking prefers one that waits. @param {Gang[]} gangs */
+function gangFinder(gangs) {
+  const entries = rootsOf(gangs).flatMap((gang) => planNamesOf(gang).map((name) => ({ gang, key: `${gang.namespace} ${name}` })));
+  const byKey = groupBy(entries, ({ key }) => key);
+  return (/** @type {Booking} */ booking) => {
+    const own = byKey.get(`${booking.namespace} ${booking.group ?? ""}`) ?? byKey.get(`${booking.namespace} ${booking.job}`) ?? [];
+    return (own.find(({ gang }) => isPending(gang) === isPlanned(booking)) ?? own.at(0))?.gang;
+  };
+}
+
+/** By default, the plan shows three quarters of the coming starts, or without any, of the ends. @param {Booking[]} bookings */
+function chooseSpan(bookings) {
+  const starts = bookings.flatMap(({ startsInSeconds }) => startsInSeconds || []);
+  const times = starts.length ? starts : bookings.flatMap(({ endsInSeconds }) => endsInSeconds ?? []);
+  const last = 1000 * times.sort((a, b) => a - b)[Math.floor(0.75 * times.length)];
+  const names = PLAN_SPANS.map(formatDuration);
+  setOptions("plan-span", names, formatDuration(PLAN_SPANS.find((span) => span > 1.1 * last) ?? Math.max(...PLAN_SPANS)));
+  return PLAN_SPANS[names.indexOf(control("plan-span").value)];
+}
+
+/** @param {PlanFrame} frame @param {number} amount */
+function amountText({ resource: { name } }, amount) {
+  const number = formatAmount(name, amount);
+  return `${number} ${number === "1" ? unitName(name).replace(/(?<=PU|^pod)s$/, "") : unitName(name)}`;
+}
+
+/** @param {Use} use */
+function endText({ to, booking }) {
+  if (booking.end === "unknown") return "no end is known";
+  const when = formatFromNow(to);
+  return { declared: `ends ${when}, as declared`, assumed: `is assumed to end ${when}`, evicted: `is evicted ${when}` }[booking.end];
+}
+
+/** @param {PlanFrame} frame @param {Block} block */
+function blockBar(frame, block) {
+  const { booking, from, to, amount } = block;
+  const element = bar(`${isPlanned(booking) ? "planned" : "running"} ${booking.end}`, from / frame.end, Math.min(to / frame.end, 1));
+  element.classList.toggle("continues", to > frame.end);
+  element.classList.toggle("faded", !frame.matches(booking));
+  element.title = [`${booking.job} in ${booking.namespace}, ${amountText(frame, amount)} here`,
+    isPlanned(booking) ? `starts ${formatFromNow(from)}` : "runs", endText(block)].join("\n");
+  element.textContent = booking.job.slice(booking.job.indexOf("/") + 1);
+  const gang = frame.gangOf(booking);
+  if (gang) element.dataset.gang = gang.id;
+  return element;
+}
+
+/** Why a node's free capacity may not be for everyone, or the empty string. @param {Model["nodes"][number]} node */
+function idleReason({ fault, cordoned, kept }) {
+  if (fault) return "unhealthy";
+  return cordoned ? "cordoned" : kept ?? "";
+}
+
+/** A gap leads to the job that ends it. @param {PlanFrame} frame @param {number} node @param {Gap} gap */
+function gapBar(frame, node, { low, high, to, next }) {
+  const facts = frame.model.nodes[node];
+  const reason = idleReason(facts);
+  const idle = next ? `idle for ${formatWait(to)}, until ${next.job} starts` : "idle, with no job planned";
+  const element = bar("gap", 0, Math.min(to / frame.end, 1));
+  element.dataset.reason = reason;
+  element.title = [`${amountText(frame, high - low)} ${idle}`, ...facts.notes?.split("; ") ?? []].join("\n");
+  element.textContent = next ? `${formatWait(to)} ${reason || "idle"}, until ${next.job} starts` : reason;
+  const gang = next && frame.gangOf(next);
+  if (gang) element.dataset.gang = gang.id;
+  return element;
+}
+
+/** The label of a merged row opens that row. @param {Model} model @param {PlanRow} row */
+function rowLabel(model, { name, nodes }) {
+  if (nodes.length === 1) return Object.assign(el("span", "", name), { title: name });
+  const reserved = nodes.filter((node) => model.nodes[node].kept === "reserved").length;
+  const size = `${formatNumber(nodes.length)} nodes${reserved ? `, ${formatNumber(reserved)} reserved` : ""}`;
+  const button = el("button", "", `${name}\n`, el("span", "dim", size));
+  return Object.assign(button, { name, title: `Open ${name}`, value: nodes.map((node) => model.nodes[node].name).join(" ") });
+}
+
+/** What covers no pixel is left out, which bounds the document's size. @param {PlanFrame} frame @param {PlanRow} row */
+function planLane(frame, row) {
+  const { model, resource, uses, end, pixels } = frame;
+  const capacity = row.nodes.reduce((sum, node) => sum + useAt(resource.byNode[node], 0).capacity, 0);
+  const { blocks, gaps, height } = stackUses(row.nodes.flatMap((node) => uses[node]), capacity);
+  const track = el("div", "track");
+  /** @param {Band} band @param {() => HTMLElement} draw */
+  const add = ({ low, high }, draw) => {
+    const top = Math.round((pixels * low) / height);
+    const size = Math.round((pixels * high) / height) - top;
+    if (!size) return;
+    const element = track.appendChild(draw());
+    Object.assign(element.style, { top: `${top}px`, height: `${size}px`, lineHeight: `${size}px` });
+    element.classList.toggle("thin", size < OUTLINE_PIXELS);
+    if (size < LABEL_PIXELS) element.textContent = "";
+  };
+  track.style.height = `${pixels}px`;
+  if (row.nodes.length === 1) {
+    for (const gap of gaps) add(gap, () => gapBar(frame, row.nodes[0], gap));
+  }
+  for (const block of blocks.filter(({ from }) => from < end)) add(block, () => blockBar(frame, block));
+  return el("div", row.nodes.length > 1 ? "lane merged" : "lane", rowLabel(model, row), track);
+}
+
+/** Says what the times rest on, and which jobs are not drawn. @param {Model} model @param {number} end */
+function planTerms({ status: { forecast }, plan }, end) {
+  const sentences = ["The plan holds if no other job arrives."];
+  if (forecast?.basis === "finishedJobs") sentences.push(`Assumed ends follow from ${forecast.finishedJobs} finished jobs.`);
+  if (forecast?.basis === "ages") sentences.push("Assumed ends are a rough guess from the ages of the running jobs.");
+  const starts = forecast?.items ?? [];
+  const later = starts.filter(({ startsInSeconds = 0 }) => 1000 * startsInSeconds >= end).length;
+  const untimed = starts.filter(({ expectedStart }) => !expectedStart).length;
+  if (later) sentences.push(`${formatNumber(later)} ${later > 1 ? "jobs start" : "job starts"} later.`);
+  if (untimed) sentences.push(`${formatNumber(untimed)} ${untimed > 1 ? "jobs have" : "job has"} no expected start.`);
+  if (plan?.stopsInSeconds !== undefined) sentences.push(`Starts after ${formatWait(1000 * plan.stopsInSeconds)} are missing.`);
+  return sentences.join(" ");
+}
+
+/** A search keeps the height, or its field would move while the reader types. @param {HTMLElement[]} lanes @param {boolean} filtered */
+function showLanes(lanes, filtered) {
+  const box = byId("plan-lanes");
+  const focused = box.querySelector("button:focus")?.getAttribute("name");
+  box.style.minHeight = filtered ? `${box.clientHeight}px` : "";
+  update(box, lanes.length ? lanes : [el("p", "dim", "No node matches.")]);
+  [...box.querySelectorAll("button")].find(({ name }) => name === focused)?.focus({ preventScroll: true });
+}
+
+/** @param {View} view @param {Gang[]} matching those that the search leaves */
+function renderPlan({ model, gangs }, matching) {
+  const bookings = model.plan?.items ?? [];
+  byId("plan").hidden = !bookings.some(({ endsInSeconds }) => endsInSeconds);
+  if (byId("plan").hidden) return;
+  const resource = chosenResource(model);
+  const uses = usesByNode(model, resource.name);
+  const gangOf = gangFinder(gangs);
+  const filtered = matching.length < gangs.length;
+  /** @type {Set<Gang | undefined>} */
+  const wanted = new Set(matching);
+  const matches = (/** @type {Booking} */ booking) => !filtered || wanted.has(gangOf(booking));
+  const opened = openedRows.at(-1);
+  const search = control("search").value;
+  const rows = planRows(model, [...model.nodes.keys()].filter((node) => {
+    const { name } = model.nodes[node];
+    if (opened && !opened.nodes.has(name)) return false;
+    if (name === search || uses[node].some(({ booking }) => matches(booking))) return true;
+    return !filtered && useAt(resource.byNode[node], 0).capacity > 0;
+  }));
+  const pixels = rows.length <= FEW_ROWS ? ROW_PIXELS.few : ROW_PIXELS.many;
+  const end = chooseSpan(bookings);
+  const frame = { model, resource, uses, end, pixels, gangOf, matches };
+  const lanes = rows.flatMap((row) => [...(row.heading ? [el("b", "caption", row.heading)] : []), planLane(frame, row)]);
+  showLanes(lanes, filtered);
+  update(byId("plan-axis"), [el("span", "dim", unitName(resource.name)), timeAxis(end, "now")]);
+  update(byId("plan-terms"), [new Text(planTerms(model, end))]);
+  byId("plan-title").textContent = opened ? `Plan of ${opened.name}` : "Plan";
+  byId("plan-back").hidden = !opened;
+}
+
+/** Scrolls the plan, but not the page, to the selected job, unless one of its bars is in sight. */
+function revealBars() {
+  const lanes = byId("plan-lanes");
+  const { top, height } = lanes.getBoundingClientRect();
+  const bars = [...lanes.querySelectorAll(".selected")].map((element) => element.getBoundingClientRect());
+  if (!bars.length || bars.some((box) => box.bottom > top && box.top < top + height)) return;
+  lanes.scrollTop += bars[0].top - top - height / 3;
+}
