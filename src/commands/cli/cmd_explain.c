@@ -159,6 +159,7 @@ static bool answer_key(const struct mst_explanation *e, struct mst_buf *key)
     for (uint32_t i = 0; i < e->reservations.n; i++)
         mst_buf_printf(key, "\n%d%.*s", e->reservations.v[i].own,
                        MST_ARG(e->reservations.v[i].group));
+    mst_buf_printf(key, "\n%u", e->unlisted_holders);
     return (e->fixes.n || s->advice.n) && !e->fixes_omitted && !s->evidence.n && !e->held.n &&
            !e->request.name.n && !e->team.place.position;
 }
@@ -426,7 +427,7 @@ static void preempt_one(struct explaining *x, struct mst_ref entity)
             mst_buf_char(&x->out, '\n');
         struct mst_explanation e = { .queued = answer.result == MST_PREEMPT_UNSCHEDULABLE };
         if (e.queued)
-            mst_explain_held(x->run.engine, entity, &arena, &e);
+            mst_explain_held(x->run.engine, entity, x->run.held_detail, &arena, &e);
         const struct mst_job_printing how = printing_of(x, entity, &arena);
         mst_job_preempt_print(&answer, &e, &how, &x->out);
     }
@@ -650,6 +651,7 @@ static int answer(struct explaining *x)
     if (x->merges)
         x->equal = mst_equal_pods_among(mst_engine_cluster(x->run.engine), &x->setup.scenario,
                                         filter.kind ? &x->members.pods : NULL, &x->arena);
+    x->run.held_detail = x->wide || x->json || preempts ? MST_HELD_ALL : MST_HELD_BRIEF;
     x->run.limits_remedies = x->target.any && !mst_args_has(x->args, "all-remedies");
     if (scores)
         score_all(x);

@@ -293,7 +293,7 @@ static void describe_lost_race(struct mst_arena *arena, struct mst_explanation *
     s->forecast = (struct mst_forecast){ 0 };
     s->evicts.n = s->evicted_jobs.n = s->broken_gangs.n = s->reclaimed_from.n = 0;
     e->feasible = false;
-    e->would_fit = e->held.n = 0;
+    e->would_fit = e->held.n = e->unlisted_holders = 0;
 }
 
 /* ---- the situation ---- */

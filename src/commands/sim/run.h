@@ -91,6 +91,7 @@ struct mst_run {
     int64_t longest_step_ns; /* It is the engine's CPU time, and needs options.times_steps. */
     /* A command that lists jobs sets this, so that its explanations share one budget. */
     bool limits_remedies;
+    mst_held_detail held_detail;     /* what the command prints of held capacity */
     int64_t remedy_steps;            /* All explanations so far took this many. */
     mst_jobs_ahead ahead;            /* See catalog.h. The caller of mst_run_explain may set it. */
     struct mst_proposing proposing;  /* likewise */

@@ -510,17 +510,17 @@ bool mst_explain_with(struct mst_engine *engine, const struct mst_question *q,
                                  .remedies = true,
                                  .brief = q->brief,
                                  .catalog = q->catalog };
-    if (!explain(t, q->now_ns, out, calls))
-        return false;
-    mst_explain_held(engine, q->entity, arena, out);
-    return true;
+    return explain(t, q->now_ns, out, calls);
 }
 
 bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
                  struct mst_arena *arena, struct mst_explanation *out, struct mst_effects *calls)
 {
-    return mst_explain_with(engine, &(struct mst_question){ entity, now_ns, NULL, false }, arena,
-                            out, calls);
+    const struct mst_question question = { .entity = entity, .now_ns = now_ns };
+    if (!mst_explain_with(engine, &question, arena, out, calls))
+        return false;
+    mst_explain_held(engine, entity, MST_HELD_ALL, arena, out);
+    return true;
 }
 
 bool mst_explain_cause(struct mst_engine *engine, const struct mst_question *q,

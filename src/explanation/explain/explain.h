@@ -130,6 +130,7 @@ struct mst_explanation {
     mst_reservation_views reservations;
     /* Only from mst_explain: the entity's own, and while it is pending those in its way. */
     mst_holdings held;
+    uint32_t unlisted_holders; /* jobs that MST_HELD_BRIEF leaves out of the two lists above */
     MST_LIST(struct mst_protected_pods) protections;
     struct mst_request_view request;
     MST_LIST(struct mst_topology_explanation) topology; /* in tree order */
@@ -156,7 +157,7 @@ static inline bool mst_advice_is_alternative(const struct mst_explanation *e)
  */
 bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
                  struct mst_arena *arena, struct mst_explanation *out, struct mst_effects *calls);
-/* The same with the objects behind the rows (catalog.h), which may be NULL. */
+/* The same without mst_explain_held. The objects behind the rows (catalog.h) may be NULL. */
 struct mst_question {
     struct mst_ref entity;
     int64_t now_ns;
@@ -175,9 +176,14 @@ bool mst_explain_cause_only(struct mst_engine *engine, struct mst_ref entity, in
                             struct mst_arena *arena, struct mst_explanation *out,
                             struct mst_effects *calls);
 
+typedef enum {
+    MST_HELD_ALL,
+    MST_HELD_BRIEF, /* The reservations and nominations of many other jobs are only counted. */
+    MST_HELD_NONE,
+} mst_held_detail;
 /* Sets out->held and out->protections by out->queued and out->feasible. Not in a preview. */
-void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,
-                      struct mst_explanation *out);
+void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, mst_held_detail detail,
+                      struct mst_arena *arena, struct mst_explanation *out);
 
 /* Without a trial. A member stands for its job. Not in a preview. */
 struct mst_team_explanation mst_explain_team(struct mst_engine *engine, struct mst_ref entity,

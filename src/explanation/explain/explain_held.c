@@ -73,25 +73,72 @@ static void find_protections(struct mst_engine *engine, struct mst_ref whole,
     mst_vec_done(&found);
 }
 
-void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,
-                      struct mst_explanation *out)
+/* Restarts, moves and placeholders are rare, and their lines say what no other line does. */
+static bool is_routine(const struct mst_holding *h, struct mst_ref whole)
 {
+    return !is_same(h->holder, whole) &&
+           (h->kind == MST_HOLDING_RESERVATION || h->kind == MST_HOLDING_NOMINATION);
+}
+
+static uint32_t count_other_holders(const struct mst_explanation *e, struct mst_ref whole)
+{
+    MST_AUTO(mst_map) jobs = { 0 };
+    MST_AUTO(mst_buf) key = { 0 };
+    MST_EACH_ITEM (r, e->reservations)
+        if (!r->own)
+            mst_map_set(&jobs, r->group, 0);
+    MST_EACH_ITEM (h, e->held) {
+        if (!is_routine(h, whole))
+            continue;
+        key.n = 0;
+        mst_buf_str(&key, h->ns);
+        mst_buf_char(&key, '/');
+        mst_buf_str(&key, h->name);
+        mst_map_set(&jobs, mst_buf_span(&key), 0);
+    }
+    return mst_map_count(&jobs);
+}
+
+static void shorten(struct mst_explanation *e, struct mst_ref whole)
+{
+    enum { LISTED_MAX = 2 };
+    const uint32_t others = count_other_holders(e, whole);
+    if (others <= LISTED_MAX)
+        return;
+    const mst_reservation_views reservations = e->reservations;
+    const mst_holdings held = e->held;
+    e->unlisted_holders = others;
+    e->reservations.n = e->held.n = 0;
+    MST_EACH_ITEM (r, reservations)
+        if (r->own)
+            e->reservations.v[e->reservations.n++] = *r;
+    MST_EACH_ITEM (h, held)
+        if (!is_routine(h, whole))
+            e->held.v[e->held.n++] = *h;
+}
+
+void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, mst_held_detail detail,
+                      struct mst_arena *arena, struct mst_explanation *out)
+{
+    if (detail == MST_HELD_NONE)
+        return;
     const struct mst_cluster *c = mst_engine_cluster(engine);
     const struct mst_ref whole = mst_whole_of(c, entity);
     const struct mst_ref waiter = pending_pod_of(c, whole);
-    const mst_holdings all = mst_holdings_with_dormant(engine, arena);
+    const mst_holdings all = mst_holdings_unmeasured(engine, arena);
     out->held.v = all.v;
     MST_EACH_ITEM (h, all) {
         bool usable = h->kind != MST_HOLDING_RESERVATION;
-        for (uint32_t k = 0; !usable && out->queued && k < h->nodes.n; k++)
-            usable = mst_job_may_use(c, whole,
-                                     mst_nodes_row(&c->nodes,
-                                                   mst_sym_find(c->syms, h->nodes.v[k].name)));
+        for (uint32_t k = 0; !usable && out->queued && k < h->pods; k++)
+            usable = mst_job_may_use(c, whole, h->places[k].row);
         const bool in_the_way =
             out->queued && usable &&
             (h->kind == MST_HOLDING_PLACEHOLDERS || mst_nominee_blocks(c, h->nominee, waiter));
         if (is_same(h->holder, whole) || in_the_way)
             out->held.v[out->held.n++] = *h;
     }
+    if (detail == MST_HELD_BRIEF)
+        shorten(out, whole);
+    out->held = mst_holdings_measure(engine, out->held, arena);
     find_protections(engine, whole, arena, out);
 }

@@ -101,6 +101,11 @@ static bool has_own_line(const struct mst_explanation *e, const struct mst_holdi
 
 void mst_explanation_held_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
+    if (e->unlisted_holders) {
+        mst_explain_label(out, colours, "held");
+        mst_buf_printf(out, "capacity for %u other jobs; -o wide has the details\n",
+                       e->unlisted_holders);
+    }
     uint32_t n = 0;
     for (uint32_t i = 0; i < e->held.n; i++)
         if (!has_own_line(e, &e->held.v[i]) && n++ < HOLDINGS_SHOWN)

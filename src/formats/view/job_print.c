@@ -108,7 +108,7 @@ static void shorten(struct mst_explanation *e, struct mst_arena *arena)
     if (s->start.time.n)
         s->forecast.text = MST_STR_NONE;
     if (s->evicts.n) /* The nomination exists only in the trial. */
-        e->held.n = 0;
+        e->held.n = e->unlisted_holders = 0;
 }
 
 /* Without a remedy, the reasons of the nodes are all that the user can go by. */

@@ -146,7 +146,7 @@ static struct mst_holding holding_of(const struct survey *s, const struct mst_he
                                .priority = s->cluster->pods.v[items->pod].priority,
                                .nominee = items->pod,
                                .pods = n,
-                               .amounts = sum_of(s, items, n) };
+                               .places = items };
     static const char *const services[] = { "Deployment", "ReplicaSet", "StatefulSet" };
     const size_t colon = strcspn(out.name.p, ":"); /* See restart/services.c. */
     for (size_t i = 0; i < MST_COUNT(services) && colon < out.name.n; i++)
@@ -161,14 +161,36 @@ static struct mst_holding holding_of(const struct survey *s, const struct mst_he
     const int64_t end_s = s->cluster->pods.v[items->pod].runtime.deleted_s;
     if (out.kind == MST_HOLDING_RESTART && end_s < INT64_MAX / MST_NS_PER_S)
         out.until = (struct mst_time){ .unix_s = end_s, .set = true };
-    out.nodes.v = MST_NEW_N(s->arena, struct mst_held_node, MST_MIN(n, s->cluster->nodes.count));
+    return out;
+}
+
+static void measure(const struct survey *s, struct mst_holding *h)
+{
+    const struct mst_held_place *items = h->places;
+    const uint32_t n = h->pods;
+    mst_assert(!h->nodes.n);
+    h->amounts = sum_of(s, items, n);
+    h->nodes.v = MST_NEW_N(s->arena, struct mst_held_node, MST_MIN(n, s->cluster->nodes.count));
     for (uint32_t i = 0, end = 0; i < n; i = end) {
         while (end < n && mst_str_eq(items[end].node, items[i].node))
             end++;
-        out.nodes.v[out.nodes.n++] =
+        h->nodes.v[h->nodes.n++] =
             (struct mst_held_node){ items[i].node, end - i, sum_of(s, items + i, end - i) };
     }
-    return out;
+}
+
+mst_holdings mst_holdings_measure(const struct mst_engine *engine, mst_holdings held,
+                                  struct mst_arena *arena)
+{
+    if (!held.n)
+        return held;
+    const struct mst_cluster *c = &engine->cluster;
+    struct survey s = { .cluster = c, .arena = arena };
+    s.classes = mst_devices_classes(c->devices, arena);
+    s.sums = MST_NEW_N(arena, int64_t, c->nodes.resource_count + s.classes.n);
+    for (uint32_t i = 0; i < held.n; i++)
+        measure(&s, &held.v[i]);
+    return held;
 }
 
 static mst_holdings list(struct mst_engine *engine, bool with_dormant, struct mst_arena *arena)
@@ -178,9 +200,9 @@ static mst_holdings list(struct mst_engine *engine, bool with_dormant, struct ms
     collect(&s, engine);
     if (!s.items.n)
         return (mst_holdings){ 0 };
-    s.classes = mst_devices_classes(c->devices, arena);
-    s.sums = MST_NEW_N(arena, int64_t, c->nodes.resource_count + s.classes.n);
     mst_sort(s.items.v, s.items.n, sizeof(*s.items.v), by_holder_and_node, NULL);
+    struct mst_held_place *places = MST_NEW_N(arena, struct mst_held_place, s.items.n);
+    memcpy(places, s.items.v, s.items.n * sizeof(*places));
     uint32_t count = 1;
     for (uint32_t i = 1; i < s.items.n; i++)
         count += compare_holders(&s.items.v[i - 1], &s.items.v[i]) != 0;
@@ -188,7 +210,7 @@ static mst_holdings list(struct mst_engine *engine, bool with_dormant, struct ms
     for (uint32_t i = 0, end = 0; i < s.items.n; i = end) {
         while (end < s.items.n && !compare_holders(&s.items.v[i], &s.items.v[end]))
             end++;
-        out.v[out.n++] = holding_of(&s, s.items.v + i, end - i);
+        out.v[out.n++] = holding_of(&s, places + i, end - i);
     }
     mst_vec_done(&s.items);
     return out;
@@ -196,10 +218,15 @@ static mst_holdings list(struct mst_engine *engine, bool with_dormant, struct ms
 
 mst_holdings mst_holdings_of(struct mst_engine *engine, struct mst_arena *arena)
 {
-    return list(engine, false, arena);
+    return mst_holdings_measure(engine, list(engine, false, arena), arena);
 }
 
 mst_holdings mst_holdings_with_dormant(struct mst_engine *engine, struct mst_arena *arena)
+{
+    return mst_holdings_measure(engine, list(engine, true, arena), arena);
+}
+
+mst_holdings mst_holdings_unmeasured(struct mst_engine *engine, struct mst_arena *arena)
 {
     return list(engine, true, arena);
 }

@@ -47,6 +47,7 @@ struct mst_holding {
     uint32_t nominee;      /* This is the row of one of its pods or stand-ins. */
     struct mst_time until; /* A restart has it once a lost member has left its node. */
     uint32_t pods;
+    const struct mst_held_place *places; /* one for each pod, by node */
     mst_held_amounts amounts;
     MST_LIST(struct mst_held_node) nodes; /* by name */
 };
@@ -58,6 +59,10 @@ const char *mst_holding_kind_name(mst_holding_kind kind);
 mst_holdings mst_holdings_of(struct mst_engine *engine, struct mst_arena *arena);
 /* This adds the places of lost members that still terminate, and so still use them. */
 mst_holdings mst_holdings_with_dormant(struct mst_engine *engine, struct mst_arena *arena);
+/* The same without `amounts` and `nodes`, which cost the most. mst_holdings_measure adds them. */
+mst_holdings mst_holdings_unmeasured(struct mst_engine *engine, struct mst_arena *arena);
+mst_holdings mst_holdings_measure(const struct mst_engine *engine, mst_holdings held,
+                                  struct mst_arena *arena);
 /* What mst_holdings_of sums up, in no order. */
 mst_held_places mst_held_places_of(struct mst_engine *engine, struct mst_arena *arena);
 
