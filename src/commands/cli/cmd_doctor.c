@@ -128,7 +128,8 @@ static const struct mst_flag flags[] = {
       .letter = 'o',
       .arg = "FORMAT",
       .values = "table|wide|json",
-      .help = "output format (default table); wide and json list each of equal pods" },
+      .help = "output format (default table); wide and json list each waiting job,\n"
+              "each group and each of equal pods" },
 };
 
 const struct mst_command mst_command_doctor = {

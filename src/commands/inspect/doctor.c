@@ -197,6 +197,10 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
     if (selected)
         mst_doctor_check_placements(&d);
     selected += mst_doctor_check_holds(&d);
+    mst_doctor_summarise(&d);
+    mst_map_done(&d.turns);
+    mst_map_done(&d.jobs_in_line);
+    mst_map_done(&d.censuses);
     mst_diagnosis_done(&d.diagnosis);
     mst_gangs_done(&d.gangs);
     mst_map_done(&d.failures);

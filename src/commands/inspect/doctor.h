@@ -13,7 +13,7 @@ struct mst_doctor_options {
     struct mst_str name; /* of a group, a pod or a controller; absent: everything in the scope */
     struct mst_str kind; /* of `name`, as a title in any case: "Job", "PodGroup"; absent: any */
     struct mst_str job;  /* with a `kind` of workload, both as a job: "job/train" */
-    bool lists_all;      /* equal pods do not share a finding */
+    bool lists_all;      /* Neither equal pods nor routine findings share a row. */
     bool configured;     /* the user gave a configuration */
     bool all_remedies;   /* A list has no limits, just as a named job has none. */
     /* It is called after each finding that a job does not fit, and may be NULL. */

@@ -1,9 +1,11 @@
 /*
- * doctor_devices.c - nodes that offer their accelerators both by a device plugin and by DRA.
+ * doctor_devices.c - nodes that have lost accelerators, or offer them by a device plugin and DRA.
  */
+#include "base/sort.h"
 #include "dra/report.h"
 #include "inspect/doctor_internal.h"
 #include "packing/accelerators.h"
+#include "view/explain_print.h"
 
 /* A DeviceClass may link the two, and vendors name them alike: nvidia.com/gpu, gpu.nvidia.com. */
 static bool offers_twice(struct doctor *d, const struct mst_accelerator *a, mst_sym driver,
@@ -46,8 +48,30 @@ static void check_resource(struct doctor *d, const struct mst_accelerator *a)
                     "manage different devices") });
 }
 
+static void check_lost(struct doctor *d)
+{
+    const struct mst_nodes *nodes = &d->cluster->nodes;
+    mst_strs names = { MST_NEW_N(&d->out->arena, struct mst_str, nodes->count), 0 };
+    for (uint32_t row = 0; row < nodes->count; row++)
+        if (nodes->lost_devices[row])
+            names.v[names.n++] = mst_sym_str(d->cluster->syms, nodes->name[row]);
+    if (!names.n)
+        return;
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_sort_strs(names.v, names.n);
+    mst_buf_text(&text, "some accelerators are not allocatable on ");
+    mst_explain_names(&text, &names);
+    mst_findings_add(d->out,
+                     (struct mst_finding){
+                         MST_FINDING_INFO, "lost-devices", .message = mst_buf_span(&text),
+                         .remedy = MST_STR(
+                             "repair them or their device plugin; muster top nodes counts them") });
+}
+
 void mst_doctor_check_devices(struct doctor *d)
 {
+    if (!d->options->name.p)
+        check_lost(d);
     const struct mst_accelerators all = mst_accelerators_find(d->cluster, (mst_sym_list){ 0 });
     for (uint32_t i = 0; i < all.n; i++)
         if (all.v[i].column != MST_RES_NONE)

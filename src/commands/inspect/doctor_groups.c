@@ -217,6 +217,8 @@ static void check_members(struct doctor *d, struct subject *s, const struct mst_
     const struct mst_str phases =
         TEXT(d, "%u Pending, %u Running, %u Succeeded, %u Failed", present - gang->running,
              gang->running, n[MST_STATE_SUCCEEDED], n[MST_STATE_FAILED]);
+    const uint32_t index = d->out->list.n;
+    mst_map_set(&d->censuses, MST_KEY(index), 0);
     report(d, s,
            (struct mst_finding){ MST_FINDING_INFO, "members",
                                  .message = mst_gang_with_absent(gang, phases, &d->out->arena) });

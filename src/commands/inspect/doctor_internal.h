@@ -22,6 +22,7 @@ struct subject {
     bool unseen;                         /* it has pending pods that no scheduler profile takes */
     bool in_use;                         /* pods name it, even if they are not its members now */
     uint32_t events;
+    uint32_t event_finding; /* the index of the finding about the events + 1; 0: none */
     const struct mst_failure_event *event; /* the newest */
 };
 
@@ -32,8 +33,11 @@ struct doctor {
     struct mst_findings *out;
     struct mst_diagnosis diagnosis;
     struct mst_gangs gangs;
-    struct mst_map failures;  /* Those of failed pods that have been reported, by their text. */
-    struct subject *subjects; /* by row: groups, then pods */
+    struct mst_map failures; /* Those of failed pods that have been reported, by their text. */
+    struct mst_map turns;    /* the indices of findings that only say that a job waits its turn */
+    struct mst_map jobs_in_line; /* the jobs of those findings */
+    struct mst_map censuses;     /* the indices of findings that count a group's members */
+    struct subject *subjects;    /* by row: groups, then pods */
     uint32_t group_count, count, unseen_count;
     const struct mst_pod *unseen; /* the first pod that no scheduler profile takes */
 };
@@ -130,6 +134,9 @@ void mst_doctor_check_disks(struct doctor *d);
 void mst_doctor_check_evictions(struct doctor *d);
 /* doctor_groups.c */
 void mst_doctor_check_group(struct doctor *d, struct subject *s);
+/* doctor_summary.c; the first notes that the newest finding is about a job that waits its turn. */
+void mst_doctor_note_turn(struct doctor *d, struct mst_ref entity);
+void mst_doctor_summarise(struct doctor *d);
 /* doctor_queues.c */
 void mst_doctor_check_amounts(struct doctor *d);
 /* doctor_refusals.c; it returns the number of its findings. */

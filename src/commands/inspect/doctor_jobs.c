@@ -192,6 +192,8 @@ static void report_hold(struct doctor *d, struct mst_hold *hold)
                                            TEXT(d, "%.*s %.*s/%.*s", MST_ARG(hold->kind),
                                                 MST_ARG(hold->ns), MST_ARG(hold->name)),
                                            message, remedy });
+    if (starts)
+        mst_doctor_note_turn(d, hold->entity);
 }
 
 uint32_t mst_doctor_check_holds(struct doctor *d)

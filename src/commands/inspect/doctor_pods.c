@@ -99,6 +99,7 @@ void mst_doctor_check_events(struct doctor *d)
                 TEXT(d, "%u FailedScheduling event%s, the last %.*s ago: %.*s", s->events,
                      s->events == 1 ? "" : "s", MST_ARG(age), MST_ARG(s->event->message)),
                 TEXT(d, "run %s", explain_command(d, s)));
+        s->event_finding = d->out->list.n;
     }
 }
 
@@ -204,6 +205,8 @@ static bool check_placement(struct doctor *d, struct subject *s)
         warning(d, s, "waiting", e.cause, remedy);
     else
         blocker(d, s, "unschedulable", e.cause, remedy);
+    if (e.situation.start.time.n || is_beyond_forecast(d, s, &e))
+        mst_doctor_note_turn(d, s->ref);
     if (s->blocked && d->options->on_unschedulable)
         d->options->on_unschedulable(d->out);
     return e.fixes_omitted;
@@ -235,6 +238,7 @@ static void mark_equal_pods(struct doctor *d)
 
 void mst_doctor_check_placements(struct doctor *d)
 {
+    d->run->held_detail = MST_HELD_NONE;
     d->run->limits_remedies = !d->options->name.p && !d->options->all_remedies;
     const uint32_t explained_max = d->run->limits_remedies ? EXPLAINED_MAX : UINT32_MAX;
     const struct mst_str way_out = MST_STR("select a namespace or a name, or pass --all-remedies");
