@@ -10,6 +10,7 @@
 #include "config/chart_values.h"
 #include "config/queue_args.h"
 #include "diagnosis/facts.h"
+#include "effects/stored_text.h"
 #include "manifest/queue_maps.h"
 #include "teams/document.h"
 #include "teams/store.h"
@@ -179,7 +180,7 @@ static struct mst_doc *observed_argument(const struct mst_scenario *scenario,
     /* The record stays when queues are turned off, and alone it would hold every job. */
     const struct mst_doc *source = mst_doc_get(queues, "source");
     const bool stale = source && mst_str_is(source->text, "ConfigMap") &&
-                       !holds_a_pod(scenario, "no valid team queues");
+                       !holds_a_pod(scenario, MST_SAYS_NO_QUEUES);
     return stale ? NULL : queues;
 }
 
@@ -208,7 +209,7 @@ static void warn_unused(struct mst_setup *setup, bool observed)
                                                : "--config does not turn them on",
                         setup->config.upstream ? "none hides this warning"
                                                : "ConfigMap, Volcano or KAI applies them");
-    else if (holds_a_pod(&setup->scenario, "queue "))
+    else if (holds_a_pod(&setup->scenario, MST_SAYS_QUEUE))
         mst_diag_add_at(&setup->diags, MST_DIAG_WARNING, 0, 0,
                         "pods wait in team queues that are not applied here; add --queues FILE, "
                         "Volcano or KAI, or include the ConfigMap " MST_QUEUES_NAME);

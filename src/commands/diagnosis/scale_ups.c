@@ -4,8 +4,8 @@
 #include "api/conditions.h"
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
+#include "effects/stored_text.h"
 #include "provision/request_index.h"
-#include "share/purchases.h"
 
 void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
                             struct mst_explanation *e)

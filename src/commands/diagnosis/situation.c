@@ -9,6 +9,7 @@
 #include "diagnosis/diagnosis_internal.h"
 #include "diagnosis/refused.h"
 #include "effects/setbacks.h"
+#include "effects/stored_text.h"
 #include "engine/adapt.h"
 #include "manifest/job_names.h"
 

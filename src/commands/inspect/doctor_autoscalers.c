@@ -1,6 +1,7 @@
 /*
  * doctor_autoscalers.c - warns of gangs that a node autoscaler may break, or serves badly.
  */
+#include "effects/stored_text.h"
 #include "inspect/doctor_internal.h"
 #include "provision/protection.h"
 #include "provision/request_index.h"

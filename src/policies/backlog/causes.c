@@ -7,9 +7,9 @@
 #include "backlog/backlog_internal.h"
 #include "cluster/nominees.h"
 #include "effects/effects.h"
+#include "effects/stored_text.h"
 
 #define EVENT_INTERVAL_NS (5 * MST_MINUTE_NS)
-#define EXCEEDS "the job exceeds the cluster"
 #define QUIET_MIN_NS (5 * MST_MINUTE_NS)
 #define QUIET_MAX_NS (40 * MST_MINUTE_NS)
 #define REMINDER_NS (50 * MST_MINUTE_NS) /* by default, the API server keeps an Event for an hour */
@@ -56,7 +56,7 @@ struct mst_str mst_excess_text(struct mst_engine *engine, const struct mst_waite
         return MST_STR_NONE;
     return mst_arena_printf(
         arena,
-        EXCEEDS
+        MST_SAYS_EXCEEDS
         ": even when empty, the nodes that it may use hold %lld of the %lld pods that it needs%s%s",
         (long long)tally->max, (long long)need->count, tally->values ? " in one " : "",
         tally->values ? mst_sym_str(engine->syms, need->domain_key).p : "");
@@ -112,7 +112,7 @@ bool mst_backlog_member_knows(const struct mst_engine *engine, uint32_t pod,
     const struct mst_waiter *w = engine->backlog->current;
     const bool tells_excess = w->notice.exceeds && engine->config->behaviour.report_waits;
     const bool own = failure->own || mst_waiter_is_pod(w) ||
-                     mst_str_contains(old->message, EXCEEDS) != tells_excess ||
+                     mst_str_contains(old->message, MST_SAYS_EXCEEDS) != tells_excess ||
                      mst_str_contains(old->message, mst_nominee_texts[MST_NOMINEE_RESTART].reason);
     if (!failure->error && (!own || wording_of(old->message) == wording_of(*message)))
         *message = old->message;

@@ -3,57 +3,19 @@
  */
 #include "backlog/facts.h"
 #include "backlog/backlog_internal.h"
-#include "base/time_text.h"
 
 static const char *const LABELS[MST_FACTS] = {
-    [MST_FACT_NODES] = "[nodes ",   [MST_FACT_PASSABLE] = "[teammates may pass until ",
-    [MST_FACT_ROOM] = "[room ",     [MST_FACT_PAUSE] = "[no room before ",
-    [MST_FACT_TURN] = "[first in ",
+    [MST_FACT_NODES] = MST_SAYS_NODES, [MST_FACT_PASSABLE] = MST_SAYS_PASSABLE,
+    [MST_FACT_ROOM] = MST_SAYS_ROOM,   [MST_FACT_PAUSE] = MST_SAYS_PAUSE,
+    [MST_FACT_TURN] = MST_SAYS_TURN,
 };
-
-struct mst_str mst_message_after(struct mst_str message, const char *label)
-{
-    const char *at = message.n ? memmem(message.p, message.n, label, strlen(label)) : NULL;
-    if (!at)
-        return MST_STR_NONE;
-    at += strlen(label);
-    return (struct mst_str){ at, message.n - (size_t)(at - message.p) };
-}
-
-struct mst_str mst_message_take(struct mst_str *rest, const char *separator)
-{
-    struct mst_str taken = *rest;
-    *rest = mst_message_after(taken, separator);
-    if (rest->p)
-        taken.n -= rest->n + strlen(separator);
-    return taken;
-}
-
-static struct mst_str word_after(struct mst_str message, const char *label)
-{
-    struct mst_str rest = mst_message_after(message, label);
-    return mst_message_take(&rest, " ");
-}
-
-int64_t mst_message_time(struct mst_str message, const char *label, int64_t max_ns)
-{
-    const struct mst_str word = word_after(message, label);
-    struct mst_time time;
-    return word.n && mst_time_parse(word, &time) ? mst_clamped_ns(time.unix_s, max_ns) : 0;
-}
-
-struct mst_str mst_message_time_text(int64_t ns, struct mst_arena *arena)
-{
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_time_print(ns / MST_NS_PER_S, 0, &text);
-    return mst_arena_str(arena, mst_buf_span(&text));
-}
 
 struct mst_str mst_reservation_estimate(struct mst_str message)
 {
     if (!mst_message_time(message, MST_SAYS_ESTIMATE, INT64_MAX))
         return MST_STR_NONE;
-    return word_after(message, MST_SAYS_ESTIMATE);
+    struct mst_str rest = mst_message_after(message, MST_SAYS_ESTIMATE);
+    return mst_message_take(&rest, " ");
 }
 
 struct mst_reserved_message mst_reserved_message_read(struct mst_str message)

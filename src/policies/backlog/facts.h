@@ -11,16 +11,7 @@
 #define MST_BACKLOG_FACTS_H
 
 #include "context/context.h"
-
-/* The labels in the prose. */
-#define MST_SAYS_ESTIMATE "estimated start "
-#define MST_SAYS_DECLARED "(declared run times)"
-#define MST_SAYS_PARTIAL "waiting for provisioned nodes"
-#define MST_SAYS_NEW_ONLY "keeping new nodes"
-#define MST_SAYS_HELD_UNTIL "held until "
-#define MST_SAYS_KEPT "; kept until "
-#define MST_SAYS_UNLESS "unless more follow:"
-#define MST_SAYS_NOT_BEFORE "next not before "
+#include "effects/stored_text.h"
 
 typedef enum {
     MST_FACT_NODES,    /* Owner: reservation_nodes.c. */
@@ -55,11 +46,5 @@ struct mst_str mst_reserved_reason(const struct mst_cond *cond);
 /* Replaces the facts about room and turn, and writes the condition if they differ. */
 void mst_reserved_set_room(struct mst_engine *engine, struct mst_ref job,
                            const struct mst_str facts[MST_FACTS]);
-
-/* Returns the rest of the message after the label, or an absent span. */
-struct mst_str mst_message_after(struct mst_str message, const char *label);
-/* Removes the text up to the next separator from `rest`, and returns that text. */
-struct mst_str mst_message_take(struct mst_str *rest, const char *separator);
-struct mst_str mst_message_time_text(int64_t ns, struct mst_arena *arena);
 
 #endif

@@ -12,6 +12,7 @@
 #include "backlog/growth.h"
 
 #include "base/time_text.h"
+#include "effects/stored_text.h"
 
 #define ALLOWANCE_NS (4 * MST_KEEP_NS)
 enum { REST_FACTOR = 10 };

@@ -11,9 +11,6 @@
 
 #include "cycle/attempt.h"
 
-/* This ends the message of the members of a gang whose request the autoscaler has refused. */
-#define MST_REQUEST_DECLINED "; the autoscaler cannot add all missing nodes (CapacityIsNotFound)"
-
 /* Nodes come within this time or not at all; it is Cluster Autoscaler's default limit. */
 #define MST_NODES_DUE_NS (900 * MST_NS_PER_S)
 
@@ -75,8 +72,6 @@ struct mst_reservation_counts mst_reservation_counts_of(const struct mst_engine 
 /* The amount of a resource column that was reserved and free when the holders last planned. */
 double mst_reserved_idle(const struct mst_engine *engine, uint32_t resource);
 
-/* The time after `label` in a condition's message, at most `max_ns`; 0 if there is none. */
-int64_t mst_message_time(struct mst_str message, const char *label, int64_t max_ns);
 /* The estimated start within the message of MST_COND_RESERVED, or an absent span. */
 struct mst_str mst_reservation_estimate(struct mst_str message);
 

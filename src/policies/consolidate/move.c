@@ -13,10 +13,10 @@
 #include "effects/effects.h"
 #include "effects/evict.h"
 #include "effects/requeue.h"
+#include "effects/stored_text.h"
 #include "restart/restart.h"
 #include "share/holds.h"
 
-#define MOVING_TO ": moving to node "
 #define ARRIVAL_NS (120 * MST_NS_PER_S) /* the least wait for a replacement */
 #define WORKLOAD_PAUSE_NS (1800 * MST_NS_PER_S)
 #define NAMESPACE_PAUSE_NS (600 * MST_NS_PER_S)
@@ -86,7 +86,8 @@ static void add_hold(struct mst_engine *engine, uint32_t pod, mst_sym node)
 static struct mst_str moving_to(struct mst_engine *engine, uint32_t pod, mst_sym node)
 {
     const struct mst_framework *fw = &engine->frameworks[engine->cluster.pods.v[pod].profile];
-    return mst_arena_printf(&engine->arena, "%.*s" MOVING_TO "%.*s to make room for a waiting job",
+    return mst_arena_printf(&engine->arena,
+                            "%.*s" MST_SAYS_MOVING_TO "%.*s to make room for a waiting job",
                             MST_ARG(fw->scheduler_name), MST_ARG(mst_sym_str(engine->syms, node)));
 }
 
@@ -172,8 +173,9 @@ static mst_sym destination_of(struct mst_engine *engine, const struct mst_pod_ro
         !mst_str_is(p->disruption.reason, MST_REASON_MOVED))
         return MST_SYM_NONE;
     const struct mst_str text = p->disruption.message;
-    const char *at = text.n ? memmem(text.p, text.n, MOVING_TO, strlen(MOVING_TO)) : NULL;
-    const char *begin = at ? at + strlen(MOVING_TO) : NULL;
+    const char *at =
+        text.n ? memmem(text.p, text.n, MST_SAYS_MOVING_TO, strlen(MST_SAYS_MOVING_TO)) : NULL;
+    const char *begin = at ? at + strlen(MST_SAYS_MOVING_TO) : NULL;
     const char *end = at ? memchr(begin, ' ', (size_t)(text.p + text.n - begin)) : NULL;
     return end ? mst_sym_of(engine->syms, (struct mst_str){ begin, (size_t)(end - begin) })
                : (mst_sym)MST_SYM_NONE;

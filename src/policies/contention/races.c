@@ -13,6 +13,7 @@
 #include "effects/effects.h"
 #include "effects/failure.h"
 #include "effects/setbacks.h"
+#include "effects/stored_text.h"
 #include "preempt/preempt.h"
 
 static void victims_chosen(struct mst_engine *engine, struct mst_ref job,

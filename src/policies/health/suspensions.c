@@ -10,17 +10,15 @@
 #include "api/conditions.h"
 #include "api/members.h"
 #include "api/refusal.h"
-#include "backlog/facts.h"
 #include "backlog/reservation.h"
 #include "cluster/tree.h"
 #include "context/stats.h"
 #include "effects/effects.h"
 #include "effects/setbacks.h"
+#include "effects/stored_text.h"
 
 #define EARLY_NS (300 * MST_NS_PER_S)   /* To fail or be evicted this soon is a setback. */
 #define FORGET_NS (3600 * MST_NS_PER_S) /* after the last eviction, setback or suspension */
-#define SAYS_FROM "nothing is evicted for this job from "
-#define SAYS_UNTIL " until "
 enum { SETBACKS_MAX = 2, DOUBLINGS_MAX = 8 };
 
 /* A user who has mended a failing job should not wait for a day. */
@@ -163,9 +161,10 @@ static void store(struct mst_engine *engine, const struct record *r)
     const struct mst_cond cond = {
         .status = mst_str_of(r->suspended ? "True" : "False"),
         .reason = mst_str_of(causes[r->cause].reason),
-        .message = mst_arena_printf(&engine->arena, SAYS_FROM "%s" SAYS_UNTIL "%s",
-                                    mst_message_time_text(r->from_ns, &engine->arena).p,
-                                    mst_message_time_text(r->until_ns, &engine->arena).p),
+        .message =
+            mst_arena_printf(&engine->arena, MST_SAYS_SUSPENDED_FROM "%s" MST_SAYS_UNTIL "%s",
+                             mst_message_time_text(r->from_ns, &engine->arena).p,
+                             mst_message_time_text(r->until_ns, &engine->arena).p),
         .last_transition = mst_effect_time(engine),
     };
     mst_effect_pod_condition(engine, r->carrier, MST_COND_SUSPENDED, &cond);
@@ -193,8 +192,9 @@ static void restore(struct mst_engine *engine, uint32_t pod, const struct mst_co
         if (mst_str_is(stored->reason, causes[i].reason))
             cause = i;
     const int64_t max_ns = engine->now_ns + causes[cause].longest_s * MST_NS_PER_S;
-    const int64_t from_ns = mst_message_time(stored->message, SAYS_FROM, engine->now_ns);
-    const int64_t until_ns = mst_message_time(stored->message, SAYS_UNTIL, max_ns);
+    const int64_t from_ns =
+        mst_message_time(stored->message, MST_SAYS_SUSPENDED_FROM, engine->now_ns);
+    const int64_t until_ns = mst_message_time(stored->message, MST_SAYS_UNTIL, max_ns);
     if (until_ns + FORGET_NS <= engine->now_ns)
         return;
     struct record *r = record_of(engine, pod);

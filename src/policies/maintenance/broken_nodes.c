@@ -20,20 +20,18 @@
 #include "api/conditions.h"
 #include "api/members.h"
 #include "api/refusal.h"
-#include "backlog/facts.h"
 #include "backlog/reservation.h"
 #include "cluster/eligible.h"
 #include "cluster/text.h"
 #include "effects/effects.h"
 #include "effects/job_log.h"
+#include "effects/stored_text.h"
 #include "maintenance/maintenance.h"
 
 #define PAUSE_MIN_NS (1800 * MST_NS_PER_S)
 #define PAUSE_MAX_NS (24 * 3600 * MST_NS_PER_S)
 #define ADMISSION_NS (60 * MST_NS_PER_S) /* A kubelet has judged a pod by then. */
 #define FORGET_NS (24 * 3600 * MST_NS_PER_S)
-#define SAYS_FROM "the node keeps refusing pods, and gets none from "
-#define SAYS_UNTIL " until "
 /* Each trial costs a job a retry, often the same job, so the pauses grow fast. */
 enum { REFUSALS_MIN = 3, PAUSE_FACTOR = 4, CLOSED_SHARE = 10, DEPARTED_MAX = 256 };
 
@@ -140,7 +138,7 @@ static void set_carrier(struct suspect *s, const struct mst_meta *pod)
 
 static struct mst_str message_of(struct mst_engine *engine, const struct suspect *s)
 {
-    return mst_arena_printf(&engine->arena, SAYS_FROM "%s" SAYS_UNTIL "%s",
+    return mst_arena_printf(&engine->arena, MST_SAYS_CLOSED_FROM "%s" MST_SAYS_UNTIL "%s",
                             mst_message_time_text(s->refused_ns, &engine->arena).p,
                             mst_message_time_text(s->refused_ns + s->pause_ns, &engine->arena).p);
 }
@@ -159,8 +157,9 @@ static void store(struct mst_engine *engine, const struct suspect *s)
 static void restore(struct mst_engine *engine, const struct mst_pod *pod,
                     const struct mst_condition *stored)
 {
-    const int64_t from_ns = mst_message_time(stored->message, SAYS_FROM, engine->now_ns);
-    const int64_t until_ns = mst_message_time(stored->message, SAYS_UNTIL, from_ns + PAUSE_MAX_NS);
+    const int64_t from_ns = mst_message_time(stored->message, MST_SAYS_CLOSED_FROM, engine->now_ns);
+    const int64_t until_ns =
+        mst_message_time(stored->message, MST_SAYS_UNTIL, from_ns + PAUSE_MAX_NS);
     if (until_ns + FORGET_NS <= engine->now_ns || until_ns < from_ns)
         return;
     struct suspect *s = suspect_of(engine, pod->spec.node_name);

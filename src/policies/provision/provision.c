@@ -9,10 +9,10 @@
 #include "cluster/text.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
+#include "effects/stored_text.h"
 #include "provision/provision_internal.h"
 #include "provision/request_index.h"
 
-#define NOT_BEFORE "; next ProvisioningRequest not before "
 #define MINUTE_NS (60 * MST_NS_PER_S)
 #define PAUSE_MAX_NS (30 * MINUTE_NS)
 #define REVIEW_NS (15 * MST_NS_PER_S) /* Scale-down takes a minute or more. */
@@ -146,7 +146,8 @@ static int64_t inherited_pause(const struct mst_engine *engine, uint32_t root, i
     int64_t until_ns = 0;
     for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE && !until_ns;
          pod = mst_tree_next_pod(c, root, pod))
-        until_ns = mst_message_time(c->pods.v[pod].scheduled.message, NOT_BEFORE, max_ns);
+        until_ns =
+            mst_message_time(c->pods.v[pod].scheduled.message, MST_SAYS_NEXT_REQUEST, max_ns);
     return until_ns;
 }
 
@@ -431,7 +432,8 @@ struct mst_str mst_provision_message(struct mst_engine *engine, uint32_t pod,
     if (!message.n)
         return message;
     const struct mst_provision *r = request_of_group(engine, engine->cluster.pods.v[pod].group);
-    const char *old = memmem(message.p, message.n, NOT_BEFORE, strlen(NOT_BEFORE));
+    const char *old =
+        memmem(message.p, message.n, MST_SAYS_NEXT_REQUEST, strlen(MST_SAYS_NEXT_REQUEST));
     if (!old)
         old = memmem(message.p, message.n, MST_REQUEST_DECLINED, strlen(MST_REQUEST_DECLINED));
     MST_AUTO(mst_buf) text = { 0 };
@@ -439,7 +441,7 @@ struct mst_str mst_provision_message(struct mst_engine *engine, uint32_t pod,
     if (r && r->declined) {
         mst_buf_text(&text, MST_REQUEST_DECLINED);
     } else if (r && !r->refused && engine->now_ns < r->retry_ns) {
-        mst_buf_text(&text, NOT_BEFORE);
+        mst_buf_text(&text, MST_SAYS_NEXT_REQUEST);
         mst_time_print(r->retry_ns / MST_NS_PER_S, 0, &text);
     }
     return mst_arena_str(&engine->arena, mst_buf_span(&text));

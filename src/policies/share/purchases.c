@@ -12,6 +12,7 @@
 
 #include "backlog/reservation.h"
 #include "base/sort.h"
+#include "effects/stored_text.h"
 #include "share/share_internal.h"
 
 struct buyer {
@@ -188,7 +189,8 @@ static struct mst_str text_of(struct mst_engine *engine, const struct mst_stop *
     struct mst_arena *arena = &engine->arena;
     const struct mst_str name = mst_sym_str(engine->syms, s->ledger.counters.v[stop->counter].name);
     return mst_arena_printf(arena,
-                            "queue \"%.*s\" " MST_NO_MORE_NODES
+                            MST_SAYS_QUEUE
+                            "\"%.*s\" " MST_NO_MORE_NODES
                             ": %.*s requested %.*s, used %.*s, awaited by other pods %.*s, %s %.*s",
                             MST_ARG(mst_sym_str(engine->syms, s->teams[stop->team].name)),
                             MST_ARG(name),

@@ -10,9 +10,6 @@
 
 #include "cycle/attempt.h"
 
-/* The condition of a deferred buyer's pods has these words. */
-#define MST_NO_MORE_NODES "asks for no more nodes"
-
 /* Decides whether the gang of this attempt must not ask for nodes. It is idempotent. */
 bool mst_purchase_defer(struct mst_engine *engine, const struct mst_group_try *t);
 

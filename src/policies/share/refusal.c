@@ -6,11 +6,11 @@
 #include "dra/gpus.h"
 #include "effects/failure.h"
 #include "effects/pre_bind.h"
+#include "effects/stored_text.h"
 #include "placement/solver.h"
 #include "share/share_internal.h"
 
 #define REASON "NotReadyForScheduling"
-#define PREFIX "queue "
 
 int64_t mst_share_unit(struct mst_str resource)
 {
@@ -46,7 +46,7 @@ static struct mst_str hold_text(const struct mst_share *s, uint32_t slot, struct
 {
     const struct mst_share_job *job = &s->jobs.v[slot];
     if (!s->ledger.tree)
-        return mst_arena_printf(arena, "no valid team queues are defined: %.*s",
+        return mst_arena_printf(arena, MST_SAYS_NO_QUEUES " are defined: %.*s",
                                 MST_ARG(mst_team_store_error(s->store)));
     if (job->hold == MST_TEAM_NO_POOL)
         return mst_no_pool_text(s->engine->share, slot, arena);
@@ -80,7 +80,7 @@ struct mst_str mst_stop_text(const struct mst_share *s, uint32_t slot, const str
     const struct mst_syms *syms = s->engine->syms;
     if (stop->kind == MST_STOP_JOBS)
         return mst_arena_printf(
-            arena, PREFIX "\"%s\" starts no more jobs: running %lld%s, maxRunningJobs %lld",
+            arena, MST_SAYS_QUEUE "\"%s\" starts no more jobs: running %lld%s, maxRunningJobs %lld",
             mst_sym_str(syms, s->teams[stop->team].name).p, (long long)stop->used,
             stop->kept ? mst_arena_printf(arena, ", reserved %lld", (long long)stop->kept).p : "",
             (long long)stop->bound);
@@ -115,7 +115,8 @@ struct mst_str mst_stop_text(const struct mst_share *s, uint32_t slot, const str
                                     : "a job of another namespace");
     }
     return mst_arena_printf(arena,
-                            PREFIX "\"%.*s\" %s: %.*s requested %.*s, used %.*s%.*s, %s %.*s",
+                            MST_SAYS_QUEUE
+                            "\"%.*s\" %s: %.*s requested %.*s, used %.*s%.*s, %s %.*s",
                             MST_ARG(queue), what, MST_ARG(resource),
                             MST_ARG(mst_share_amount_text(resource, stop->requested, arena)),
                             MST_ARG(mst_share_amount_text(resource, stop->used, arena)),
@@ -198,7 +199,7 @@ bool mst_failure_is_refusal(const struct mst_engine *engine, const struct mst_fa
         return true;
     return engine->cluster.limits && !engine->share->trial.may_evict && !engine->pass.other_pools &&
            !failure->error && failure->nominated != MST_NNN_SET &&
-           mst_str_has_prefix(failure->message, PREFIX);
+           mst_str_has_prefix(failure->message, MST_SAYS_QUEUE);
 }
 
 void mst_refusal_pod_failing(struct mst_engine *engine, uint32_t pod,

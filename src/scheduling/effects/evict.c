@@ -20,6 +20,7 @@
 #include "effects/evict_internal.h"
 #include "effects/pre_bind.h"
 #include "effects/setbacks.h"
+#include "effects/stored_text.h"
 
 static struct mst_str uid_of(const struct mst_engine *engine, const struct mst_preemptor *p)
 {

@@ -6,9 +6,6 @@
 
 #include "context/context.h"
 
-/* In DisruptionTarget, before the name of a team's queue: gangs were evicted whole for it. */
-#define MST_TEAM_TRACE " queue \""
-
 struct mst_eviction;
 /* Who needs the room. */
 struct mst_preemptor {

@@ -14,8 +14,6 @@
 #include "context/protocol.h"
 
 #define MST_REASON_PREEMPTION_SUSPENDED "PreemptionSuspended"
-/* The commands look for this text in the condition PodScheduled, also in older snapshots. */
-#define MST_LOST_RACE "another scheduler took the node that was cleared for it (see dedicatedNodes)"
 
 struct mst_setback_report {
     mst_setback cause;

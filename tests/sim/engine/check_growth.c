@@ -2,6 +2,7 @@
  * check_growth.c - holds of new nodes are bounded, and a gang is hidden only behind another.
  */
 #include "base/time_text.h"
+#include "effects/stored_text.h"
 #include "holds.h"
 #include "share/purchases.h"
 

@@ -1,0 +1,40 @@
+/*
+ * stored_text.c - see stored_text.h.
+ */
+#include "effects/stored_text.h"
+
+#include "base/time_text.h"
+#include "cluster/cluster.h"
+
+struct mst_str mst_message_after(struct mst_str message, const char *label)
+{
+    const char *at = message.n ? memmem(message.p, message.n, label, strlen(label)) : NULL;
+    if (!at)
+        return MST_STR_NONE;
+    at += strlen(label);
+    return (struct mst_str){ at, message.n - (size_t)(at - message.p) };
+}
+
+struct mst_str mst_message_take(struct mst_str *rest, const char *separator)
+{
+    struct mst_str taken = *rest;
+    *rest = mst_message_after(taken, separator);
+    if (rest->p)
+        taken.n -= rest->n + strlen(separator);
+    return taken;
+}
+
+int64_t mst_message_time(struct mst_str message, const char *label, int64_t max_ns)
+{
+    struct mst_str rest = mst_message_after(message, label);
+    const struct mst_str word = mst_message_take(&rest, " ");
+    struct mst_time time;
+    return word.n && mst_time_parse(word, &time) ? mst_clamped_ns(time.unix_s, max_ns) : 0;
+}
+
+struct mst_str mst_message_time_text(int64_t ns, struct mst_arena *arena)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_time_print(ns / MST_NS_PER_S, 0, &text);
+    return mst_arena_str(arena, mst_buf_span(&text));
+}
