@@ -182,6 +182,9 @@ void mst_victim_log_done(struct mst_victim_log *evictions);
 /* ---- forecast.c ---- */
 
 #define MST_THEN_NEEDS_NODES "; it then needs nodes that other jobs use now"
+/* These two enclose the jobs in a piece of advice, which a forecast replaces with its own. */
+#define MST_WAIT_FOR "wait for "
+#define MST_TO_END " to end"
 
 void mst_what_if_free(struct mst_diagnosis *d);
 /* Tries the jobs that do not fit without those that the hold awaits, and corrects its advice. */

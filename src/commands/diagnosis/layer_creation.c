@@ -493,25 +493,37 @@ static void hold_invalid(struct mst_diagnosis *d, uint32_t workload, struct mst_
                         outer.n ? outer.p : hold->job.p);
 }
 
+/* Returns why an API server would refuse the pods of the set, or an absent span. */
+static struct mst_str template_error(struct mst_diagnosis *d, const struct mst_pod_set *set)
+{
+    MST_AUTO(mst_diags) diags = { 0 };
+    const struct mst_pod_request request = { .name = mst_pod_set_name(set, 0, 0, &d->arena) };
+    const struct mst_value *pod = mst_pod_set_pod(set, &request, &d->arena);
+    struct mst_scenario_doc doc = { 0 };
+    (void)mst_scenario_admit(d->scenario, pod, &diags, &doc);
+    if (!diags.error_count)
+        return MST_STR_NONE;
+    /* The input may lack a PriorityClass that the cluster has. */
+    const bool decoded = doc.generated;
+    if (decoded &&
+        mst_api_lacks_class(&d->scenario->api, pod, mst_scenario_find_class, d->scenario))
+        return MST_STR_NONE;
+    return mst_arena_str(&d->arena, mst_diags_first_error(&diags));
+}
+
 /* An API server stores a custom resource without validating the pods that it describes. */
 static bool check_templates(struct mst_diagnosis *d, uint32_t workload, const struct mst_plan *plan)
 {
-    MST_AUTO(mst_diags) diags = { 0 };
     for (uint32_t i = 0; i < plan->sets.n; i++) {
         const struct mst_pod_set *set = &plan->sets.v[i];
-        const struct mst_pod_request request = { .name = mst_pod_set_name(set, 0, 0, &d->arena) };
-        struct mst_scenario_doc doc;
-        if (wanted_of(plan, set) && (!i || set->template != set[-1].template))
-            (void)mst_scenario_admit(d->scenario, mst_pod_set_pod(set, &request, &d->arena), &diags,
-                                     &doc);
-    }
-    /* The input may lack a PriorityClass or RuntimeClass that the cluster has. */
-    for (uint32_t i = 0; i < diags.list.n; i++)
-        if (diags.list.v[i].level == MST_DIAG_ERROR &&
-            !mst_str_contains(diags.list.v[i].text, "Class")) {
-            hold_invalid(d, workload, TEXT(d, "in its pods, %.*s", MST_ARG(diags.list.v[i].text)));
+        if (!wanted_of(plan, set) || (i && set->template == set[-1].template))
+            continue;
+        const struct mst_str error = template_error(d, set);
+        if (error.n) {
+            hold_invalid(d, workload, TEXT(d, "in its pods, %.*s", MST_ARG(error)));
             return true;
         }
+    }
     return false;
 }
 

@@ -168,12 +168,13 @@ static void reword_advice(const struct mst_start *start, struct mst_arena *arena
         s->awaited = mst_start_awaited(start, MST_STR_NONE, arena);
         return;
     }
-    const char *end = s->advice.n ? strstr(s->advice.p, " to end") : NULL;
-    if (!end || !start->after.n || !mst_str_has_prefix(s->advice, "wait for "))
+    const char *end = s->advice.n ? strstr(s->advice.p, MST_TO_END) : NULL;
+    if (!end || !start->after.n || !mst_str_has_prefix(s->advice, MST_WAIT_FOR))
         return;
     const char *rest = strstr(end, MST_THEN_NEEDS_NODES); /* The forecast has counted that. */
-    s->advice = mst_arena_printf(arena, "wait for %s%.*s", mst_some_names(s->start.after, arena),
-                                 (int)(rest ? (size_t)(rest - end) : strlen(end)), end);
+    s->advice =
+        mst_arena_printf(arena, MST_WAIT_FOR "%s%.*s", mst_some_names(s->start.after, arena),
+                         (int)(rest ? (size_t)(rest - end) : strlen(end)), end);
     s->awaited = mst_start_awaited(start, MST_STR_NONE, arena);
 }
 

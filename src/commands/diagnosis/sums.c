@@ -363,7 +363,7 @@ static struct mst_wait describe(struct mst_diagnosis *d, const struct mst_holder
             if (i < NAMES_MAX)
                 names[i] = name_of(awaited->v[i], self);
         }
-        first = PHRASE(d, "wait for %s to end",
+        first = PHRASE(d, MST_WAIT_FOR "%s" MST_TO_END,
                        mst_some_names((mst_strs){ names, awaited->n }, &d->arena));
     } else if (b.requested > b.limit) {
         first =

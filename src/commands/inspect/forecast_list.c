@@ -57,7 +57,7 @@ struct mst_forecast_list mst_forecast_list(struct mst_diagnosis *d, struct mst_s
     }
     add_podless(d, listed, &list);
     const struct mst_hold *named = scope->job.n ? mst_hold_of_job(d, scope->ns, scope->job) : NULL;
-    if (named && named->deliberate && mst_str_has_prefix(named->cause, "suspended"))
+    if (named && named->layer == MST_LAYER_SUSPENDED)
         list.idle = named->cause;
     return list;
 }

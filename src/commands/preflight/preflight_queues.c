@@ -8,6 +8,26 @@
 #include "dra/gpus.h"
 #include "inspect/volcano.h"
 #include "preflight/preflight.h"
+#include "teams/document.h"
+
+/* Whether the queues guarantee other resources, and set no amount of GPUs. */
+static bool ignores_gpus(struct mst_str document)
+{
+    MST_AUTO(mst_diags) diags = { 0 };
+    struct mst_syms *syms = mst_syms_new();
+    struct mst_team_tree *tree = mst_team_document_read(syms, document, &diags);
+    bool guarantees = false, names_gpus = false;
+    if (tree) {
+        MST_EACH_ITEM (resource, tree->resources) {
+            const struct mst_str name = mst_amount_resource(mst_sym_str(syms, resource->name));
+            guarantees |= resource->guaranteed;
+            names_gpus |= mst_str_is(name, MST_GPU_RESOURCE);
+        }
+    }
+    mst_team_tree_free(tree);
+    mst_syms_free(syms);
+    return guarantees && !names_gpus;
+}
 
 void mst_preflight_queue_source(struct mst_preflight *p, const struct mst_value *profile)
 {
@@ -45,8 +65,7 @@ void mst_preflight_inspect_queue(struct mst_preflight *p, const struct mst_docum
             mst_value_get(mst_value_at(d->value, "data"), MST_QUEUES_KEY);
         const struct mst_str text =
             list && list->type == MST_STRING ? mst_value_str(list) : MST_STR("");
-        p->gpus_settled |=
-            mst_str_contains(text, "guarantee") && !mst_str_contains(text, MST_GPU_RESOURCE);
+        p->gpus_settled |= ignores_gpus(text);
     }
     if (!queue.rules.n)
         return;

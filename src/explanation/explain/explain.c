@@ -13,6 +13,7 @@
 #include "share/pools.h"
 #include "warnings/markers.h"
 
+#include "adapters/hints.h"
 #include "base/sort.h"
 #include "cluster/fit.h"
 #include "cluster/nominees.h"
@@ -301,6 +302,8 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
         const struct mst_group_row *g = &c->groups.v[t->entity.row];
         out->policy = g->policy;
         out->notes = g->notes;
+        out->notes_guess_quota =
+            mst_adapters_hints(t->engine->adapters, g->ns, g->name).guesses_quota;
         out->request = mst_request_of(t->engine, t->entity.row, t->arena);
         mst_explain_count_pods(c, t->entity.row, &out->members, &out->scheduled);
         out->min_count = g->policy == MST_POLICY_GANG ? g->declared_min_count : 1;
@@ -350,7 +353,7 @@ static struct mst_str state_text(const struct mst_trial *t, const struct mst_exp
     if (store == MST_STORE_ACTIVE)
         return MST_STR("ready to be tried");
     if (store != MST_STORE_BACKOFF && store != MST_STORE_ERROR_BACKOFF)
-        return MST_STR("unschedulable until something changes");
+        return MST_STR(MST_STATE_PARKED);
     int64_t end = mst_queue_backoff_end(queue, pod);
     int64_t left_s = end == INT64_MAX ? 0 : MST_MAX((end - now_ns + 999999999) / 1000000000, 0);
     return mst_arena_printf(t->arena, "unschedulable, in backoff for another %llds",

@@ -17,6 +17,8 @@
 #include "remedy/remedy.h"
 #include "share/report.h"
 
+#define MST_STATE_PARKED "unschedulable until something changes"
+
 /* One reason and the nodes that give it. A node with two reasons is in both. */
 struct mst_reason_nodes {
     struct mst_str reason;
@@ -120,6 +122,7 @@ struct mst_explanation {
     struct mst_str cause, short_cause; /* one sentence, and a few words; `state` if none is known */
     struct mst_str message;            /* what the condition says or would say */
     struct mst_str notes;              /* what an adapter does not honour */
+    bool notes_guess_quota;            /* see struct mst_gang_hints */
     MST_LIST(struct mst_branch) tree;  /* of a composite with queued pods, in tree order */
     /* The group that keeps the tree pending. If it has a name, what follows is about it alone. */
     struct {

@@ -224,7 +224,7 @@ static void capacity_cause(struct mst_advisor *a, const struct mst_shortfall *s)
 static bool taken_by_members(const struct mst_device_finding *f)
 {
     for (uint32_t i = 0; i < f->holders.n; i++)
-        if (!strstr(f->holders.v[i].p, "(in this attempt)"))
+        if (!strstr(f->holders.v[i].p, MST_HOLDER_TENTATIVE))
             return false;
     return f->holders.n && strcmp(f->cause, "inUse") == 0;
 }
@@ -373,6 +373,7 @@ static void room_causes(struct mst_advisor *a, const struct mst_draft *base,
     else if (!known && s->resource != MST_RES_NONE)
         capacity_cause(a, s);
     if (excess) {
+        a->exceeds_cluster = true;
         prefer_next(a, first);
         mst_advisor_cause(a, "larger than the cluster", mst_str_of(excess));
     }

@@ -4,6 +4,8 @@
  * An operator may create some pods only once the others run, as the MPI Operator does with the
  * launcher. A minimum that counts them is never reached.
  */
+#include "adapters/hints.h"
+#include "context/context.h"
 #include "remedy/text_internal.h"
 
 struct census {
@@ -58,7 +60,8 @@ struct mst_str mst_stage_deadlock(struct mst_advisor *a, uint32_t group)
 {
     const struct mst_group_row *g = &a->cluster->groups.v[group];
     const struct census all = census_of(a, group);
-    if (!all.plan && mst_str_has_prefix(g->notes, "the launcher is missing"))
+    if (!all.plan &&
+        mst_adapters_hints(a->preview->engine->adapters, g->ns, g->name).lacks_launcher)
         return MST_STR("the minimum counts the missing launcher; if launcherCreationPolicy is "
                        "WaitForWorkersReady, the workers and the launcher wait for each other");
     if (mst_in_tree(g) || !all.plan || !counts_later_stage(g, &all))

@@ -2,10 +2,12 @@
  * workload.c - remedies in which the workload asks for less: looser constraints, smaller
  * requests, less time, fewer pods.
  */
+#include "adapters/hints.h"
 #include "adapters/inference.h"
 #include "api/device_names.h"
 #include "base/sort.h"
 #include "cluster/closing.h"
+#include "context/context.h"
 #include "remedy/remedy_internal.h"
 #include "remedy/text_internal.h"
 
@@ -294,8 +296,9 @@ static bool is_gang_by_evidence(struct mst_advisor *a, uint32_t pod)
     if (!object || !mst_ref_is_group(a->subject) || !a->cluster->groups.v[a->subject.row].adapted)
         return false;
     const struct mst_owner_link link = mst_owner_link_of(a->syms, &object->u.meta);
-    return link.kind && mst_str_contains(a->cluster->groups.v[a->subject.row].notes,
-                                         MST_PHRASE(a, MST_BY_EVIDENCE, ""));
+    const struct mst_group_row *g = &a->cluster->groups.v[a->subject.row];
+    return link.kind &&
+           mst_adapters_hints(a->preview->engine->adapters, g->ns, g->name).by_evidence;
 }
 
 void mst_remedy_no_gang(struct mst_advisor *a, const struct mst_draft *base,
@@ -314,8 +317,7 @@ void mst_remedy_no_gang(struct mst_advisor *a, const struct mst_draft *base,
     struct mst_draft d = mst_draft_with(base, wait);
     mst_remedy_repairs(a, s, &d);
     const bool held = a->stuck.n || a->cluster->reservations_applied || a->cluster->restart_holds;
-    const bool exceeds = mst_str_contains(mst_buf_span(&a->cause), MST_CAUSE_EXCEEDS);
-    if ((held && !exceeds) || mst_draft_fits(a, &d) || mst_advisor_try(a, base, decline))
+    if ((held && !a->exceeds_cluster) || mst_draft_fits(a, &d) || mst_advisor_try(a, base, decline))
         return;
     d = mst_draft_with(base, decline);
     mst_draft_add(&d, wait);

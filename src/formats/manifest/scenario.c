@@ -503,8 +503,8 @@ static void suggest_class(struct mst_scenario *scenario, const struct mst_object
                           struct mst_diags *diags)
 {
     const struct mst_str name = mst_value_text(object->source, "spec.priorityClassName");
-    struct mst_diag *last = diags->list.n ? &diags->list.v[diags->list.n - 1] : NULL;
-    if (!last || !mst_str_has_prefix(last->text, "no PriorityClass") ||
+    struct mst_diag *last = &diags->list.v[diags->list.n - 1];
+    if (!mst_api_lacks_class(&scenario->api, object->source, mst_scenario_find_class, scenario) ||
         !mst_name_ok(MST_NAME_SUBDOMAIN, name) || !mst_map_set(&scenario->missing_classes, name, 0))
         return;
     last->text = mst_arena_printf(&diags->arena,
@@ -523,8 +523,10 @@ static bool admit(struct mst_scenario *scenario, struct mst_api *api, struct mst
         !annotation(object, "volume.beta.kubernetes.io/storage-class"))
         object->u.pvc.class_name = scenario->default_storage_class;
     mst_api_default(api, object);
+    const uint32_t listed = api->diags->list.n;
     if (!mst_api_admit(api, object, mst_scenario_find_class, scenario)) {
-        suggest_class(scenario, object, api->diags);
+        if (api->diags->list.n > listed) /* A full list drops the error. */
+            suggest_class(scenario, object, api->diags);
         return false;
     }
     if (object->kind == MST_KIND_POD)

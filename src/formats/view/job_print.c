@@ -67,14 +67,13 @@ static bool is_routine(struct mst_str message)
 static void drop_repeats(struct mst_explanation *e, struct mst_arena *arena)
 {
     struct mst_str *reported = &e->situation.reported;
-    if (mst_str_is(e->state, "unschedulable until something changes") ||
-        mst_str_is(e->state, "pending") || mst_str_eq(e->state, *reported))
+    if (mst_str_is(e->state, MST_STATE_PARKED) || mst_str_is(e->state, "pending") ||
+        mst_str_eq(e->state, *reported))
         e->state = MST_STR_NONE;
     if (is_routine(e->message) || mst_str_eq(e->message, *reported) ||
         mst_str_eq(e->message, e->state) || mst_str_eq(e->message, e->cause))
         e->message = MST_STR_NONE;
-    if (e->situation.layer == MST_LAYER_QUOTA && !mst_str_contains(e->notes, ";") &&
-        mst_str_has_prefix(e->notes, "a ResourceQuota may be"))
+    if (e->situation.layer == MST_LAYER_QUOTA && e->notes_guess_quota)
         e->notes = MST_STR_NONE;
     if (reported->n &&
         mst_str_contains(e->cause, mst_arena_printf(arena, ": %.*s", MST_ARG(*reported)).p) &&

@@ -7,6 +7,7 @@
 #define MST_ADAPTER_INTERNAL_H
 
 #include "adapters/adapters.h"
+#include "adapters/hints.h"
 #include "adapters/inference.h"
 #include "api/members.h"
 #include "base/map.h"
@@ -127,6 +128,7 @@ struct mst_layout {
     MST_LIST(struct mst_gang_part) parts; /* [0] is the root */
     struct mst_map part_ids;
     struct mst_str hold, notes, priority_class;
+    struct mst_gang_hints hints;
     bool team_queues;
     struct mst_str queue; /* that its object names; only with team_queues */
     struct mst_str hint;  /* shown with the notes, but not worth an event */

@@ -44,7 +44,8 @@ static const char *why_short(struct mst_layout *l)
     for (uint32_t i = 0; i < l->member_count; i++)
         if (l->members[i]->deleting || l->members[i]->lost)
             return "its controller may replace the lost pods only once they are gone";
-    if (lacks_launcher(l))
+    l->hints.lacks_launcher = lacks_launcher(l);
+    if (l->hints.lacks_launcher)
         return "the launcher is missing: with launcherCreationPolicy WaitForWorkersReady, set "
                "runPolicy.schedulingPolicy.minAvailable to the number of workers";
     if (has_mark(l, "volcano.sh/job-name"))
@@ -53,6 +54,7 @@ static const char *why_short(struct mst_layout *l)
     if (has_mark(l, "jobset.sigs.k8s.io/jobset-name"))
         return "if the JobSet has dependsOn or starts InOrder, count only its first jobs in the "
                "minimum; otherwise " QUOTA;
+    l->hints.guesses_quota = true;
     return QUOTA ": see the events of their controller";
 }
 
@@ -71,4 +73,10 @@ void mst_gang_hint(struct mst_layout *l, bool is_short)
     else if (mst_kueue_selects_node(l->newest))
         l->hint = MST_STR("its node selector was set by Kueue");
     l->uses_bindings |= l->hint.n > 0; /* it ends with the first one */
+}
+
+struct mst_gang_hints mst_adapters_hints(struct mst_adapters *a, mst_sym ns, struct mst_str root)
+{
+    const struct mst_foreign_gang *gang = a ? mst_gang_named(a, ns, root) : NULL;
+    return gang && mst_str_eq(gang->root, root) ? gang->hints : (struct mst_gang_hints){ 0 };
 }

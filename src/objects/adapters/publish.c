@@ -333,6 +333,9 @@ void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         if (owns(&p, l->members[i]))
             publish_member(&p, l->members[i]);
     withdraw_stale(&p);
+    gang->hints = l->hints;
+    gang->hints.by_evidence = l->evidence != NULL;
+    gang->hints.guesses_quota &= !l->notes.n && !l->evidence;
     struct mst_adapted_root root = {
         .ns = gang->ns,
         .name = gang->root,

@@ -74,6 +74,7 @@ struct mst_foreign_gang {
     struct mst_str key, root, name; /* "NS/SYSTEM:NAME" and two of its suffixes */
     MST_VEC(struct mst_gang_member *) members;
     MST_VEC(struct mst_published) published;
+    struct mst_gang_hints hints; /* as last published */
 
     struct mst_buf object, uid; /* JSON with spec and annotations; empty without an object */
     struct mst_time created;

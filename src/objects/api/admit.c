@@ -8,6 +8,7 @@
 
 #include "api/api_internal.h"
 #include "api/unmodelled.h"
+#include "codec/doc.h"
 
 #define GROUP_FINALIZER "scheduling.k8s.io/podgroup-protection"
 #define COMPOSITE_FINALIZER "scheduling.k8s.io/compositepodgroup-protection"
@@ -57,6 +58,17 @@ int64_t mst_api_class_priority(struct mst_api *api, struct mst_str name, mst_cla
 {
     struct mst_class_ref class = { 0 };
     return find_class(api, name, lookup, ctx, &class) ? class.value : 0;
+}
+
+bool mst_api_lacks_class(struct mst_api *api, const struct mst_value *manifest,
+                         mst_class_lookup *lookup, void *ctx)
+{
+    const struct mst_str name = mst_value_text(manifest, "spec.priorityClassName");
+    struct mst_class_ref class;
+    if (find_class(api, name.n ? name : MST_STR(""), lookup, ctx, &class))
+        return false;
+    return name.n || mst_value_int_at(manifest, "spec.priority", 0) ||
+           mst_str_is(mst_value_text(manifest, "spec.preemptionPolicy"), "Never");
 }
 
 static struct mst_str priority_text(struct mst_api *api, mst_kind kind, int64_t given, int64_t want)

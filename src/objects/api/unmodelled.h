@@ -18,6 +18,9 @@ void mst_api_check_fields(struct mst_api *api, const struct mst_value *root,
 /* The priority that admission gives a pod of that class, or of none; 0 if it does not exist. */
 int64_t mst_api_class_priority(struct mst_api *api, struct mst_str name, mst_class_lookup *lookup,
                                void *ctx);
+/* Whether admission refuses the pod or group for want of the class it names, or of a default. */
+bool mst_api_lacks_class(struct mst_api *api, const struct mst_value *manifest,
+                         mst_class_lookup *lookup, void *ctx);
 /* Whether `word` is one of `words`, which are separated by single spaces. */
 bool mst_word_in(struct mst_str word, const char *words);
 /* The text of the first error. There must be one. */

@@ -64,7 +64,7 @@ static void add_holder(const struct diagnosis *x, const struct mst_claim *claim,
             mst_map_set(&entry->holders,
                         mst_arena_printf(x->arena, "%s %s/%.*s%s", grouped ? "PodGroup" : "Pod", ns,
                                          MST_ARG(name),
-                                         p->assigned || p->assumed ? "" : " (in this attempt)"),
+                                         p->assigned || p->assumed ? "" : MST_HOLDER_TENTATIVE),
                         0);
     }
 }

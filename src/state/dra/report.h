@@ -45,6 +45,8 @@ struct mst_device_finding {
     mst_strs holders; /* "Pod ns/name", "PodGroup ns/name" or "ResourceClaim ns/name" */
 };
 typedef MST_LIST(struct mst_device_finding) mst_device_findings;
+/* The suffix of a holder that only the present attempt has placed. */
+#define MST_HOLDER_TENTATIVE " (in this attempt)"
 
 struct mst_device_complaint {
     uint32_t pod;
