@@ -168,5 +168,27 @@ class Words(Case):
         assert "is suspended" in ask(json.dumps(held), "forecast", "--nodes", "1:cpu=8", "-n", "a", "job/fit")
 
 
+class OwnPods(Case):
+    def ask(self, kind, api, command, *flags):
+        """Two pods of one owner run until the second hour, and the third waits."""
+        steps = [pod(f"a/fit-{i}", gpus=4, **exact(2 * HOUR)) for i in range(3)]
+        objects = json.loads(dump(Run(nodes(1), steps), HOUR))
+        owner = {"apiVersion": api, "kind": kind, "name": "fit", "uid": "1", "controller": True}
+        for o in objects["items"]:
+            if o["kind"] == "Pod":
+                o["metadata"]["ownerReferences"] = [owner]
+        return ask(json.dumps(objects), command, "-A", *flags)
+
+    def test_the_steps_of_a_workflow_follow_each_other(self):
+        for owner in ("Workflow", "argoproj.io/v1alpha1"), ("Sweep", "example.com/v1"):
+            (item,) = json.loads(self.ask(*owner, "forecast", "-o", "json"))["items"]
+            assert item["expectedStart"].startswith("2026-06-01T02:00"), item
+            findings = json.loads(self.ask(*owner, "doctor", "-o", "json"))["findings"]
+            assert all(f["level"] != "blocker" for f in findings), findings
+
+    def test_the_large_pods_of_a_job_may_need_each_other(self):
+        assert "they may be waiting for it" in self.ask("Job", "batch/v1", "forecast", "-o", "json")
+
+
 if __name__ == "__main__":
     main()

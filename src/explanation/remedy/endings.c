@@ -7,6 +7,8 @@
 #include "api/launchers.h"
 #include "codec/doc.h"
 #include "context/context.h"
+#include "dra/cards.h"
+#include "queue/queue_backlog.h"
 #include "remedy/remedy_internal.h"
 
 enum { STEPS_MAX = 4000000, TRIAL_STEPS = 10000 };
@@ -109,6 +111,7 @@ static void set_pod(struct mst_endings *e, const struct mst_cluster *c, uint32_t
     value.ending = value.ending == MST_ENDS ? once_running(c, pod) : value.ending;
     value.job = e->pods.v[pod].job;
     value.in_turns = e->pods.v[pod].in_turns;
+    value.ends_alone = e->pods.v[pod].ends_alone;
     value.launched = e->pods.v[pod].launched;
     e->pods.v[pod] = value;
     e->any_stuck |= value.ending >= MST_STAYS_PARTIAL;
@@ -172,8 +175,8 @@ static uint32_t bound_members(const struct mst_cluster *c, uint32_t leaf, const 
 }
 
 /* A snapshot has Jobs, but no plans. */
-static bool runs_in_turns(const struct mst_catalog *catalog, const struct mst_cluster *c,
-                          const struct mst_catalog_entry *pod, const struct mst_owner *owner)
+static bool is_array(const struct mst_catalog *catalog, const struct mst_cluster *c,
+                     const struct mst_catalog_entry *pod, const struct mst_owner *owner)
 {
     if (pod->set && (pod->set->work_queue || pod->set->total > pod->set->parallelism))
         return true;
@@ -191,11 +194,39 @@ static bool runs_in_turns(const struct mst_catalog *catalog, const struct mst_cl
            mst_value_int_at(job->source, "spec.completions", at_once) > at_once;
 }
 
+typedef enum { MAY_NEED_PEERS, PROBABLY_INDEPENDENT, INDEPENDENT } independence;
+
+/*
+ * Returns whether the pod ends without the other pods of its job. An owner of an unknown kind has
+ * independent pods, as it has to the scheduler. A Job of small pods is probably a sweep.
+ */
+static independence independence_of(const struct mst_engine *engine,
+                                    const struct mst_catalog *catalog, uint32_t pod,
+                                    const struct mst_catalog_entry *entry)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_meta *meta = &entry->object->u.meta;
+    const struct mst_owner *owner = mst_controlling_owner(meta);
+    if (is_array(catalog, c, entry, owner))
+        return INDEPENDENT;
+    if (!owner || !mst_entity_runs_singly(c, mst_pod_entity(c, pod)))
+        return MAY_NEED_PEERS;
+    if (mst_meta_annotation(meta, "kueue.x-k8s.io/workload").p ||
+        mst_launched_job_of(c->syms, meta).launcher)
+        return MAY_NEED_PEERS;
+    if (mst_str_is(owner->kind, "Job"))
+        return mst_queue_pod_cards(engine->queue, pod) <= MST_CARD ? PROBABLY_INDEPENDENT
+                                                                   : MAY_NEED_PEERS;
+    const bool known = mst_str_is(owner->kind, "Pod") || mst_workload_kind_named(owner->kind);
+    return known ? MAY_NEED_PEERS : INDEPENDENT;
+}
+
 /* A pod without an owner belongs to its group, or else to the pods that it owns. */
-static struct mst_pod_ending identify(const struct mst_catalog *catalog,
-                                      const struct mst_cluster *c, uint32_t pod,
+static struct mst_pod_ending identify(const struct mst_engine *engine,
+                                      const struct mst_catalog *catalog, uint32_t pod,
                                       struct mst_map *jobs)
 {
+    const struct mst_cluster *c = &engine->cluster;
     MST_AUTO(mst_buf) key = { 0 };
     const struct mst_str job = mst_catalog_job(catalog, c, pod);
     const struct mst_catalog_entry entry = mst_catalog_pod(catalog, c, pod);
@@ -210,9 +241,11 @@ static struct mst_pod_ending identify(const struct mst_catalog *catalog,
         mst_buf_printf(&key, "/%.*s", MST_ARG(owner->name));
     if (!mst_map_get(jobs, mst_buf_span(&key), &number))
         mst_map_set(jobs, mst_buf_span(&key), number);
+    const independence level =
+        entry.object ? independence_of(engine, catalog, pod, &entry) : MAY_NEED_PEERS;
     return (struct mst_pod_ending){
-        once_running(c, pod), .job = (uint32_t)number,
-        .in_turns = runs_in_turns(catalog, c, &entry, owner),
+        once_running(c, pod), .job = (uint32_t)number, .in_turns = level == INDEPENDENT,
+        .ends_alone = level != MAY_NEED_PEERS,
         .launched = job.n && mst_launched_job_of(c->syms, &entry.object->u.meta).launcher
     };
 }
@@ -273,7 +306,7 @@ void mst_endings_find(struct mst_engine *engine, const struct mst_catalog *catal
     out->pods.n = 0;
     out->any_stuck = false;
     for (uint32_t pod = 0; pod < c->pods.n; pod++)
-        mst_vec_push(&out->pods, c->pods.v[pod].live ? identify(catalog, c, pod, &jobs)
+        mst_vec_push(&out->pods, c->pods.v[pod].live ? identify(engine, catalog, pod, &jobs)
                                                      : (struct mst_pod_ending){ 0 });
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const struct mst_pod_row *p = &c->pods.v[pod];

@@ -31,8 +31,9 @@ struct mst_pod_ending {
     uint32_t round;     /* Its gang is completed after the pods of lower rounds have ended. */
     uint32_t unstarted; /* This is the row of the pod that cannot start. */
     uint32_t job;       /* The pods of one job share this number; 0 means that it is unknown. */
-    bool in_turns; /* The job is an array, or has declared that its pods need not run together. */
-    bool launched; /* A launcher waits for all pods of its job. */
+    bool in_turns;      /* The pods of the job are independent, so they need not run together. */
+    bool ends_alone;    /* The pods are at least probably so, which suffices for a forecast. */
+    bool launched;      /* A launcher waits for all pods of its job. */
 };
 struct mst_endings {
     MST_VEC(struct mst_pod_ending) pods;
