@@ -168,6 +168,19 @@ class Words(Case):
         assert "is suspended" in ask(json.dumps(held), "forecast", "--nodes", "1:cpu=8", "-n", "a", "job/fit")
 
 
+class Autoscalers(Case):
+    def test_only_a_cluster_that_has_one_hears_of_it(self):
+        jobs = task("b/run", 2), task("a/first", 2, at=HOUR - 90), task("a/fit", 2, at=HOUR - 60)
+        for labels in {}, {"karpenter.sh/nodepool": "p"}:
+            got = Answer(nodes(1), node("n1", labels=labels), *jobs, teams=[team("a", limit=24), team("b")])
+            assert "no more nodes" in got.dump
+            assert got.events[0].endswith("line: not enough free nvidia.com/gpu"), got.events
+            notes = [e.get("note", "") for e in map(json.loads, got.run.text.splitlines())]
+            assert any("no more nodes" in note for note in notes) == bool(labels), notes
+            text = json.dumps(got.explained)
+            assert ("autoscalers" in text or "no more nodes" in text) == bool(labels), text
+
+
 class OwnPods(Case):
     def ask(self, kind, api, command, *flags):
         """Two pods of one owner run until the second hour, and the third waits."""

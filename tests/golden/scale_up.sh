@@ -83,6 +83,7 @@ saw "$(reason h-1 Unschedulable)" 900
 saw "$(reason k-1 '(Unschedulable|NotReadyForScheduling)')" 0
 saw "$(bound small)" 60
 state 30s
+args "$QUEUES, clusterGrows: Always"
 expect 3 'have the limit raised' explain podgroup/h -f state.yaml --scheduler-namespace default --config config.yaml
 args "$QUEUES, $REQUESTS"
 run 'the limit with requests'

@@ -2,10 +2,16 @@
  * scale_ups.c - what an autoscaler does for a stored pod or gang, and why no node arrives.
  */
 #include "api/conditions.h"
+#include "backlog/growth.h"
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "effects/stored_text.h"
 #include "provision/request_index.h"
+
+static bool has_autoscaler(const struct mst_diagnosis *d)
+{
+    return d->scenario->has_autoscaler_status || mst_autoscaler_is_known(d->options.run->engine);
+}
 
 void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
                             struct mst_explanation *e)
@@ -14,9 +20,11 @@ void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
     const struct mst_condition *refusal = mst_pod_refusal(pod);
     const struct mst_condition *placeholders =
         mst_condition_find(&pod->status.conditions, MST_COND_PLACEHOLDERS);
+    if (!has_autoscaler(d))
+        e->situation.reported = mst_without_deferral(e->situation.reported);
     if (!refusal || e->situation.advice.n)
         return;
-    if (mst_str_contains(refusal->message, MST_NO_MORE_NODES))
+    if (mst_str_contains(refusal->message, MST_NO_MORE_NODES) && has_autoscaler(d))
         e->situation.advice =
             MST_STR("autoscalers do not see it, because jobs that wait for nodes fill its queue's "
                     "limit: wait for them, or have the limit raised");

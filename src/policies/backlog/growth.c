@@ -144,6 +144,14 @@ struct mst_prospects mst_prospects_of(struct mst_engine *engine, const struct ms
     return out;
 }
 
+bool mst_autoscaler_is_known(const struct mst_engine *engine)
+{
+    for (uint32_t i = 0; i < engine->config->profiles.n; i++)
+        if (engine->gang_options[i].grows == MST_GROWS_ALWAYS)
+            return true;
+    return engine->provisioner || (engine->growth && engine->growth->managed);
+}
+
 /* ---- gangs ---- */
 
 /* Returns a member that autoscalers buy for, or NULL. Those of a refused gang only keep nodes. */

@@ -10,6 +10,7 @@
  */
 #include "share/purchases.h"
 
+#include "backlog/growth.h"
 #include "backlog/reservation.h"
 #include "base/sort.h"
 #include "effects/stored_text.h"
@@ -280,6 +281,8 @@ static void pod_failing(struct mst_engine *engine, uint32_t pod, const struct ms
         report->silent ? old
                        : mst_arena_printf(&engine->arena, "%.*s; %.*s", MST_ARG(text),
                                           MST_ARG(failure->message));
+    if (!mst_autoscaler_is_known(engine))
+        report->note = failure->message;
 }
 
 /* ---- reviews ---- */

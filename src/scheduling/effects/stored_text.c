@@ -38,3 +38,10 @@ struct mst_str mst_message_time_text(int64_t ns, struct mst_arena *arena)
     mst_time_print(ns / MST_NS_PER_S, 0, &text);
     return mst_arena_str(arena, mst_buf_span(&text));
 }
+
+struct mst_str mst_without_deferral(struct mst_str message)
+{
+    const struct mst_str cause =
+        mst_message_after(mst_message_after(message, MST_NO_MORE_NODES), "; ");
+    return cause.n ? cause : message;
+}

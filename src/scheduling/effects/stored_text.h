@@ -56,6 +56,8 @@
 struct mst_str mst_message_after(struct mst_str message, const char *label);
 /* Removes the text up to the next separator from `rest`, and returns that text. */
 struct mst_str mst_message_take(struct mst_str *rest, const char *separator);
+/* Returns the message of PodScheduled without a first clause that has MST_NO_MORE_NODES. */
+struct mst_str mst_without_deferral(struct mst_str message);
 struct mst_str mst_message_time_text(int64_t ns, struct mst_arena *arena);
 /* The time after `label` in a condition's message, at most `max_ns`; 0 if there is none. */
 int64_t mst_message_time(struct mst_str message, const char *label, int64_t max_ns);
