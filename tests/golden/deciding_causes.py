@@ -168,6 +168,35 @@ class Words(Case):
         assert "is suspended" in ask(json.dumps(held), "forecast", "--nodes", "1:cpu=8", "-n", "a", "job/fit")
 
 
+class IdleGpus(Case):
+    def answer(self, resource, size):
+        """Three nodes have no free GPU, and two have only 24 of their 64 units of the resource."""
+        machines = nodes(5)
+        hogs = [task(f"a/etl{i}", gpus=0, on=f"n{i}") for i in (3, 4)]
+        waiting = [task("a/fit", size, at=9), task("a/next", size, at=10)]
+        for o in machines:
+            o["status"]["allocatable"][resource] = 64
+        for o in hogs + waiting:
+            o["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"][resource] = 40
+        return Answer(machines, [task(f"a/run{i}", on=f"n{i}") for i in range(3)], hogs, waiting)
+
+    def test_what_their_nodes_lack_is_named(self):
+        for resource, size in ("cpu", 1), ("cpu", 2), ("memory", 2):
+            got = self.answer(resource, size)
+            text = f"not enough free {resource} on the nodes with free GPUs"
+            assert got.cause == f"not enough {resource}" and text in got.explained["cause"], got.explained
+            assert got.events[0] == f"place 1 of 2 in line: {text}", got.events
+            assert f"place 2 of 2 in line: {text}" in got.run.text
+
+    def test_a_smaller_request_is_a_remedy(self):
+        remedies = self.answer("cpu", 2).remedies
+        assert any("request at most 24 cpu" in text for _, text in remedies), remedies
+
+    def test_too_few_of_them_remain_the_cause(self):
+        got = self.answer("cpu", 3)
+        assert got.cause == LACK and got.events[0].endswith("free nvidia.com/gpu"), (got.cause, got.events)
+
+
 class Autoscalers(Case):
     def test_only_a_cluster_that_has_one_hears_of_it(self):
         jobs = task("b/run", 2), task("a/first", 2, at=HOUR - 90), task("a/fit", 2, at=HOUR - 60)

@@ -216,7 +216,8 @@ static void capacity_cause(struct mst_advisor *a, const struct mst_shortfall *s)
                   mst_advisor_amount(a, resource, request));
     else
         MST_CAUSE(a, MST_PHRASE(a, "not enough %s%s", name, domain_label(a, s)),
-                  "%snot enough free %s%s", progress(a, s), name, amounts);
+                  "%snot enough free %s%s%s", progress(a, s), name, s->where ? s->where : "",
+                  amounts);
     mst_buf_text(&a->cause, mst_advisor_source(a, resource));
 }
 
