@@ -30,27 +30,23 @@ struct mst_purchases {
     int64_t review_ns;
 };
 
-static bool is_gang(uint32_t slot)
-{
-    return slot & 1;
-}
-
 static uint32_t job_slot(const struct mst_share *s, uint32_t slot)
 {
-    return is_gang(slot) ? slot : mst_pod_slot(&s->engine->cluster, slot / 2);
+    return mst_slot_is_group(slot) ? slot : mst_pod_slot(&s->engine->cluster, mst_slot_row(slot));
 }
 
 /* Identifies the buyer's present wait for nodes. Returns 0 if it has none. */
 static uint64_t wait_of(const struct mst_share *s, uint32_t slot)
 {
-    if (!is_gang(slot) && mst_charge_state_of(s, slot / 2) != MST_CHARGE_PENDING)
+    if (!mst_slot_is_group(slot) &&
+        mst_charge_state_of(s, mst_slot_row(slot)) != MST_CHARGE_PENDING)
         return 0;
     const struct mst_share_job *job = mst_pending_job(s, job_slot(s, slot));
     if (!job || job->leaf == MST_TEAM_NONE)
         return 0;
-    if (!is_gang(slot))
+    if (!mst_slot_is_group(slot))
         return job->leaf + UINT64_C(1); /* pod_removed and pod_failing end the wait. */
-    const struct mst_queued_group queued = mst_queue_group(s->engine->queue, slot / 2);
+    const struct mst_queued_group queued = mst_queue_group(s->engine->queue, mst_slot_row(slot));
     return queued.tracked && !queued.gated && !job->nominated
                ? mst_hash_mix(queued.since_serial + 1, job->leaf + UINT64_C(1)) | 1
                : 0;
@@ -61,15 +57,15 @@ static int64_t amount_of(const struct mst_share *s, uint32_t slot, uint32_t coun
     const int64_t next = s->jobs.v[job_slot(s, slot)].next[counter];
     if (job_slot(s, slot) == slot || s->ledger.counters.v[counter].pool)
         return next;
-    return mst_ledger_amounts(&s->ledger, slot / 2)[counter];
+    return mst_ledger_amounts(&s->ledger, mst_slot_row(slot))[counter];
 }
 
 /* Pods of one kind get the same answer. A gang is a kind of its own. */
 static uint64_t kind_of(const struct mst_share *s, uint32_t slot)
 {
-    if (is_gang(slot))
+    if (mst_slot_is_group(slot))
         return slot;
-    const struct mst_pod_row *p = &s->engine->cluster.pods.v[slot / 2];
+    const struct mst_pod_row *p = &s->engine->cluster.pods.v[mst_slot_row(slot)];
     const uint32_t parts[] = { p->class_id, p->team, (uint32_t)p->priority,
                                p->user_limited ? p->user : 0 };
     return mst_hash(parts, sizeof(parts));
@@ -80,7 +76,7 @@ static void prune(const struct mst_engine *engine, struct mst_group_log *log, bo
     MST_VEC(uint32_t) kept = { 0 };
     for (uint32_t i = 0; i < log->rows.n; i++) {
         const struct buyer *b = &engine->purchases->buyers.v[log->rows.v[i]];
-        const bool counts = b->until_ns > (is_gang(log->rows.v[i]) ? engine->now_ns : 0);
+        const bool counts = b->until_ns > (mst_slot_is_group(log->rows.v[i]) ? engine->now_ns : 0);
         if (b->wait && b->wait == wait_of(engine->share, log->rows.v[i]) &&
             (asking ? counts : !b->until_ns))
             mst_vec_push(&kept, log->rows.v[i]);
@@ -134,10 +130,11 @@ static bool exceeds(const struct mst_engine *engine, uint32_t slot, struct mst_s
     at->requested = amount_of(s, slot, at->counter);
     if (!at->requested || at->bound == MST_TEAM_UNLIMITED)
         return false;
-    if (engine->cluster.limits && !is_gang(slot)) /* The ledger lacks what this attempt starts. */
+    /* The ledger lacks what this attempt starts. */
+    if (engine->cluster.limits && !mst_slot_is_group(slot))
         at->used += s->trial.placed[at->counter];
-    at->kept = is_gang(slot) ? awaited_by_gangs(engine, s->jobs.v[slot].limited_user, at)
-                             : (int64_t)asking_equals(engine, slot) * at->requested;
+    at->kept = mst_slot_is_group(slot) ? awaited_by_gangs(engine, s->jobs.v[slot].limited_user, at)
+                                       : (int64_t)asking_equals(engine, slot) * at->requested;
     return at->kept && at->used + at->kept + at->requested > at->bound;
 }
 
@@ -146,7 +143,8 @@ static struct mst_stop stop_of(const struct mst_engine *engine, uint32_t slot)
 {
     const struct mst_share *s = engine->share;
     const struct mst_share_job *job = &s->jobs.v[job_slot(s, slot)];
-    if (is_gang(slot) && job->running) /* The running members would idle while it is deferred. */
+    /* The running members would idle while the gang is deferred. */
+    if (mst_slot_is_group(slot) && job->running)
         return (struct mst_stop){ 0 };
     for (uint32_t r = 0; r < s->ledger.counters.n; r++) {
         struct mst_stop at = mst_user_bound(s, job, r);
@@ -179,8 +177,8 @@ static void let_ask(const struct mst_engine *engine, uint32_t slot)
     p->buyers.v[slot].until_ns = engine->now_ns + MST_NODES_DUE_NS;
     if (!is_limited(engine->share, slot))
         return;
-    mst_group_log_add(is_gang(slot) ? &p->asking_gangs : &p->asking_pods, slot);
-    if (!is_gang(slot))
+    mst_group_log_add(mst_slot_is_group(slot) ? &p->asking_gangs : &p->asking_pods, slot);
+    if (!mst_slot_is_group(slot))
         count_kind(engine, slot);
 }
 
@@ -216,7 +214,7 @@ static struct mst_str decide(struct mst_engine *engine, uint32_t slot, uint32_t 
         p->buyers.v[slot] = (struct buyer){ .wait = wait };
     if (p->buyers.v[slot].until_ns)
         return MST_STR_NONE;
-    if (is_gang(slot))
+    if (mst_slot_is_group(slot))
         prune(engine, &p->asking_gangs, true);
     else if (stop_of(engine, slot).kind != MST_STOP_NONE || mst_map_count(&p->kinds) > p->buyers.n)
         prune_pods(engine);
@@ -242,8 +240,9 @@ bool mst_purchase_defer(struct mst_engine *engine, const struct mst_group_try *t
 
 static void end_wait_of_pod(struct mst_purchases *p, uint32_t pod)
 {
-    if (2 * pod < p->buyers.n)
-        p->buyers.v[(size_t)2 * pod].wait = 0;
+    const uint32_t slot = mst_pod_own_slot(pod);
+    if (slot < p->buyers.n)
+        p->buyers.v[slot].wait = 0;
 }
 
 /* Returns why the pod is deferred, if it is a buyer of its own. */
@@ -255,7 +254,7 @@ static struct mst_str decide_for_pod(struct mst_engine *engine, uint32_t pod,
         !mst_entity_runs_singly(c, mst_pod_entity(c, pod)))
         return MST_STR_NONE;
     if (!failure->error && !mst_failure_is_refusal(engine, failure))
-        return decide(engine, 2 * pod, c->pods.v[pod].profile);
+        return decide(engine, mst_pod_own_slot(pod), c->pods.v[pod].profile);
     end_wait_of_pod(engine->purchases, pod);
     return MST_STR_NONE;
 }
@@ -323,7 +322,8 @@ static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
 {
     struct mst_purchases *p = engine->purchases;
     const uint32_t slot = mst_entity_slot(entity);
-    if (is_gang(slot) && slot < p->buyers.n && !mst_queue_entity(engine->queue, entity).tracked)
+    if (mst_slot_is_group(slot) && slot < p->buyers.n &&
+        !mst_queue_entity(engine->queue, entity).tracked)
         p->buyers.v[slot].wait = 0;
     p->text = MST_STR_NONE;
     review_soon(engine);
@@ -368,7 +368,8 @@ static void poll(struct mst_engine *engine)
     /* A gang whose wait has changed must not keep a reason that nothing reviews. */
     for (uint32_t i = 0; i < p->deferred.rows.n; i++) {
         const uint32_t slot = p->deferred.rows.v[i];
-        if (is_gang(slot) && wait_of(s, slot) && wait_of(s, slot) != p->buyers.v[slot].wait)
+        if (mst_slot_is_group(slot) && wait_of(s, slot) &&
+            wait_of(s, slot) != p->buyers.v[slot].wait)
             mst_group_log_add(&s->requeues, slot);
     }
     prune(engine, &p->asking_gangs, true);

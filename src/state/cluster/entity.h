@@ -69,10 +69,27 @@ static inline bool mst_pod_is_older(const struct mst_pod_row *a, const struct ms
                                                   : mst_str_cmp(a->name, b->name) < 0;
 }
 
-/* A dense number for each pod and group. */
+/* A slot is a dense number for each pod and group, so that one array can hold both. */
 static inline uint32_t mst_entity_slot(struct mst_ref entity)
 {
     return 2 * entity.row + mst_ref_is_group(entity);
+}
+
+static inline bool mst_slot_is_group(uint32_t slot)
+{
+    return slot & 1;
+}
+
+/* The row in mst_cluster.groups if the slot is a group's, and else in mst_cluster.pods. */
+static inline uint32_t mst_slot_row(uint32_t slot)
+{
+    return slot / 2;
+}
+
+/* The slot of the pod itself, even if the pod is a member of a group. */
+static inline uint32_t mst_pod_own_slot(uint32_t pod)
+{
+    return mst_entity_slot(mst_pod_ref(pod));
 }
 
 #endif
