@@ -2,7 +2,7 @@
 #ifndef MST_TRACE_CHECK_H
 #define MST_TRACE_CHECK_H
 
-#include "trace/outcome.h"
+#include "analysis/outcome.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

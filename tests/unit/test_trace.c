@@ -1,6 +1,6 @@
 /* Reading traces: the forms that files come in, and the messages for those that are ambiguous. */
+#include "analysis/outcome.h"
 #include "tap.h"
-#include "trace/outcome.h"
 
 struct example {
     const char *text, *want;

@@ -1,11 +1,11 @@
 /*
  * cmd_history.c - muster history: the jobs that have run, and what they have used.
  */
+#include "analysis/accounting_print.h"
 #include "api/names.h"
 #include "cli/live.h"
 #include "cli/trace_input.h"
 #include "client/clock.h"
-#include "trace/accounting_print.h"
 #include "trace/values.h"
 
 /* Takes a month, a date with or without a time, "now", or an age such as "30d" or "now-30days". */

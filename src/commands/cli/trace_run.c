@@ -7,13 +7,13 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "analysis/gpu_jobs.h"
+#include "analysis/playback.h"
+#include "analysis/trace_page.h"
 #include "cli/setup.h"
 #include "cli/trace_compare.h"
 #include "cluster/movable.h"
 #include "config/gang_options.h"
-#include "trace/gpu_jobs.h"
-#include "trace/playback.h"
-#include "trace/trace_page.h"
 #include "trace/values.h"
 #include "view/output.h"
 

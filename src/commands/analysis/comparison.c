@@ -1,7 +1,7 @@
 /*
  * comparison.c - see comparison.h.
  */
-#include "trace/comparison.h"
+#include "analysis/comparison.h"
 
 #include <stdlib.h>
 

@@ -4,10 +4,10 @@
  * Invariants: both sides cover the same jobs, so that no run gains by failing to start some.
  * Not here:   the wording (verdict.c).
  */
-#ifndef MST_TRACE_COMPARISON_H
-#define MST_TRACE_COMPARISON_H
+#ifndef MST_ANALYSIS_COMPARISON_H
+#define MST_ANALYSIS_COMPARISON_H
 
-#include "trace/outcome.h"
+#include "analysis/outcome.h"
 
 typedef enum { MST_WAITS_SAME, MST_WAITS_LESS, MST_WAITS_LONGER } mst_wait_trend;
 

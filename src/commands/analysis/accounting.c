@@ -1,7 +1,7 @@
 /*
  * accounting.c - see accounting.h.
  */
-#include "trace/accounting.h"
+#include "analysis/accounting.h"
 
 #include <strings.h>
 

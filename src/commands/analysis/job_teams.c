@@ -1,13 +1,13 @@
 /*
  * job_teams.c - see job_teams.h.
  */
-#include "trace/job_teams.h"
+#include "analysis/job_teams.h"
 
+#include "analysis/job_objects.h"
 #include "api/unmodelled.h"
 #include "codec/json.h"
 #include "config/queue_args.h"
 #include "teams/store.h"
-#include "trace/job_objects.h"
 
 /* MST_TEAM_NONE if the team has no leaf. */
 static uint32_t leaf_of(const struct mst_team_tree *tree, struct mst_str team)

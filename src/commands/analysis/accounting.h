@@ -4,8 +4,8 @@
  * Invariants: the GPU hours and evictions of adjacent periods add up to those of their union.
  * Not here:   printing (accounting_print.h).
  */
-#ifndef MST_TRACE_ACCOUNTING_H
-#define MST_TRACE_ACCOUNTING_H
+#ifndef MST_ANALYSIS_ACCOUNTING_H
+#define MST_ANALYSIS_ACCOUNTING_H
 
 #include "trace/trace.h"
 

@@ -1,12 +1,12 @@
 /*
  * sheet.c - see sheet.h.
  */
-#include "trace/sheet.h"
+#include "analysis/sheet.h"
 
 #include <math.h>
 
+#include "analysis/trace_print.h"
 #include "base/time_text.h"
-#include "trace/trace_print.h"
 
 static bool is_numeric(const struct mst_sheet_cell *cell)
 {

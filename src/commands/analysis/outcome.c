@@ -1,7 +1,7 @@
 /*
  * outcome.c - statistics of waits, and GPU use in slices that widen as a run gets longer.
  */
-#include "trace/outcome.h"
+#include "analysis/outcome.h"
 
 #include <math.h>
 

@@ -3,8 +3,8 @@
  *
  * Invariants: a spreadsheet takes no text of the CSV for a formula.
  */
-#ifndef MST_TRACE_SHEET_H
-#define MST_TRACE_SHEET_H
+#ifndef MST_ANALYSIS_SHEET_H
+#define MST_ANALYSIS_SHEET_H
 
 #include "codec/json.h"
 #include "view/table.h"

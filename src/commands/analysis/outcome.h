@@ -4,8 +4,8 @@
  * Invariants: a wait is all the time between a job's submissions and its starts; only jobs that
  *             run or have ended count in the statistics.
  */
-#ifndef MST_TRACE_OUTCOME_H
-#define MST_TRACE_OUTCOME_H
+#ifndef MST_ANALYSIS_OUTCOME_H
+#define MST_ANALYSIS_OUTCOME_H
 
 #include "api/types.h"
 #include "trace/trace.h"

@@ -1,8 +1,8 @@
 /*
  * compactness.h - whether a job runs in the fewest narrowest domains that could hold it.
  */
-#ifndef MST_TRACE_COMPACTNESS_H
-#define MST_TRACE_COMPACTNESS_H
+#ifndef MST_ANALYSIS_COMPACTNESS_H
+#define MST_ANALYSIS_COMPACTNESS_H
 
 #include "packing/levels.h"
 

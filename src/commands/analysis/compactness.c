@@ -1,7 +1,7 @@
 /*
  * compactness.c - see compactness.h.
  */
-#include "trace/compactness.h"
+#include "analysis/compactness.h"
 
 #include "base/sort.h"
 #include "dra/devices.h"

@@ -1,15 +1,15 @@
 /*
  * trace_print.c - the notes and tables that summarise the runs of a trace.
  */
-#include "trace/trace_print.h"
+#include "analysis/trace_print.h"
 
 #include <math.h>
 
+#include "analysis/verdict.h"
 #include "base/sort.h"
 #include "base/time_text.h"
 #include "codec/encoding.h"
 #include "trace/gpu_models.h"
-#include "trace/verdict.h"
 
 enum { TEAMS_SHOWN = 20, UNFIT_SHOWN = 5, LABEL_WIDTH = 24, REASON_WIDTH = 100 };
 

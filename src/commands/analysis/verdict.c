@@ -1,7 +1,7 @@
 /*
  * verdict.c - see verdict.h.
  */
-#include "trace/verdict.h"
+#include "analysis/verdict.h"
 
 #include <math.h>
 

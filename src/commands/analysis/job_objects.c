@@ -1,7 +1,7 @@
 /*
  * job_objects.c - writes a trace job's manifests, and decodes and admits them like any others.
  */
-#include "trace/job_objects.h"
+#include "analysis/job_objects.h"
 
 #include "api/names.h"
 #include "api/unmodelled.h"

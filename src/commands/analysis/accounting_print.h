@@ -1,11 +1,11 @@
 /*
  * accounting_print.h - the columns and the notes of muster history.
  */
-#ifndef MST_TRACE_ACCOUNTING_PRINT_H
-#define MST_TRACE_ACCOUNTING_PRINT_H
+#ifndef MST_ANALYSIS_ACCOUNTING_PRINT_H
+#define MST_ANALYSIS_ACCOUNTING_PRINT_H
 
-#include "trace/accounting.h"
-#include "trace/sheet.h"
+#include "analysis/accounting.h"
+#include "analysis/sheet.h"
 
 /* `ret_notes` gets a line for each thing that the source lacks. JSON has those lines itself. */
 void mst_accounting_print(const struct mst_accounting *accounting, mst_sheet_format format,

@@ -9,9 +9,9 @@
 #ifndef MST_PLAYBACK_H
 #define MST_PLAYBACK_H
 
+#include "analysis/job_objects.h"
+#include "analysis/outcome.h"
 #include "sim/run.h"
-#include "trace/job_objects.h"
-#include "trace/outcome.h"
 
 struct mst_playback_options {
     const struct mst_outcome *first; /* A comparison measures by its levels. It may be NULL. */

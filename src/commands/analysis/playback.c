@@ -1,15 +1,15 @@
 /*
  * playback.c - the life of a trace's jobs, as the feed of the simulated API server.
  */
-#include "trace/playback.h"
+#include "analysis/playback.h"
 
 #include <math.h>
 
+#include "analysis/compactness.h"
 #include "base/sort.h"
 #include "cluster/movable.h"
 #include "config/queue_args.h"
 #include "sim/apiserver.h"
-#include "trace/compactness.h"
 
 #define MS_PER_HOUR 3600e3
 #define TERMINATION_NS (60 * MST_NS_PER_S) /* A recorded run time includes the grace period. */

@@ -1,13 +1,13 @@
 /*
  * accounting_print.c - see accounting_print.h.
  */
-#include "trace/accounting_print.h"
+#include "analysis/accounting_print.h"
 
 #include <math.h>
 
+#include "analysis/trace_print.h"
 #include "base/time_text.h"
 #include "trace/results.h"
-#include "trace/trace_print.h"
 
 struct printer {
     const struct mst_accounting *a;

@@ -4,8 +4,8 @@
  * Exports also hold backups, services and CPU partitions. Those mostly ran on other nodes, and
  * would decide the mean wait, the period and the size of the cluster.
  */
-#ifndef MST_TRACE_GPU_JOBS_H
-#define MST_TRACE_GPU_JOBS_H
+#ifndef MST_ANALYSIS_GPU_JOBS_H
+#define MST_ANALYSIS_GPU_JOBS_H
 
 #include "trace/trace.h"
 

@@ -1,7 +1,7 @@
 /*
  * trace_page.c - the summary of a trace's runs as HTML, with the style sheet of the web view.
  */
-#include "trace/trace_page.h"
+#include "analysis/trace_page.h"
 
 #include <math.h>
 

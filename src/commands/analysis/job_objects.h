@@ -6,9 +6,9 @@
 #ifndef MST_JOB_OBJECTS_H
 #define MST_JOB_OBJECTS_H
 
+#include "analysis/job_teams.h"
 #include "config/config.h"
 #include "manifest/scenario.h"
-#include "trace/job_teams.h"
 
 /* Reserved for the objects of a trace, like the names that begin with it. */
 #define MST_TRACE_NAMESPACE "muster-trace"

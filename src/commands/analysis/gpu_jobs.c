@@ -1,7 +1,7 @@
 /*
  * gpu_jobs.c - see gpu_jobs.h.
  */
-#include "trace/gpu_jobs.h"
+#include "analysis/gpu_jobs.h"
 
 uint32_t mst_gpu_jobs_count(const struct mst_trace *trace)
 {

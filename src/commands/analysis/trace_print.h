@@ -1,10 +1,10 @@
 /*
  * trace_print.h - the summary of one or several runs of a trace, as tables and as JSON.
  */
-#ifndef MST_TRACE_PRINT_H
-#define MST_TRACE_PRINT_H
+#ifndef MST_ANALYSIS_PRINT_H
+#define MST_ANALYSIS_PRINT_H
 
-#include "trace/comparison.h"
+#include "analysis/comparison.h"
 #include "view/table.h"
 
 struct mst_trace_report {

@@ -3,8 +3,8 @@
  */
 #include <math.h>
 
+#include "analysis/verdict.h"
 #include "codec/json.h"
-#include "trace/verdict.h"
 
 static void put_text(struct mst_json_writer *w, const char *key, struct mst_str value)
 {
