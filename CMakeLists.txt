@@ -1,5 +1,5 @@
 # muster's build. Files are found, not listed: put src/<folder>/<module>/x.c, tests/unit/test_x.c,
-# tests/fuzz/fuzz_x.c or bench/bench_x.c in place and build again.
+# tests/fuzz/fuzz_x.c or bench/micro/bench_x.c in place and build again.
 #
 #   cmake --preset debug && cmake --build --preset debug && ctest --preset debug
 #   cmake --build --preset debug --target test_json      one test
@@ -282,12 +282,12 @@ endforeach()
 # --- benchmarks -----------------------------------------------------------------------------------
 
 if(CMAKE_BUILD_TYPE STREQUAL Release)
-  file(GLOB bench_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/bench/bench_*.c)
-  file(GLOB bench_shared CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/bench/*.c)
+  file(GLOB bench_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/bench/micro/bench_*.c)
+  file(GLOB bench_shared CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/bench/micro/*.c)
   list(FILTER bench_shared EXCLUDE REGEX "/bench_[^/]*$")
   add_custom_target(benchmarks)
   add_library(bench_support STATIC ${bench_shared})
-  target_include_directories(bench_support PUBLIC bench)
+  target_include_directories(bench_support PUBLIC bench/micro)
   target_link_libraries(bench_support PUBLIC support mst_version)
   foreach(source IN LISTS bench_sources)
     cmake_path(GET source STEM name)
