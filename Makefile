@@ -122,7 +122,7 @@ self-check: deps-build deps-tests ## let the engine check itself on ordinary loa
 		--from $(SEED) --days $(or $(DAYS),1000) --months $(or $(MONTHS),4) --jobs $(JOBS) $(ARGS)
 
 remedies: release deps-tests ## apply the remedies of muster explain and simulate them (SITUATIONS=1000)
-	@tools/remedy_check.py $(BUILD)/release/muster --count $(or $(SITUATIONS),1000)
+	@tests/remedies/remedy_check.py $(BUILD)/release/muster --count $(or $(SITUATIONS),1000)
 
 fuzz: deps-build deps-tests deps-lint ## fuzz all decoders, or those in FUZZ, for FUZZ_SECONDS of CPU time each
 	@tools/fuzz $(FUZZ_SECONDS) $(FUZZ)

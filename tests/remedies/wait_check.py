@@ -267,7 +267,7 @@ def check_entry(muster: str, dump: Dump, name: str, entry: Doc) -> str:
 
 def check_all(muster: str, count: int) -> int:
     """Checks the stored situations and `count` seeded ones, and returns the number of faults."""
-    folder = Path(__file__).parent.parent / "tests/golden/situations"
+    folder = Path(__file__).parent.parent / "golden/situations"
     dumps = {path.name: stored(path) for path in sorted(folder.glob("*.yaml"))}
     dumps |= {f"wait seed {seed}": seeded(seed) for seed in range(count)}
     seen: collections.Counter[str] = collections.Counter()
