@@ -195,13 +195,13 @@ upgrade-test: release deps-e2e ## hand the Lease between an earlier release and 
 
 .PHONY: dist dist-source image dist-test deps-oci deps-dist-test
 dist: release ## build the static program and its archives in build/dist (needs Debian or Ubuntu; ARCHS="amd64 arm64")
-	@BUILD='$(BUILD)' tools/dist $(ARCHS)
+	@BUILD='$(BUILD)' tools/release/dist $(ARCHS)
 
 dist-source: dist ## add the source of the linked glibc, which the LGPL asks you to offer with the program
 	@grep -h '^glibc=' $(BUILD)/dist/*/licenses/VERSIONS | sort -u | xargs -I{} tools/deps --source {} $(BUILD)/dist
 
 image: dist deps-oci ## pack the static program as an image, without Docker or root (PUSH=REGISTRY/muster, ARCHS)
-	@tools/image --output $(BUILD)/image.tar $(if $(PUSH),--push '$(PUSH)') $(ARGS) $(BUILD)/dist/muster-*.tar.gz
+	@tools/release/image --output $(BUILD)/image.tar $(if $(PUSH),--push '$(PUSH)') $(ARGS) $(BUILD)/dist/muster-*.tar.gz
 
 dist-test: dist deps-oci deps-e2e deps-dist-test ## test the static program in a root without libraries (ARGS=WORD)
 	@MUSTER=$(DIST)/muster tests/e2e/dist --archive $(DIST).tar.gz $(ARGS)

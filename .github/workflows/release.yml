@@ -30,7 +30,7 @@ jobs:
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
         tools/version --tag "$GITHUB_REF_NAME"
         make package
-        tools/check-deb build/release/muster_*.deb
+        tools/release/check-deb build/release/muster_*.deb
         make dist-source
         MUSTER=$(echo build/dist/*/muster) sh tests/golden/stored.sh
         mkdir build/assets
@@ -98,7 +98,7 @@ jobs:
         image=$REGISTRY/muster:$(cat VERSION)
         # A second run must not replace an image that users may have pulled.
         if ! skopeo inspect --raw "docker://$image" >/dev/null 2>&1; then
-          tools/image --push "$image" build/assets/muster-*.tar.gz
+          tools/release/image --push "$image" build/assets/muster-*.tar.gz
         fi
         # The chart lets muster run on nodes of both architectures.
         for arch in amd64 arm64; do
@@ -109,7 +109,7 @@ jobs:
       env:
         GH_TOKEN: ${{ github.token }}
       run: |
-        tools/krew-manifest "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME" \
+        tools/release/krew-manifest "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME" \
           build/assets/krew-*.tar.gz >build/assets/muster.yaml
         (cd build/assets && sha256sum -- *.deb *.tgz *.tar.gz *.tar *.yaml >SHA256SUMS)
         gh release create "$GITHUB_REF_NAME" build/assets/* --verify-tag --title "muster $(cat VERSION)" --notes "

@@ -16,7 +16,7 @@ def publish(plane: Plane, archive: Path) -> None:
                                   "storage": {"filesystem": {"rootdirectory": plane.path("data", "registry")}}}))
     procs.Program("registry", ["docker-registry", "serve", config], plane.path("registry.log")).start()
     procs.until("the registry listens", 120, lambda: procs.run(["ss", "-Hltn", f"sport = :{PORT}"]))
-    procs.run([str(suite.E2E.parents[1] / "tools/image"), "--output", plane.path("data", "image.tar"),
+    procs.run([str(suite.E2E.parents[1] / "tools/release/image"), "--output", plane.path("data", "image.tar"),
                "--push", f"{LOOPBACK}/muster", "--insecure", str(archive)])
 
 
