@@ -1,13 +1,15 @@
 """bench/sites reads the right figures from a run, and marks only what holds across the seeds."""
 
-import runpy
+import sys
 from pathlib import Path
 from types import SimpleNamespace
 
 from site_months import END, SITES, Job, Kind
 from timeline import HOUR, Case, Run, job, main, nodes, pod
 
-sites = SimpleNamespace(**runpy.run_path(str(Path(__file__).resolve().parents[2] / "bench/sites")))
+sys.path.append(str(Path(__file__).resolve().parents[2] / "bench"))
+from lib.marks import judge  # noqa: E402
+from lib.month_runs import Life, crowding, idle_hours, outcomes, read_lives  # noqa: E402
 
 
 class Figures(Case):
@@ -15,27 +17,27 @@ class Figures(Case):
         run = Run(nodes(1), job("old", 2, gpus=4, run=3 * HOUR, grace=0), pod("late", at=60, delete=60 + HOUR // 2),
                   pod("urgent", gpus=6, at=HOUR, run=2 * HOUR, rank="high"))
         run.at(12 * HOUR, "--record", "run.rec")
-        lives = sites.read_lives(Path("run.rec").read_text().splitlines())
+        lives = read_lives(Path("run.rec").read_text().splitlines())
         kind = Kind("any", "job", 1, (), hours=1)
         jobs = {"old": Job(kind, 4, 2), "late": Job(kind, 8, 1), "urgent": Job(kind, 6, 1)}
         month = SimpleNamespace(jobs=jobs, uptimes=[(0, END)], site=SITES["lab"])
-        got = {name: (round(o.wait, 1), o.unstarted, round(o.lost)) for name, o in sites.outcomes(month, lives).items()}
+        got = {name: (round(o.wait, 1), o.unstarted, round(o.lost)) for name, o in outcomes(month, lives).items()}
         assert got == {"old": (2, 0, 8), "late": (0.5, 1, 0), "urgent": (0, 0, 0)}, got
-        assert round(sites.idle_hours(month, lives)) == 4
-        assert [o.evictions for o in sites.outcomes(month, lives).values()] == [1, 0, 0]
-        assert sites.crowding(month, lives) == 75
+        assert round(idle_hours(month, lives)) == 4
+        assert [o.evictions for o in outcomes(month, lives).values()] == [1, 0, 0]
+        assert crowding(month, lives) == 75
 
     def test_limits_of_the_worst_node(self):
         month = SimpleNamespace(jobs={"b": Job(Kind("build", "array", 1, (), cpu_limit=32), 1, 1)}, site=SITES["batch"])
         stays = [("n0", 0, 10), ("n0", 5, 20), ("n0", 6, 8), ("n0", 8, 30), ("n1", 0, 30)]
-        lives = [sites.Life("b", 0, begin, end, node=node) for node, begin, end in stays]
-        assert sites.crowding(month, lives) == 150
+        lives = [Life("b", 0, begin, end, node=node) for node, begin, end in stays]
+        assert crowding(month, lives) == 150
 
     def test_marks(self):
         cases = [([5] * 7 + [9], "worse", 7), ([-9] + [-5] * 7, "better", 0), ([5] * 7, "", None),
                  ([0.5] * 16, "", None), ([0] * 15 + [900], "", None), ([9, -5] * 8, "", None)]
         for shifts, verdict, seed in cases:
-            cell = sites.judge("", "", {i: (10, 10 + shift) for i, shift in enumerate(shifts)}, 0.1)
+            cell = judge("", "", {i: (10, 10 + shift) for i, shift in enumerate(shifts)}, 0.1)
             assert (cell.verdict, cell.seed) == (verdict, seed), (shifts, cell)
 
 
