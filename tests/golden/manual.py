@@ -178,7 +178,7 @@ class Checker:
                              f"{os.path.relpath(page, ROOT)}:{line}", f"broken link {path}#{anchor}")
 
     def citations(self) -> None:
-        sections = {page.name: set(re.findall(r"^(?:#+ |\*\*)(\d+(?:\.\d+)?)", page.read_text(), re.M))
+        sections = {page.name: set(re.findall(r"^(?:#+ |(?:\| )?\*\*)(\d+(?:\.\d+)?)", page.read_text(), re.M))
                     for page in ROOT.glob("docs/spec/*.md")}
         for source in sorted([*ROOT.glob("src/**/*.[ch]"), *ROOT.glob("tests/*/*.[ch]"), *ROOT.glob("tests/*/*.sh")]):
             for name, numbers in re.findall(r"spec/([\w.]+\.md) (\d[\d.]*(?:(?:, |-)\d[\d.]*)*)", source.read_text()):
