@@ -11,7 +11,8 @@
   The lines after `$ COMMAND` appear in its output, in order; "..." stands for anything.
 - The commands and flags of all other calls exist, in running text too.
 - Without PAGE: the relative links and anchors of all Markdown files resolve, and so do the sections of
-  docs/spec that source files cite.
+  docs/spec that code, tests and documents cite as "PAGE.md NUMBER", with or without "spec/". Within a page,
+  "section NUMBER" and "§NUMBER" count too. A section is a numbered heading, or a bold number in a table.
 """
 import functools
 import os
@@ -53,6 +54,11 @@ CONFIGURATION = re.compile(r"^(kind: KubeSchedulerConfiguration|(profiles|plugin
 CALL = re.compile(r"(?:^|[|$] |kubectl |-- )muster ([a-z]+)([^|#<>;]*)")
 READS_FILES = re.compile(r"^(sacct .*\|\s*)?muster (config|(?!ui|scheduler).* (-f|--trace|--replay) (?!/|cluster))")
 NEEDS_CLUSTER = re.compile(r"--context|--kubeconfig|kubectl |\| *jq ")
+FOLDERS = ("bench", "deploy", "docs", "examples", "src", "tests", "tools")
+NUMBER = r"\d+(?:\.\d+)*"
+GAP = r"(?: |\n[ *#]*)"  # A pointer can continue on the next line of its comment.
+LABEL = r'(?: \([^()\n]*\)| "[^"\n]*"| rules? [\d-]+)?'
+POINTER = re.compile(rf"(?<![\w.-])([\w.-]+\.md){GAP}({NUMBER}(?:{LABEL}(?:-|(?:,| and| to){GAP}){NUMBER})*)")
 
 
 def split(page: Path) -> tuple[list[tuple[int, str]], str]:
@@ -84,6 +90,23 @@ def anchors(page: Path) -> set[str]:
         found.add(f"{anchor}-{seen[anchor]}" if seen[anchor] else anchor)
         seen[anchor] += 1
     return found
+
+
+def project_files() -> list[Path]:
+    nested = [path for folder in FOLDERS for path in (ROOT / folder).rglob("*") if "node_modules" not in path.parts]
+    return sorted(path for path in [*ROOT.glob("*.md"), *nested] if path.is_file())
+
+
+def sections(text: str) -> set[str]:
+    rows = "\n".join(re.findall(r"^\|.*", text, re.M))
+    return {*re.findall(rf"^#+ ({NUMBER})", text, re.M), *re.findall(rf"\*\*({NUMBER})\*\*", rows)}
+
+
+def pointers(text: str) -> Iterator[tuple[int, str, str]]:
+    """The line, page and number of each cited section. A range gives its two ends."""
+    for found in POINTER.finditer(text) if ".md" in text else ():
+        for number in re.findall(rf"({NUMBER}){LABEL}", found[2]):
+            yield text.count("\n", 0, found.start()) + 1, found[1], number
 
 
 class Checker:
@@ -178,23 +201,24 @@ class Checker:
                              f"{os.path.relpath(page, ROOT)}:{line}", f"broken link {path}#{anchor}")
 
     def citations(self) -> None:
-        sections = {page.name: set(re.findall(r"^(?:#+ |(?:\| )?\*\*)(\d+(?:\.\d+)?)", page.read_text(), re.M))
-                    for page in ROOT.glob("docs/spec/*.md")}
-        for source in sorted([*ROOT.glob("src/**/*.[ch]"), *ROOT.glob("tests/*/*.[ch]"), *ROOT.glob("tests/*/*.sh")]):
-            for name, numbers in re.findall(r"spec/([\w.]+\.md) (\d[\d.]*(?:(?:, |-)\d[\d.]*)*)", source.read_text()):
-                for number in re.findall(r"\d+(?:\.\d+)?", numbers):
-                    self.checked["citations"] += 1
-                    self.require(number in sections.get(name, ()), os.path.relpath(source, ROOT),
-                                 f"docs/spec/{name} has no section {number}")
+        known = {page.name: sections(page.read_text()) for page in ROOT.glob("docs/spec/*.md")}
+        for source in project_files():
+            if source.suffix not in ("", ".c", ".def", ".go", ".h", ".js", ".md", ".py", ".sh", ".yaml"):
+                continue
+            text = source.read_text(errors="replace")
+            if source.parent == ROOT / "docs/spec":
+                text = re.sub(r"§|\b[Ss]ections? ", f" {source.name} ", text)
+            for line, name, number in pointers(text):
+                self.checked["citations"] += 1
+                self.require(number in known.get(name, ()), f"{os.path.relpath(source, ROOT)}:{line}",
+                             f"docs/spec/{name} has no section {number}")
 
 
 def main() -> int:
     named = [Path(page).resolve() for page in sys.argv[1:]]
     pages = named or [ROOT / "README.md", ROOT / "deploy/README.md", *sorted(ROOT.glob("docs/*.md")),
                       *sorted(ROOT.glob("docs/guide/*.md"))]
-    folders = ("bench", "deploy", "docs", "examples", "tests", "tools")
-    nested = [page for folder in folders for page in (ROOT / folder).rglob("*.md") if "node_modules" not in page.parts]
-    linked = named or sorted([*ROOT.glob("*.md"), *nested])
+    linked = named or [path for path in project_files() if path.suffix == ".md"]
     with tempfile.TemporaryDirectory() as work:
         checker = Checker(os.environ["MUSTER"], Path(work))
         for page in pages:
