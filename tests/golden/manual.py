@@ -5,8 +5,9 @@
 - A code block with fields of a scheduler configuration is a whole file that `muster config check` accepts
   without a warning. It names its profiles, and its page links to where the file goes. A block that
   starts with `# values.yaml` is for the chart instead.
-- Any other block that starts with `apiVersion:` loads without an error or warning. After a first line
-  `# job.yaml`, it also is that file for the rest of its page.
+- Any other block that starts with `apiVersion:` loads without an error or warning.
+- After a first line such as `# job.yaml`, a block also is that one of PAGES_FILES for the rest of its page.
+- After a first line `# From examples/FILE`, a block is a literal part of that file.
 - A command that reads only files is run, and exits with 0 or 3. READERS_FILES stand in for the reader's own.
   The lines after `$ COMMAND` appear in its output, in order; "..." stands for anything.
 - The commands and flags of all other calls exist, in running text too.
@@ -44,6 +45,7 @@ READERS_FILES = {
     "examples": "examples",
     "docs": "docs",
 }
+PAGES_FILES = ("job.yaml", "queues.yaml", "values.yaml")
 PRELUDE = """\
 set -o pipefail
 muster() { "$MUSTER" "$@"; }
@@ -165,24 +167,31 @@ class Checker:
         absent = missing(shown, output)
         self.require(absent is None, where, f"not in the output: {absent}\n{output}")
 
-    def save_job(self, text: str) -> None:
-        job = self.work / "job.yaml"
-        job.unlink()  # At first it is a link into the checkout.
-        job.write_text(text)
+    def excerpt(self, where: str, source: Path, text: str) -> None:
+        self.checked["excerpts"] += 1
+        self.require(source.is_file() and text in source.read_text(), where, f"not a part of {source}")
+
+    def restore_files(self) -> None:
+        for name in PAGES_FILES:
+            (self.work / name).unlink(missing_ok=True)  # A link would let a page write into the checkout.
+            if name in READERS_FILES:
+                (self.work / name).write_text((ROOT / READERS_FILES[name]).read_text())
 
     def page(self, page: Path) -> None:
         blocks, prose = split(page)
         name = os.path.relpath(page, ROOT)
-        self.save_job((ROOT / READERS_FILES["job.yaml"]).read_text())
+        self.restore_files()
         for line, block in blocks:
             where = f"{name}:{line}"
-            if block.startswith("# values.yaml"):
-                continue
-            if CONFIGURATION.search(block):
+            title, _, body = block.partition("\n")
+            if title.startswith("# ") and title[2:] in PAGES_FILES:
+                (self.work / title[2:]).write_text(block)
+                if body.startswith("apiVersion:"):
+                    self.manifest(where, block)
+            elif title.startswith("# From examples/"):
+                self.excerpt(where, ROOT / title.removeprefix("# From "), body)
+            elif CONFIGURATION.search(block):
                 self.configuration(where, block, prose)
-            elif block.startswith("# job.yaml"):
-                self.manifest(where, block)
-                self.save_job(block)
             elif block.startswith("apiVersion:"):
                 self.manifest(where, block)
             else:
