@@ -112,6 +112,7 @@ for example in examples/*/; do
     "$MUSTER" simulate -f "$example" --record "$work/run.jsonl" --seed 7 >/dev/null || code=$?
     expect 0 'same effects' simulate --replay "$work/run.jsonl"
 done
+"$MUSTER" simulate -f examples/two-gangs --record "$work/run.jsonl" --seed 7 >/dev/null || [ $? -eq 3 ]
 sed 's/"cpu":"4"/"cpu":"1"/' "$work/run.jsonl" >"$work/other.jsonl"
 expect 1 'the recording has' simulate --replay "$work/other.jsonl"
 head -n 3 "$work/run.jsonl" >"$work/short.jsonl"

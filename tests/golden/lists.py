@@ -1,4 +1,4 @@
-"""lists - checks docs/arguments.md, docs/labels.md and the chart's schema against the code, in both directions.
+"""lists - checks the lists of the manual and the chart's schema against the code, in both directions.
 
     MUSTER=PROGRAM lists.py
 
@@ -8,6 +8,7 @@
   must include every key in MARKER_SOURCES.
 - Conditions and Events are the CamelCase strings that become a `type` or `reason`. This does not check which
   condition has which reason.
+- The node labels of docs/topology.md are those of levels.def, each with its kind.
 - The workload kinds in the help of `explain` and in remedy_internal.h follow the table of workload_kinds.c.
 """
 import json
@@ -25,6 +26,7 @@ DEFINE = re.compile(rf"^#define (\w+) +((?:{STRING}|[A-Z_ ])+)$", re.M)
 WRITERS = ("engine/", "policies/", "scheduling/", "state/", "objects/adapters/", "objects/teams/",
            "commands/cli/publish.c")
 MARKER_SOURCES = ("objects/adapters/", "formats/manifest/markers.c", "objects/api/redact.c", "objects/api/scale_down.h")
+LEVELS = "state/packing/levels.def"
 checked: Counter[str] = Counter()
 faults: list[str] = []
 
@@ -40,7 +42,8 @@ def read_sources() -> dict[str, str]:
     """Each file without its comments, with string macros expanded and adjacent strings joined."""
     texts = {str(path.relative_to(ROOT / "src")):
              re.sub(rf"({STRING}|'(?:\\.|[^'\\])')|/\*.*?\*/|\\\n", lambda m: m[1] or "", path.read_text(), flags=re.S)
-             for path in sorted(ROOT.glob("src/**/*.[ch]"))}
+             for path in sorted([*ROOT.glob("src/**/*.[ch]"), ROOT / "src" / LEVELS])}
+    texts[LEVELS] += "\n".join(macro[0] for macro in DEFINE.finditer(texts["state/packing/levels.c"]))
     shared = dict(macro for name, text in texts.items() if name.endswith(".h") for macro in DEFINE.findall(text))
 
     def expand(text: str, macros: dict[str, str]) -> str:
@@ -225,6 +228,13 @@ def check_labels(source: dict[str, str]) -> None:
     compare("reasons", as_event | as_condition, either - events - conditions, as_event | as_condition)
 
 
+def check_levels(source: dict[str, str]) -> None:
+    kinds = {"SCALE_UP": "NVLink domain", "NETWORK": "network", "MODEL": "GPU model"}
+    code = {f"{json.loads(key)} ({kinds[kind.strip()]})" for kind, key in calls(source[LEVELS], "MST_LEVEL")}
+    listed = {f"{key} ({row['Describes']})" for _, row in rows("topology.md") for key in quoted(row.get("Labels", ""))}
+    compare("levels", listed, code)
+
+
 # ---- workload kinds ----
 
 # Remedies do not treat the pods of these kinds as one batch job.
@@ -266,6 +276,7 @@ def main() -> int:
     source = read_sources()
     check_arguments(source)
     check_labels(source)
+    check_levels(source)
     check_kinds(source)
     print(*faults, ", ".join(f"{n} {what}" for what, n in sorted(checked.items())), sep="\n")
     return 1 if faults else 0
