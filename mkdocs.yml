@@ -7,7 +7,7 @@ use_directory_urls: false
 hooks: [tools/docs_hooks.py]
 extra_css: [assets/site.css]
 exclude_docs: |
-  /man/
+  /man/*.1
   /completion/
 not_in_nav: |
   /repository/
@@ -54,6 +54,21 @@ nav:
   - Full clusters: [queues.md, node-pools.md, preemption.md, reservations.md, consolidation.md, autoscalers.md]
   - Commands: [jobs.md, explain.md, history.md, ui.md, simulate.md, traces.md, workloads.md, input.md]
   - Running muster: [repository/deploy/README.md, operations.md, versions.md, compatibility.md, repository/SECURITY.md]
+- Man pages:
+  - man/muster.md
+  - man/muster-config.md
+  - man/muster-doctor.md
+  - man/muster-explain.md
+  - man/muster-forecast.md
+  - man/muster-history.md
+  - man/muster-jobs.md
+  - man/muster-preflight.md
+  - man/muster-scheduler.md
+  - man/muster-simulate.md
+  - man/muster-snapshot.md
+  - man/muster-status.md
+  - man/muster-top.md
+  - man/muster-ui.md
 - benchmarks.md
 - repository/CHANGELOG.md
 - Developers: [repository/CONTRIBUTING.md, architecture.md, style.md, testing.md, spec/README.md]

@@ -1,17 +1,19 @@
-"""Hooks for MkDocs that add the files outside docs/ which the pages link to, and redirect moved pages.
+"""Hooks for MkDocs that add the man pages and the linked files outside docs/, and redirect moved pages.
 
 The pages are written to be read in a checkout, so their links lead to deploy/README.md, examples and manifests.
 On the site, those files are under repository/. The redirects come from docs/moved.md, so the build checks their
-targets as it does any link.
+targets as it does any link. The text `man muster-COMMAND` becomes a link to that man page.
 """
 import os
 import re
+import subprocess
 from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parent.parent
 DOCS = ROOT / "docs"
 LINK = re.compile(r"(?<=\]\()[^():#\s]+(?=[#)])")
+MAN_COMMAND = re.compile(r"(?<!\[)`man (muster[\w-]*)`")
 MOVE = re.compile(r"- `(?P<old>[\w/-]+)\.md` is now in \[.*\]\((?P<new>[\w/-]+)\.md(?P<anchor>#[\w-]+|)\)\.")
 # An old address with an anchor keeps it, since the sections have moved with their titles.
 REDIRECT = """<!doctype html>
@@ -30,6 +32,8 @@ def target_of(page: Path, link: str) -> Path:
 
 
 def site_path(path: Path) -> str:
+    if path.suffix == ".1":
+        return f"man/{path.stem}.md"
     if path.is_relative_to(DOCS):
         return str(path.relative_to(DOCS))
     return f"repository/{path.relative_to(ROOT)}" + ("" if path.suffix == ".md" else ".md")
@@ -39,6 +43,21 @@ def as_page(path: Path) -> str:
     if path.suffix == ".md":
         return path.read_text()
     return f"# {path.relative_to(ROOT)}\n\n````{path.suffix[1:]}\n{path.read_text()}````\n"
+
+
+def man_page(path: Path) -> str:
+    """mandoc's HTML under headings in Markdown, from which MkDocs makes the contents and the search index."""
+    def heading(match: re.Match[str]) -> str:
+        title = " ".join(match["title"].split())
+        return f"\n\n{'#' * (int(match['level']) + 1)} {title}\n\n"
+
+    html = subprocess.check_output(["mandoc", "-T", "html", "-O", "fragment", path], text=True)
+    body = html[html.index("<section"):html.rindex("</section>")]
+    body = re.sub(r"</?section[^>]*>", "", body)
+    body = re.sub(r'<a class="permalink"[^>]*>(.*?)</a>', r"\1", body, flags=re.S)
+    body = re.sub(r"<h(?P<level>\d)[^>]*>(?P<title>[^<]*)</h\d>", heading, body)
+    body = re.sub(r"<b>(muster[\w-]*)</b>\(1\)", r'<a href="\1.html">\1(1)</a>', body)
+    return f"# {path.stem}(1)\n{body}"
 
 
 def redirects() -> dict[str, str]:
@@ -67,6 +86,9 @@ def on_files(files: Any, config: Any) -> None:
                 sources[site_path(path)] = path
                 files.append(generated(config, site_path(path), content=as_page(path)))
                 unread.append(path)
+    for path in sorted(DOCS.glob("man/*.1")):
+        sources[site_path(path)] = path
+        files.append(generated(config, site_path(path), content=man_page(path)))
 
 
 def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
@@ -78,4 +100,5 @@ def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
         page.meta["search"] = {"exclude": True}
     elif page.file.src_uri.startswith("guide/"):
         page.meta["search"] = {"boost": 2}
-    return LINK.sub(relink, markdown)
+    man = os.path.relpath("man", Path(page.file.src_uri).parent)
+    return MAN_COMMAND.sub(rf"[\g<0>]({man}/\1.md)", LINK.sub(relink, markdown))
