@@ -57,6 +57,7 @@ def man_page(path: Path) -> str:
     body = re.sub(r'<a class="permalink"[^>]*>(.*?)</a>', r"\1", body, flags=re.S)
     body = re.sub(r"<h(?P<level>\d)[^>]*>(?P<title>[^<]*)</h\d>", heading, body)
     body = re.sub(r"<b>(muster[\w-]*)</b>\(1\)", r'<a href="\1.html">\1(1)</a>', body)
+    body = body.replace("<pre>", "<pre><code>").replace("</pre>", "</code></pre>")  # The theme lets code scroll.
     return f"# {path.stem}(1)\n{body}"
 
 
