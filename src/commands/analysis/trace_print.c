@@ -31,12 +31,12 @@ struct mst_str mst_trace_remark_text(const struct mst_trace *trace,
                                      const struct mst_trace_remark *remark, struct mst_arena *arena)
 {
     const char *unit = remark->skipped ? "record" : "job";
-    return mst_arena_printf(arena, "%s %u %s%s (%sline %u%s%s): %s",
+    const char *of_file = remark->file ? mst_arena_printf(arena, " of %s", remark->file).p : "";
+    return mst_arena_printf(arena, "%s %u %s%s (%sline %u%s): %s",
                             remark->skipped ? "Skipped" : "In", remark->rows,
                             trace->format < MST_TRACE_OBJECTS ? "row" : unit,
                             mst_trace_plural(remark->rows),
-                            remark->rows == 1 ? "" : "first: ", remark->first_line,
-                            remark->file ? " of " : "", remark->file ? remark->file : "",
+                            remark->rows == 1 ? "" : "first: ", remark->first_line, of_file,
                             remark->text);
 }
 

@@ -182,7 +182,7 @@ void mst_victim_log_done(struct mst_victim_log *evictions);
 /* ---- forecast.c ---- */
 
 #define MST_THEN_NEEDS_NODES "; it then needs nodes that other jobs use now"
-/* These two enclose the jobs in a piece of advice, which a forecast replaces with its own. */
+/* Advice lists jobs between MST_WAIT_FOR and MST_TO_END, and a forecast replaces that list. */
 #define MST_WAIT_FOR "wait for "
 #define MST_TO_END " to end"
 
