@@ -209,6 +209,17 @@ class Autoscalers(Case):
             text = json.dumps(got.explained)
             assert ("autoscalers" in text or "no more nodes" in text) == bool(labels), text
 
+    def test_no_command_mentions_one_on_a_fixed_cluster(self):
+        for size in 1, 2:
+            jobs = task("b/run", 2), task("a/first", size, at=HOUR - 90), task("a/fit", size, at=HOUR - 60)
+            whole = json.loads(dump(Run(nodes(2), *jobs, teams=[team("a", limit=12 * size), team("b")]), HOUR))
+            without_nodes = whole | {"items": [o for o in whole["items"] if o["kind"] != "Node"]}
+            assert "no more nodes" in json.dumps(without_nodes)
+            for objects in whole, without_nodes:
+                for command in "jobs", "explain", "forecast", "status":
+                    text = ask(json.dumps(objects), command, "-A", "-o", "json")
+                    assert "fit" in text and "no more nodes" not in text, (command, text)
+
 
 class OwnPods(Case):
     def ask(self, kind, api, command, *flags):

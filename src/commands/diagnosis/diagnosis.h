@@ -189,6 +189,8 @@ void mst_diagnosis_explain_hold(struct mst_diagnosis *d, struct mst_hold *hold,
 bool mst_diagnosis_explain_ended(struct mst_diagnosis *d, uint32_t index,
                                  struct mst_explanation *out);
 
+/* The message of PodScheduled for users: it mentions buying nodes only beside an autoscaler. */
+struct mst_str mst_shown_refusal(const struct mst_diagnosis *d, struct mst_str message);
 /* Returns the newest Event in which an autoscaler refuses a node to a pending member, or NULL. */
 const struct mst_failure_event *mst_refused_scale_up(const struct mst_diagnosis *d,
                                                      struct mst_ref entity);

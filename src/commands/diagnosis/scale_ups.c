@@ -10,7 +10,13 @@
 
 static bool has_autoscaler(const struct mst_diagnosis *d)
 {
-    return d->scenario->has_autoscaler_status || mst_autoscaler_is_known(d->options.run->engine);
+    const struct mst_run *run = d->options.run;
+    return d->scenario->has_autoscaler_status || (run && mst_autoscaler_is_known(run->engine));
+}
+
+struct mst_str mst_shown_refusal(const struct mst_diagnosis *d, struct mst_str message)
+{
+    return has_autoscaler(d) ? message : mst_without_deferral(message);
 }
 
 void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
@@ -20,8 +26,7 @@ void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
     const struct mst_condition *refusal = mst_pod_refusal(pod);
     const struct mst_condition *placeholders =
         mst_condition_find(&pod->status.conditions, MST_COND_PLACEHOLDERS);
-    if (!has_autoscaler(d))
-        e->situation.reported = mst_without_deferral(e->situation.reported);
+    e->situation.reported = mst_shown_refusal(d, e->situation.reported);
     if (!refusal || e->situation.advice.n)
         return;
     if (mst_str_contains(refusal->message, MST_NO_MORE_NODES) && has_autoscaler(d))

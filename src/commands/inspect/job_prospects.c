@@ -5,6 +5,7 @@
 #include "api/kinds.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
+#include "effects/stored_text.h"
 #include "inspect/forecast_list.h"
 #include "inspect/job_list.h"
 #include "manifest/job_names.h"
@@ -145,7 +146,7 @@ const struct mst_failure_event *mst_job_row_event(const struct mst_job_list *lis
     return newest;
 }
 
-/* Returns the message of a pod's condition, or an absent span. */
+/* Returns the cause in a pod's condition, or an absent span. */
 static struct mst_str refusal_of(const struct mst_job_list *list, const struct mst_job_row *row)
 {
     struct mst_str message = MST_STR_NONE;
@@ -153,7 +154,7 @@ static struct mst_str refusal_of(const struct mst_job_list *list, const struct m
         const struct mst_pod *pod = mst_facts_pending_pod(&list->diagnosis->facts, *index);
         const struct mst_condition *refusal = pod ? mst_pod_refusal(pod) : NULL;
         if (refusal && !mst_str_has_prefix(message, "0/")) /* Prefer a rejected member. */
-            message = refusal->message;
+            message = mst_without_deferral(refusal->message);
     }
     return message;
 }

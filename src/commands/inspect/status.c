@@ -10,6 +10,7 @@
 #include "base/sort.h"
 #include "cluster/tree.h"
 #include "controllers/spark.h"
+#include "effects/stored_text.h"
 #include "health/health.h"
 #include "inspect/report_internal.h"
 #include "inspect/volcano.h"
@@ -75,9 +76,9 @@ static void count_lone(struct counting *c, const struct mst_pod *pod, const stru
         return;
     struct mst_lone_job row = { mst_sym_str(list->syms, pod->meta.namespace_),
                                 mst_job_of_pod(list->scenario, &pod->meta),
-                                .cause = hold                 ? hold->cause
-                                         : refusal->message.n ? refusal->message
-                                                              : refusal->reason };
+                                .cause = hold ? hold->cause : refusal->reason };
+    if (!hold && refusal->message.n)
+        row.cause = mst_shown_refusal(list->diagnosis, refusal->message);
     if (!row.job.n)
         row.job = mst_arena_printf(&list->arena, "pod/%.*s", MST_ARG(pod->meta.name));
     uint64_t at = list->lone.n;
@@ -115,8 +116,11 @@ static void add_member(struct counting *c, struct mst_group_status *group,
     if (!group->waiter)
         group->waiter = pod;
     const struct mst_condition *refusal = mst_pod_refusal(pod);
-    if (refusal && !group->node_reasons.n && mst_str_has_prefix(refusal->message, "0/"))
-        group->node_reasons = refusal->message;
+    if (!refusal || group->node_reasons.n)
+        return;
+    const struct mst_str cause = mst_without_deferral(refusal->message);
+    if (mst_str_has_prefix(cause, "0/"))
+        group->node_reasons = cause;
 }
 
 static void add_blocker(struct mst_group_status *group, const struct mst_hold *hold)
@@ -226,7 +230,8 @@ static void judge_waiting(struct mst_status_list *list, struct mst_group_status 
     const struct mst_condition *said = said_of(group);
     const struct mst_condition *reserved =
         mst_report_condition(&group->object->u.group.conditions, MST_COND_RESERVED);
-    struct mst_str message = said ? said->message : MST_STR_NONE;
+    struct mst_str message =
+        said ? mst_shown_refusal(list->diagnosis, said->message) : MST_STR_NONE;
     if (reserved && mst_str_is(reserved->status, "True") && group->quorum_bound < minimum) {
         message = mst_without_facts(reserved->message, &list->arena);
         group->estimated_start = mst_reservation_estimate(message);

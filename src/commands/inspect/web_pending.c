@@ -231,7 +231,7 @@ static void pods_json(struct pending *p, const struct entry *entry, struct mst_j
                               : refusal                    ? "Unschedulable"
                                                            : "Pending"));
     if (refusal)
-        mst_jw_put_str(w, "message", refusal->message);
+        mst_jw_put_str(w, "message", mst_shown_refusal(p->diagnosis, refusal->message));
     mst_jw_put_int(w, "members", entry->pods);
     mst_jw_put_int(w, "priority", p->cluster->pods.v[row].priority);
     mst_jw_put_int(w, "ageSeconds", MST_MAX(age_of(p, pod), (int64_t)0));
