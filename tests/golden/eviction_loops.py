@@ -1,13 +1,16 @@
 """A job that keeps being evicted right after it has evicted others is suspended, and reported."""
 
 import json
+import re
+from pathlib import Path
 
 from builders import make
 from dra_forms import claimed
-from timeline import Case, Run, job, main, members, nodes, pod, team
+from timeline import HOUR, Case, Run, job, main, members, nodes, pod, team
 from timeline_dumps import ask, dump
 
 TOP = make("PriorityClass", "top", "scheduling.k8s.io/v1", value=99)
+RULES = Path(__file__).resolve().parents[2] / "deploy/components/monitoring/prometheusrule.yaml"
 SUSPENDED = '"PreemptionSuspended"'
 
 
@@ -53,6 +56,19 @@ class Loops(Case):
             run = chase([200, 400], size)
             assert [levels(now) for now in (260, 600, 710)] == [[], ["blocker"], []]
             assert "keeps being evicted right after it evicts" in run.text
+
+    def test_doctor_names_the_job_for_as_long_as_the_alert_fires(self):
+        def levels(now, phase="Running", scope="-A"):
+            text = dump(run, now).replace('"phase": "Running"', f'"phase": "{phase}"')
+            findings = json.loads(ask(text, "doctor", scope, "-o", "json"))["findings"]
+            return [f["level"] for f in findings if f["check"] == "eviction-loop" and "mid" in f["object"]]
+
+        end = 800 + int(re.search(r"muster_eviction_loops_total.*\[(\d+)h]", RULES.read_text())[1]) * HOUR
+        for size in 1, 2:
+            run = chase([200, 400, 800], size)
+            assert [levels(now) for now in (1300, 1410, end - 9, end + 9)] == [["blocker"], *[["warning"]] * 2, []]
+            for phase in "Running", "Succeeded":
+                assert (levels(HOUR, phase), levels(HOUR, phase, "-nb")) == (["warning"], [])
 
 
 if __name__ == "__main__":

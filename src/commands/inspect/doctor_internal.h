@@ -134,6 +134,8 @@ void mst_doctor_check_disks(struct doctor *d);
 void mst_doctor_check_evictions(struct doctor *d);
 /* doctor_groups.c */
 void mst_doctor_check_group(struct doctor *d, struct subject *s);
+/* doctor_loops.c */
+void mst_doctor_check_loops(struct doctor *d);
 /* doctor_summary.c; the first notes that the newest finding is about a job that waits its turn. */
 void mst_doctor_note_turn(struct doctor *d, struct mst_ref entity);
 void mst_doctor_summarise(struct doctor *d);
@@ -143,7 +145,6 @@ void mst_doctor_check_amounts(struct doctor *d);
 uint32_t mst_doctor_check_refusals(struct doctor *d);
 /* doctor_pods.c; the last one attempts everything. */
 void mst_doctor_check_nominations(struct doctor *d);
-void mst_doctor_check_loops(struct doctor *d);
 void mst_doctor_check_events(struct doctor *d);
 void mst_doctor_check_placements(struct doctor *d);
 /* doctor_jobs.c; the last two return how many were selected. */

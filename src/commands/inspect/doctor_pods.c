@@ -1,5 +1,5 @@
 /*
- * doctor_pods.c - doctor's checks of pending pods: nominations, loops, events and placement.
+ * doctor_pods.c - doctor's checks of pending pods: nominations, events and placement.
  */
 #include "adapters/waits.h"
 #include "backlog/facts.h"
@@ -11,7 +11,7 @@
 
 enum { RECENT_S = 3600, EXPLAINED_MAX = 200, REMEDIES_SHOWN = 3 };
 
-/* ---- nominations, loops and events ---- */
+/* ---- nominations and events ---- */
 
 /* Why the nomination cannot come true, or NULL. */
 static const char *staleness(const struct mst_cluster *c, const struct mst_pod_row *p)
@@ -46,28 +46,6 @@ void mst_doctor_check_nominations(struct doctor *d)
                          why),
                     MST_STR("clear status.nominatedNodeName; the nomination "
                             "keeps lower-priority pods off the node"));
-    }
-}
-
-void mst_doctor_check_loops(struct doctor *d)
-{
-    const struct mst_cluster *c = d->cluster;
-    MST_AUTO(mst_map) jobs = { 0 };
-    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
-        const struct mst_pod_row *p = &c->pods.v[pod];
-        if (!p->live || p->assigned || !p->setbacks.resume_ns ||
-            p->setbacks.cause != MST_SETBACK_LOOP)
-            continue;
-        struct subject *job = root_of(d, subject_of(d, pod));
-        if (!job->selected || !mst_map_set(&jobs, MST_KEY(p->lineage), 0))
-            continue;
-        blocker(d, job, "eviction-loop",
-                TEXT(d,
-                     "keeps being evicted right after it evicts others, so nothing is evicted "
-                     "for it until %s",
-                     mst_message_time_text(p->setbacks.resume_ns, &d->out->arena).p),
-                MST_STR("see who evicts it in its Evicted Events; if two jobs evict each other, "
-                        "shrink or stop one of them, and report that as a bug in muster"));
     }
 }
 

@@ -36,8 +36,9 @@ static const struct {
     [MST_SETBACK_GAVE_UP] = { "GivesUp",
                               "its pods keep being deleted before their victims are gone", 300,
                               4800 },
-    [MST_SETBACK_LOOP] = { "EvictionLoop", "it keeps being evicted right after it evicts others",
-                           300, 4800 },
+    [MST_SETBACK_LOOP] = { MST_REASON_EVICTION_LOOP,
+                           "it keeps being evicted right after it evicts others", MST_LOOP_FIRST_S,
+                           4800 },
 };
 
 struct record {

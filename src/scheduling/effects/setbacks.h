@@ -14,6 +14,8 @@
 #include "context/protocol.h"
 
 #define MST_REASON_PREEMPTION_SUSPENDED "PreemptionSuspended"
+#define MST_REASON_EVICTION_LOOP "EvictionLoop"
+enum { MST_LOOP_FIRST_S = 300 }; /* the length of a job's first suspension for a loop */
 
 struct mst_setback_report {
     mst_setback cause;
