@@ -2,9 +2,23 @@
 
 _muster() {
     local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD-1]}
-    local command=${COMP_WORDS[1]} words
-    if [ "$COMP_CWORD" -eq 1 ]; then
-        COMPREPLY=($(compgen -W "scheduler simulate jobs explain forecast history doctor status top ui snapshot preflight config version completion help" -- "$cur"))
+    local command= words i
+    local names=' scheduler simulate jobs explain forecast history doctor status top ui snapshot preflight config version completion help '
+    local before_value=' = --config --write-config-to --kubeconfig --master --profile --record --seed --feature-gates --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --v --logging-format --kube-api-content-type --vmodule --log-flush-frequency --http2-max-streams-per-connection --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version --filename -f --nodes --context --queues --scheduler-namespace --pool-label --reclaim --verbosity --log-format --until --max-attempts --deletions --output -o --replay --trace --size-for --compare --reruns --movable --move-cost --trace-column --trace-format --namespace -n --team --user -u --interval --since -S -E --by --user-label --sort-by --port --refresh --to --scheduler-name --identity '
+    local before_file=' --config --write-config-to --kubeconfig --record --cert-dir --tls-cert-file --tls-private-key-file --client-ca-file --authentication-kubeconfig --authorization-kubeconfig --requestheader-client-ca-file --filename -f --queues --replay --trace '
+    for ((i = 1; i < COMP_CWORD; i++)); do
+        [[ $before_value == *" ${COMP_WORDS[i-1]} "* ]] && continue
+        [[ $names == *" ${COMP_WORDS[i]} "* ]] || continue
+        command=${COMP_WORDS[i]}
+        break
+    done
+    if [[ -z $command ]]; then
+        COMPREPLY=()
+        if [[ $before_file == *" $prev "* ]]; then
+            COMPREPLY=($(compgen -f -- "$cur"))
+        elif [[ $before_value != *" $prev "* ]]; then
+            COMPREPLY=($(compgen -W "$names" -- "$cur"))
+        fi
         return
     fi
     case $command:$prev in

@@ -19,6 +19,11 @@ static void test_complete(struct mst_test *t)
         { { "top", "" }, 2, "nodes\ngroups\nnamespaces\nqueues\njobs\n:4\n" },
         { { "top", "groups", "--sort" }, 3, "--sort-by\n:4\n" },
         { { "explain", "-f", "" }, 3, ":0\n" },
+        { { "-n", "vision", "jo" }, 3, "jobs\n:4\n" },
+        { { "-n", "top", "status", "--all" }, 4, "--all-namespaces\n:4\n" },
+        { { "-A", "status", "-o", "j" }, 4, "json\n:4\n" },
+        { { "-n", "" }, 2, ":4\n" },
+        { { "-f", "" }, 2, ":0\n" },
         { { "nothing", "" }, 2, ":4\n" },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {

@@ -1,6 +1,7 @@
 /*
  * cmd_completion.c - muster completion: scripts for bash and zsh, made from the tables of commands.
  */
+#include "base/map.h"
 #include "cli/command.h"
 
 /* "a|b" as "a b". */
@@ -16,6 +17,37 @@ static void add_command_names(struct mst_buf *out)
     const struct mst_command *const *commands = mst_commands(&count);
     for (uint32_t i = 0; i < count; i++)
         mst_buf_printf(out, "%s%s", i ? " " : "", commands[i]->name);
+}
+
+/* Adds the words of all commands' flags that take a value, or only of those that take a file. */
+static void add_value_flags(struct mst_buf *out, bool only_files)
+{
+    uint32_t count;
+    const struct mst_command *const *commands = mst_commands(&count);
+    MST_AUTO(mst_map) seen = { 0 };
+    for (uint32_t i = 0; i < count; i++) {
+        for (uint32_t k = 0; k < commands[i]->flag_count; k++) {
+            const struct mst_flag *flag = &commands[i]->flags[k];
+            if (!flag->arg || (only_files && !flag->file))
+                continue;
+            if (mst_map_set(&seen, mst_str_of(flag->name), 0))
+                mst_buf_printf(out, " --%s", flag->name);
+            if (flag->letter && mst_map_set(&seen, MST_KEY(flag->letter), 0))
+                mst_buf_printf(out, " -%c", flag->letter);
+        }
+    }
+}
+
+/* Flags may come first, so both shells look for a command's name that is not a flag's value. */
+static void add_word_lists(struct mst_buf *out)
+{
+    mst_buf_text(out, "    local names=' ");
+    add_command_names(out);
+    mst_buf_text(out, " '\n    local before_value=' ="); /* bash splits --flag=value in three. */
+    add_value_flags(out, false);
+    mst_buf_text(out, " '\n    local before_file='");
+    add_value_flags(out, true);
+    mst_buf_text(out, " '\n");
 }
 
 /* ---- bash ---- */
@@ -75,11 +107,24 @@ static void print_bash(struct mst_buf *out)
     mst_buf_text(out, "# bash completion for muster; made by `muster completion bash`\n\n"
                       "_muster() {\n"
                       "    local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD-1]}\n"
-                      "    local command=${COMP_WORDS[1]} words\n"
-                      "    if [ \"$COMP_CWORD\" -eq 1 ]; then\n"
-                      "        COMPREPLY=($(compgen -W \"");
-    add_command_names(out);
-    mst_buf_text(out, "\" -- \"$cur\"))\n        return\n    fi\n    case $command:$prev in\n");
+                      "    local command= words i\n");
+    add_word_lists(out);
+    mst_buf_text(out, "    for ((i = 1; i < COMP_CWORD; i++)); do\n"
+                      "        [[ $before_value == *\" ${COMP_WORDS[i-1]} \"* ]] && continue\n"
+                      "        [[ $names == *\" ${COMP_WORDS[i]} \"* ]] || continue\n"
+                      "        command=${COMP_WORDS[i]}\n"
+                      "        break\n"
+                      "    done\n"
+                      "    if [[ -z $command ]]; then\n"
+                      "        COMPREPLY=()\n"
+                      "        if [[ $before_file == *\" $prev \"* ]]; then\n"
+                      "            COMPREPLY=($(compgen -f -- \"$cur\"))\n"
+                      "        elif [[ $before_value != *\" $prev \"* ]]; then\n"
+                      "            COMPREPLY=($(compgen -W \"$names\" -- \"$cur\"))\n"
+                      "        fi\n"
+                      "        return\n"
+                      "    fi\n"
+                      "    case $command:$prev in\n");
     for (uint32_t i = 0; i < count; i++)
         bash_flag_values(out, commands[i]);
     mst_buf_text(out, "    esac\n    case $command in\n");
@@ -173,13 +218,24 @@ static void print_zsh(struct mst_buf *out)
         zsh_help(out, commands[i]->summary);
         mst_buf_text(out, "'\n");
     }
-    mst_buf_text(out, "    )\n"
-                      "    if (( CURRENT == 2 )); then\n"
-                      "        _describe command commands\n"
+    mst_buf_text(out, "    )\n");
+    add_word_lists(out);
+    mst_buf_text(out, "    local i prev=$words[CURRENT-1]\n"
+                      "    for (( i = 2; i < CURRENT; i++ )); do\n"
+                      "        [[ $before_value == *\" $words[i-1] \"* ]] && continue\n"
+                      "        [[ $names == *\" $words[i] \"* ]] && break\n"
+                      "    done\n"
+                      "    if (( i == CURRENT )); then\n"
+                      "        if [[ $before_file == *\" $prev \"* ]]; then\n"
+                      "            _files\n"
+                      "        elif [[ $before_value != *\" $prev \"* ]]; then\n"
+                      "            _describe command commands\n"
+                      "        fi\n"
                       "        return\n"
                       "    fi\n"
-                      "    local command=$words[2]\n"
-                      "    shift words\n"
+                      "    local command=$words[i]\n"
+                      "    words[i]=()\n"
+                      "    words[1]=$command\n"
                       "    (( CURRENT-- ))\n"
                       "    case $command in\n");
     for (uint32_t i = 0; i < count; i++)

@@ -198,18 +198,26 @@ const struct mst_flag *mst_flag_of_word(const struct mst_command *command, const
     return word[2] ? NULL : by_letter(command, word[1]);
 }
 
+const struct mst_flag *mst_flag_of_any_command(const char *word)
+{
+    uint32_t count;
+    const struct mst_command *const *commands = mst_commands(&count);
+    const struct mst_flag *flag = NULL;
+    for (uint32_t i = 0; i < count && !flag; i++)
+        flag = mst_flag_of_word(commands[i], word);
+    return flag;
+}
+
 /* Returns whether `next` is the value of the flag `word`, while the command is still unknown. */
 static bool is_value_of(const char *word, const char *next)
 {
     const bool has_value = word[1] == '-' ? strchr(word, '=') != NULL : word[2] != 0;
     if (has_value)
         return false;
-    uint32_t count;
-    const struct mst_command *const *commands = mst_commands(&count);
     const struct mst_command *named = mst_command_find(next);
     const struct mst_flag *flag = named ? mst_flag_of_word(named, word) : NULL;
-    for (uint32_t i = 0; i < count && !flag; i++)
-        flag = mst_flag_of_word(commands[i], word);
+    if (!flag)
+        flag = mst_flag_of_any_command(word);
     if (flag)
         return flag->arg != NULL;
     return !named && next[0] != '-';

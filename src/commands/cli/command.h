@@ -88,6 +88,8 @@ void mst_args_done(struct mst_args *args);
 int mst_args_command_index(int argc, char *const *argv);
 /* Returns the flag that "--name" or "-n" stands for, or NULL. */
 const struct mst_flag *mst_flag_of_word(const struct mst_command *command, const char *word);
+/* As mst_flag_of_word, for the first command that has such a flag. */
+const struct mst_flag *mst_flag_of_any_command(const char *word);
 
 /* True when the flag was given; it must be one of the command's (asserted). */
 bool mst_args_has(const struct mst_args *args, const char *name);

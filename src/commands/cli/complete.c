@@ -49,18 +49,21 @@ static void offer_flags(struct mst_buf *out, struct mst_str begun,
 /* The flag whose value comes after this word, or NULL. */
 static const struct mst_flag *flag_before(const struct mst_command *command, const char *word)
 {
-    const struct mst_flag *flag = mst_flag_of_word(command, word);
+    const struct mst_flag *flag =
+        command ? mst_flag_of_word(command, word) : mst_flag_of_any_command(word);
     return flag && flag->arg ? flag : NULL;
 }
 
 void mst_complete(int count, char *const *words, struct mst_buf *out)
 {
     const struct mst_str begun = count ? mst_str_of(words[count - 1]) : MST_STR("");
-    const struct mst_command *command = count > 1 ? mst_command_find(words[0]) : NULL;
-    const struct mst_flag *flag = command ? flag_before(command, words[count - 2]) : NULL;
-    if (count <= 1)
+    const int finished = MST_MAX(count - 1, 0);
+    const int at = mst_args_command_index(finished, words);
+    const struct mst_command *command = at < finished ? mst_command_find(words[at]) : NULL;
+    const struct mst_flag *flag = finished ? flag_before(command, words[finished - 1]) : NULL;
+    if (at == finished && !flag)
         offer_commands(out, begun);
-    else if (flag && flag->values)
+    else if (command && flag && flag->values)
         offer_alternatives(out, begun, flag->values);
     else if (command && !flag && begun.n && begun.p[0] == '-')
         offer_flags(out, begun, command);
