@@ -2,6 +2,7 @@
 
 import json
 
+from dra_forms import claimed, published
 from timeline_dumps import ask, dump, exact
 from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
 from user_limits import by
@@ -169,7 +170,7 @@ class Words(Case):
 
 
 class IdleGpus(Case):
-    def answer(self, resource, size):
+    def answer(self, resource, size, form=list):
         """Three nodes have no free GPU, and two have only 24 of their 64 units of the resource."""
         machines = nodes(5)
         hogs = [task(f"a/etl{i}", gpus=0, on=f"n{i}") for i in (3, 4)]
@@ -178,7 +179,7 @@ class IdleGpus(Case):
             o["status"]["allocatable"][resource] = 64
         for o in hogs + waiting:
             o["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"][resource] = 40
-        return Answer(machines, [task(f"a/run{i}", on=f"n{i}") for i in range(3)], hogs, waiting)
+        return Answer(form(machines + [task(f"a/run{i}", on=f"n{i}") for i in range(3)] + hogs + waiting))
 
     def test_what_their_nodes_lack_is_named(self):
         for resource, size in ("cpu", 1), ("cpu", 2), ("memory", 2):
@@ -187,6 +188,34 @@ class IdleGpus(Case):
             assert got.cause == f"not enough {resource}" and text in got.explained["cause"], got.explained
             assert got.events[0] == f"place 1 of 2 in line: {text}", got.events
             assert f"place 2 of 2 in line: {text}" in got.run.text
+
+    def test_idle_dra_devices_are_not_blamed(self):
+        for form in published, claimed:
+            for resource, size in ("cpu", 1), ("memory", 2):
+                got = self.answer(resource, size, form)
+                text = f"not enough free {resource} on the nodes with free "
+                assert got.cause == f"not enough {resource}" and text in got.explained["cause"], got.explained
+                assert text in got.events[0], got.events
+
+    def test_busy_dra_devices_are_blamed_although_cores_lack_too(self):
+        for form in published, claimed:
+            full = [*nodes(2), task("a/run", 2, cpu=40), task("a/fit", at=9, cpu=40)]
+            for got in Answer(form(full)), self.answer("cpu", 3, form):
+                assert got.cause == "devices unavailable", got.cause
+                assert got.events[0].endswith("not enough free devices for its claims"), got.events
+
+    def test_idle_dra_devices_of_another_model_do_not_count(self):
+        def choosy(objects):
+            objects = claimed(objects)
+            for o in objects:
+                for device in o["spec"]["devices"] if o["kind"] == "ResourceSlice" else ():
+                    device["attributes"] = {"fast": {"bool": o["spec"]["nodeName"] < "n3"}}
+            request = objects[0]["spec"]["spec"]["devices"]["requests"][0]["exactly"]
+            request["selectors"] = [{"cel": {"expression": "device.attributes['gpu.nvidia.com'].fast"}}]
+            return objects
+
+        got = self.answer("cpu", 1, choosy)
+        assert got.cause == "devices unavailable" and "cpu" not in got.events[0], (got.cause, got.events)
 
     def test_a_smaller_request_is_a_remedy(self):
         remedies = self.answer("cpu", 2).remedies

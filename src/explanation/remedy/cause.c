@@ -209,7 +209,10 @@ static void capacity_cause(struct mst_advisor *a, const struct mst_shortfall *s)
         amounts = MST_PHRASE(a, " (a pod requests %s, and at most %s is left on a node)",
                              mst_advisor_amount(a, resource, request),
                              mst_advisor_amount(a, resource, s->largest));
-    if (request > 0 && s->largest < request && s->free / request >= s->missing)
+    if (s->busy_devices && s->resource < MST_RES_FIXED)
+        MST_CAUSE(a, "devices unavailable", "%snot enough free devices or %s", progress(a, s),
+                  name);
+    else if (request > 0 && s->largest < request && s->free / request >= s->missing)
         MST_CAUSE(a, MST_PHRASE(a, "%s fragmented", name),
                   "%s%s %s remain free, but no node has %s", progress(a, s),
                   mst_advisor_amount(a, resource, s->free), name,

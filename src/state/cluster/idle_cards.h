@@ -3,7 +3,7 @@
  *
  * On a busy cluster most nodes lack accelerators, even when enough of them idle on the others.
  *
- * Not here: devices of DRA drivers.
+ * Not here: counting the devices of DRA drivers, which the caller does.
  */
 #ifndef MST_IDLE_CARDS_H
 #define MST_IDLE_CARDS_H
@@ -15,6 +15,7 @@ struct mst_card_demand {
     int64_t pods;
     const uint32_t *rows; /* the nodes that the pods may use */
     uint32_t row_count;
+    const int64_t *by_devices; /* for each of `rows`, the pods that its DRA devices take; or NULL */
 };
 
 struct mst_lack {
@@ -29,5 +30,7 @@ struct mst_lack {
  */
 bool mst_lack_beside_cards(const struct mst_cluster *c, struct mst_card_demand demand,
                            struct mst_lack *out);
+/* Whether `by_devices` is given, and too small for the pods whatever else the nodes lack. */
+bool mst_lacks_devices(struct mst_card_demand demand);
 
 #endif

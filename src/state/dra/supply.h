@@ -32,6 +32,9 @@ int64_t mst_devices_offered(struct mst_devices *devices, uint32_t row);
 /* Whether each of the row's devices is free, or held by a pod on that row. */
 bool mst_devices_held_there(struct mst_devices *devices, uint32_t row);
 
+/* Whether all the pod's claims are its own, and ask only for a number of devices of a class. */
+bool mst_devices_any_will_do(struct mst_devices *devices, uint32_t pod);
+
 /* True if the pod has claims. */
 bool mst_devices_in_use(const struct mst_devices *devices, uint32_t pod);
 
