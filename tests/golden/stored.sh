@@ -1,6 +1,6 @@
 #!/bin/sh
 # stored.sh - files written by the releases ade1a56, ebe6682 (v3), ac255a2 (v4), 0fbdecaa (0.3.0), c5d3d8c5 (0.4.0),
-# 0d8e9b4f (0.5.0) and a299657f (0.6.0) still open. Never regenerate them.
+# 0d8e9b4f (0.5.0), a299657f (0.6.0) and 97bda02e (0.7.0) still open. Never regenerate them.
 set -eu
 stored=$PWD/tests/golden/stored
 . tests/support/expect.sh
@@ -58,4 +58,14 @@ check "the job keeps its age" grep -Eq 'job/old .* 1/2 +5h ' out
 # In the log of that timeline, 152 GPU hours are the jobs' and the evicted hour's. The rest is a grace period.
 expect 0 '4 jobs, 152.13 GPU hours' history -f "$stored/0.6.0-decisions.log"
 check "the user and the eviction are read" grep -Eq 'job/old +u1 +a +16 .* 1 +Completed' out
+
+# This snapshot has a closed node, a job whose preemption is suspended, and a user at the userLimit.
+expect 0 'waits for the userLimit of queue t' jobs -A -f "$stored/0.7.0-setbacks.yaml"
+check "the node stays closed until 00:31:30" grep -Eq 'job/refused .* 25m +nodes unhealthy' out
+expect 3 '"op":"delete"' simulate -f "$stored/0.7.0-setbacks.yaml" --until 20m -o effects
+check "the suspension lasts until 00:13:40" grep -Eq '"at":"520[.s].*"op":"delete"' out
+
+# The values of gpuSeconds in the log of that timeline add up to 68,960.
+expect 0 '9 jobs, 19.16 GPU hours' history -f "$stored/0.7.0-decisions.log"
+check "refused pods and their retry are one job" grep -Eq 'job/refused .* 8.00 +0 +Completed' out
 finish
