@@ -358,6 +358,11 @@ class Preflight(Case):
         findings = json.loads(muster("preflight", *files, "-o", "json"))["findings"]
         return [f["object"] for f in findings if f["check"] == "queues" and f["level"] == "warning"]
 
+    def test_an_invalid_queue_file_is_named(self):
+        for text, line in ("- name: a\n\tnamespaces: [a]", 2), ("- name: a b", 1):
+            Path("q.json").write_text(json.dumps(make("ConfigMap", "muster-queues", data={"queues.yaml": text})))
+            assert f"queues.yaml is invalid in line {line}: " in muster("preflight", "-f", "q.json", "-o", "json")
+
     def test_jobs_that_were_not_counted(self):
         jobs = claiming("a/second", ask("any")) + claiming("a/waits", ask("any", 9)) + claiming("a/known", ask())
         jobs += [requesting("a/half", {HALF: 1}), pod("a/plain", 1), pod("a/cpu", 0)]

@@ -1,7 +1,7 @@
 /*
- * preflight_queues.c - team queues that are defined, but that muster's configuration leaves off.
+ * preflight_queues.c - team queues that are invalid, or that muster's configuration leaves off.
  *
- * A finding is a warning if muster takes the place of the scheduler that enforces them.
+ * The latter get a warning if muster takes the place of the scheduler that enforces them.
  */
 #include "api/queue_objects.h"
 #include "config/queue_args.h"
@@ -11,22 +11,46 @@
 #include "teams/document.h"
 
 /* Whether the queues guarantee other resources, and set no amount of GPUs. */
-static bool ignores_gpus(struct mst_str document)
+static bool ignores_gpus(const struct mst_syms *syms, const struct mst_team_tree *tree)
+{
+    bool guarantees = false, names_gpus = false;
+    MST_EACH_ITEM (resource, tree->resources) {
+        const struct mst_str name = mst_amount_resource(mst_sym_str(syms, resource->name));
+        guarantees |= resource->guaranteed;
+        names_gpus |= mst_str_is(name, MST_GPU_RESOURCE);
+    }
+    return guarantees && !names_gpus;
+}
+
+static void report_first_error(struct mst_preflight *p, const struct mst_diags *diags)
+{
+    MST_EACH_ITEM (diag, diags->list) {
+        if (diag->level != MST_DIAG_ERROR)
+            continue;
+        const char *line = diag->line ? MST_PREFLIGHT_TEXT(p, " in line %u", diag->line).p : "";
+        const struct mst_finding f = {
+            MST_FINDING_WARNING,
+            "queues",
+            MST_STR("ConfigMap " MST_QUEUES_NAME),
+            MST_PREFLIGHT_TEXT(p, MST_QUEUES_KEY " is invalid%s: %.*s", line, MST_ARG(diag->text)),
+            MST_STR("correct it; the scheduler does not apply invalid queues"),
+        };
+        mst_findings_add(&p->findings, f);
+        return;
+    }
+}
+
+static void inspect_document(struct mst_preflight *p, struct mst_str document)
 {
     MST_AUTO(mst_diags) diags = { 0 };
     struct mst_syms *syms = mst_syms_new();
     struct mst_team_tree *tree = mst_team_document_read(syms, document, &diags);
-    bool guarantees = false, names_gpus = false;
-    if (tree) {
-        MST_EACH_ITEM (resource, tree->resources) {
-            const struct mst_str name = mst_amount_resource(mst_sym_str(syms, resource->name));
-            guarantees |= resource->guaranteed;
-            names_gpus |= mst_str_is(name, MST_GPU_RESOURCE);
-        }
-    }
+    if (tree)
+        p->gpus_settled |= ignores_gpus(syms, tree);
+    else
+        report_first_error(p, &diags);
     mst_team_tree_free(tree);
     mst_syms_free(syms);
-    return guarantees && !names_gpus;
 }
 
 void mst_preflight_queue_source(struct mst_preflight *p, const struct mst_value *profile)
@@ -65,7 +89,7 @@ void mst_preflight_inspect_queue(struct mst_preflight *p, const struct mst_docum
             mst_value_get(mst_value_at(d->value, "data"), MST_QUEUES_KEY);
         const struct mst_str text =
             list && list->type == MST_STRING ? mst_value_str(list) : MST_STR("");
-        p->gpus_settled |= ignores_gpus(text);
+        inspect_document(p, text);
     }
     if (!queue.rules.n)
         return;
