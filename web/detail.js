@@ -19,7 +19,8 @@ function disclosure(id, title, body) {
 
 /** @param {Fix} fix */
 function remedyItem(fix) {
-  const blocks = [fix.commands?.join("\n"), fix.manifest].flatMap((text) => (text ? [el("pre", "", text)] : []));
+  const commands = fix.stopsOthers ? "" : fix.commands?.join("\n");
+  const blocks = [commands, fix.manifest].flatMap((text) => (text ? [el("pre", "", text)] : []));
   const notes = (fix.editNotes ?? []).map((note) => el("p", "dim", note));
   return el("li", "", fix.text, fix.tried === false ? el("span", "dim", " (not simulated)") : "", ...notes, ...blocks);
 }

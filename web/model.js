@@ -25,6 +25,7 @@
  * @typedef {{kind: string, nodes?: string[], jobs?: string[]}} Change
  * @typedef {{
  *   kind: string, text: string, tried?: boolean, commands?: string[], manifest?: string, editNotes?: string[],
+ *   stopsOthers?: boolean,
  *   changes?: Change[],
  * }} Fix
  * @typedef {{key: string, domain: string, queued: number, missing: number}} Nearest

@@ -163,20 +163,22 @@ absent 'tolerate '
 
 old_gang() { group old 2 && member old-0 old 'nodeName: a1,' && member old-1 old 'nodeName: a2,'; }
 { nodes a1 a2 a3 && old_gang && running s1 a3 2 && running s2 a3 2 && job train 1; } >in.yaml
-why 'kubectl delete -n default pod/s1 pod/s2'
+has_command 'kubectl delete -n default pod/s1 pod/s2'
+why 'stop pod/s1, pod/s2'
 first 'wait for pod/s1, pod/s2 to end'
-absent 'add 1 node'
+absent PriorityClass
 check 'the hint comes once, at the end' [ "$(grep -n -e '-o wide' out)" = "$(grep -c '' out):Add -o wide for the details." ]
 wide 'create and use a PriorityClass of value 1, which evicts pod/s1, pod/s2'
 absent '-o wide'
-has 'kubectl create priorityclass preempt-1 --value=1'
-kinds waitForJobs freeResource raisePriority addNodes
+has_command 'kubectl create priorityclass preempt-1 --value=1'
+kinds waitForJobs addNodes freeResource raisePriority
 { object scheduling.k8s.io/v1 PriorityClass 'name: top' 'value: 90' &&
     object scheduling.k8s.io/v1 PriorityClass 'name: polite' 'value: 5
 preemptionPolicy: Never' && object scheduling.k8s.io/v1 PriorityClass 'name: high' 'value: 10'; } >>in.yaml
 wide 'use the PriorityClass high (10), which evicts pod/s1, pod/s2'
 { nodes a1 a2 && old_gang && job train 1; } >in.yaml
 why ': stop podgroup/old'
+commands
 absent 'kubectl delete'
 { nodes a1 a2 && old_gang && object scheduling.k8s.io/v1 PriorityClass 'name: high' 'value: 10' &&
     job train 1 1 'priorityClassName: high,'; } >in.yaml
@@ -197,19 +199,20 @@ why 'stop 1 pod of replicaset/web'
 kinds addNodes freeResource raisePriority
 { nodes a1 a2 && running e-0 a1 4 '' "$(owner batch/v1 Job e)" && running e-1 a2 4 '' "$(owner batch/v1 Job e)" &&
     job train 2; } >in.yaml
-why "kubectl patch -n default job/e --type=merge -p '{\"spec\":{\"suspend\":true}}'"
+has_command "kubectl patch -n default job/e --type=merge -p '{\"spec\":{\"suspend\":true}}'"
 # Kueue would resume a suspended job.
 of_job() { running e-0 a1 4 '' "$(owner batch/v1 Job e), ${1-}"; }
 deactivate="kubectl patch -n default workloads.kueue.x-k8s.io/job-e-1 --type=merge -p '{\"spec\":{\"active\":false}}'"
 { nodes a1 && of_job 'annotations: {kueue.x-k8s.io/workload: job-e-1}' && job train 1; } >in.yaml
-why "$deactivate"
+has_command "$deactivate"
 absent '"suspend"'
 { nodes a1 && of_job && job train 1 && object kueue.x-k8s.io/v1beta2 Workload \
     "name: job-e-1, $(owner batch/v1 Job e)" 'spec: {queueName: lab}'; } >in.yaml
-why "$deactivate"
+has_command "$deactivate"
 { nodes a1 && of_job && job train 1 && object batch/v1 Job 'name: e, uid: e, labels: {kueue.x-k8s.io/queue-name: lab}' \
     "spec: {template: {$(spec 4 'restartPolicy: Never,')}}"; } >in.yaml
 why 'stop job/e (Kueue resumes a suspended job, so deactivate its Workload)'
+commands
 absent 'kubectl patch'
 # budget DISRUPTIONS_ALLOWED
 budget() {
@@ -219,9 +222,10 @@ status: {disruptionsAllowed: $1}"
 }
 budget 0 >in.yaml
 why 'stop pod/s1 (against the PodDisruptionBudget default/b)'
+commands
 absent 'kubectl delete'
 budget 1 >in.yaml
-why 'kubectl delete -n default pod/s1'
+has_command 'kubectl delete -n default pod/s1'
 # pinned API_VERSION KIND - a gang whose rack has lost a node
 pinned() {
     nodes a1 b1 b2 && group g 2 "$one_rack" && member g-1 g &&

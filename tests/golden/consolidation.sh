@@ -32,8 +32,9 @@ saw 'MovedByScheduler.*moving to node n2' 600
 saw '"op":"bind".*big' 630
 expect 3 'move 1 pod: default/small of worker/small to n2' explain -f in.yaml pod/big
 check 'explain says how to turn it on' grep -q 'consolidateAfter: 1m' out
-check 'explain says what to evict' grep -q 'kubectl delete -n default pod/small' out
+absent 'kubectl delete'
 expect 3 '"consolidate"' explain -f in.yaml pod/big -o json
+check 'explain says what to evict' grep -q 'kubectl delete -n default pod/small' out
 absent '"movePods"'
 expect 3 'consolidation does this once they have run long enough' explain -f in.yaml --config config.yaml pod/big
 expect 3 Unschedulable simulate -f in.yaml

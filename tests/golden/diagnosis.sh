@@ -179,7 +179,7 @@ has 'virtual time: 2m'
 # status.used stands for pods that the input lacks.
 { nodes 4; quota 'pods: 3' 'pods: 2'; pod 'name: a'; pod 'name: b'; } >in.yaml
 says 3 'pods: 1 bound, 0 pending' simulate
-says 3 'Pod default/b: the quota allows 0 of 1 pod' explain pod/b
+says 3 'Pod default/b: a ResourceQuota allows 0 of 1 pod' explain pod/b
 has 'the pod would fit'
 { nodes 1; quota 'limits.memory: 1Ti'; job 'name: a' 1; } >in.yaml
 says 3 'which requires limits.memory in container c' explain

@@ -36,7 +36,8 @@ class Evidence(unittest.TestCase):
     def test_image_pull(self):
         items = [node(), bound(waits("ImagePullBackOff", "no tag v9"), owner=("Job", "fit"))]
         cause = f"pod p has the node n1 and holds 2 {GPU}, but has not started: container c is in ImagePullBackOff"
-        self.everywhere(items, f"Job lab/fit: {cause}: no tag v9", "kubectl describe -n lab pod/p")
+        self.everywhere(items, f"Job lab/fit: not started: ImagePullBackOff cause {cause}: no tag v9",
+                        "kubectl describe -n lab pod/p")
         for words in (("explain", "job/lab/fit"), ("explain", "pod/lab/p"), ("doctor",), ("status", "-o", "wide")):
             self.says(items, cause, words=words)
         entry = json.loads(self.says(items, words=("explain", "-o", "json")))
@@ -75,7 +76,8 @@ class Evidence(unittest.TestCase):
     def test_job_with_pending_and_unstarted_pods(self):
         job = ("Job", "fit")
         self.says([node(gpus=2), bound(waits("InvalidImageName"), owner=job), pod("q", job)],
-                  "InvalidImageName", "Pod lab/q: not enough free", words=("explain", "job/lab/fit"))
+                  "InvalidImageName", "Pod lab/q: behind a stuck job cause not enough free",
+                  words=("explain", "job/lab/fit"))
 
     def test_plugin_crashes(self):
         items = [node(gpus=0, labels={"amd.com/family": "AI"}), pod(), daemon("logs"), daemon("amdgpu-plugin")]

@@ -172,7 +172,7 @@ class Rules(unittest.TestCase):
         c = Cluster(*borrowed(8 * HOUR, reclaimable=False), job("blue/new", MINUTE))
         text = c.explain("blue/new")
         assert "queue red keeps" in text and "reclaimable: false" in text and "kubectl patch" not in text, text
-        assert "kubectl patch -n red" in c.explain("blue/new", "-o", "wide")
+        assert "kubectl patch -n red" in c.explain("blue/new", "-o", "json")
 
     def test_other_queues_can_be_tried(self):
         with open("queues.json", "w") as file:

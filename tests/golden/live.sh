@@ -82,7 +82,7 @@ expect 0 'gpu-3 (cordoned)' top nodes --sort-by nvidia.com/gpu
 expect 0 'team-a      serve         2    3/3' top groups -A
 expect 0 'cpuMilli' top -o json
 expect 0 'largestOn: gpu-2' top -o yaml
-expect 3 'PodGroup default/train (gang, minCount 4): 1 of 4 required pods fit' explain
+expect 3 'cause    1 of 4 required pods fit' explain
 expect 3 'add 3 nodes like gpu-0' explain podgroup/train
 expect 3 'create 2 more pods like' explain podgroup/half --context team
 expect 3 'PodGroup team-a/half' explain -A
@@ -107,7 +107,7 @@ printf '%s\n' 'apiVersion: v1' 'kind: Pod' 'metadata: {name: theirs}' \
     'spec: {schedulerName: theirs, containers: [{name: a, image: a, resources: {requests: {cpu: "1000"}}}]}' \
     >"$work/theirs.yaml"
 printf '%s\n' 'apiVersion: kubescheduler.config.k8s.io/v1' 'kind: KubeSchedulerConfiguration' >"$work/config.yaml"
-expect 3 'Pod default/theirs: a pod requests' explain --context all -f "$work/theirs.yaml" pod/theirs
+expect 3 'Pod default/theirs: pod larger than any node' explain --context all -f "$work/theirs.yaml" pod/theirs
 expect 3 'spec.schedulerName asks for another scheduler' \
     simulate --context all -f "$work/theirs.yaml" --config "$work/config.yaml"
 expect 3 'pods: 4 bound' simulate --context all -f "$work/theirs.yaml" --record "$work/recording"

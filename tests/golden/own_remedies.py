@@ -5,7 +5,7 @@ import json
 import unittest
 
 import timeline
-from stored_jobs import GPU, MINUTE, Cluster, job, nodes, queues, written
+from stored_jobs import GPU, MINUTE, Cluster, by, job, nodes, queues, written
 from timeline import HOUR, main, team
 
 
@@ -24,8 +24,9 @@ def kinds(answer):
 
 
 class Guarantee(unittest.TestCase):
-    def test_stop_a_small_job_of_the_team(self):
-        answer = lent(job("blue/shell", 3 * HOUR, on=[0], gpus=2, deadline=30 * HOUR), gang(2)).answer("blue/big")
+    def test_stop_a_small_job_of_the_user(self):
+        shell = job("blue/shell", 3 * HOUR, on=[0], gpus=2, deadline=30 * HOUR)
+        answer = lent(by("ann", shell + gang(2))).answer("blue/big")
         first = answer["fixes"][0]
         assert f"({GPU}: 2 used + 16 requested > 16)" in answer["rules"][0], answer
         assert (first["changes"][0]["jobs"], first["startsInSeconds"]) == (["job/shell"], 30), first
@@ -35,7 +36,7 @@ class Guarantee(unittest.TestCase):
     def test_stop_a_notebook_that_is_a_service(self):
         _, pod = job("blue/lab", 3 * HOUR, on=[0], gpus=2)
         pod["metadata"]["ownerReferences"][0] |= {"apiVersion": "apps/v1", "kind": "StatefulSet"}
-        first = lent([pod], gang(2)).answer("blue/big")["fixes"][0]
+        first = lent(by("ann", [pod, *gang(2)])).answer("blue/big")["fixes"][0]
         assert "--replicas=0" in first["commands"][0] and first["startsInSeconds"] == 30, first
 
     def test_shrink(self):

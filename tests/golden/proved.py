@@ -166,7 +166,7 @@ class Causes(Case):
             selectors = [{"cel": {"expression": f'device.attributes["x.io"].{field} == 2'}}]
             requests = [{"name": "r", "exactly": {"deviceClassName": "x.io", "selectors": selectors}}]
             text = ask(*rest, make("ResourceClaim", "c", DRA, spec={"devices": {"requests": requests}}))
-            says(text.splitlines()[0], cause, never=["too few"])
+            says(text.splitlines()[1], cause, never=["too few"])
 
     def test_control_plane(self):
         taint = {"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"}

@@ -81,8 +81,8 @@ expect 0 'same effects' simulate --replay run.jsonl
 # ---- explanations ----
 
 run 3 "$GPU requested 8, used 8, limit 8" explain -o wide
-has "remedy free 8 $GPU on node-2: stop pod/talk; it then starts in about 30s" \
-    "or wait for pod/talk to end, or have the limit of queue speech raised to 16" \
+has "or free 8 $GPU on node-2: stop pod/talk; it then starts in about 30s" \
+    "remedy wait for pod/talk to end, or have the limit of queue speech raised to 16" \
     'then the pod would fit' "queue speech uses 8 $GPU (guarantee 8, share 8, limit 8)"
 run 3 '"layer":"teamQueue"' explain -o json
 has '"feasible":false' '"fixes":[{"kind":"freeResource"' \

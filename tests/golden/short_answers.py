@@ -1,10 +1,11 @@
 """On a busy cluster, explain and doctor count what is routine, and -o wide and JSON list it."""
 
 import json
+import math
 import unittest
 
 import timeline
-from stored_jobs import GPU, HOUR, Cluster, date, job, nodes, queues, stored
+from stored_jobs import GPU, HOUR, Cluster, by, date, job, nodes, queues, stored
 
 
 def waiting(name, age):
@@ -51,6 +52,28 @@ class Doctor(unittest.TestCase):
 
 
 class Explain(unittest.TestCase):
+    def test_each_answer_fits_a_screen(self):
+        def make(i, age, **how):
+            name = f"{teams[i % 3]}/whisper-large-multilingual-finetune-{i:04}"
+            return by(f"researcher-{i % 3}-{i % 4 // 3}", job(name, age, deadline=(3 + i % 5) * HOUR, **how))
+
+        teams = "foundation-models", "robotics-research", "speech-recognition"
+        machines = nodes(25)
+        machines[24]["spec"] = {"unschedulable": True}
+        cluster = Cluster(machines, queues(*(timeline.team(name, 64) for name in teams)),
+                          *(make(i, 2 * HOUR, on=[i]) for i in range(24)),
+                          *(make(24 + i, HOUR - i, size=size) for i, size in enumerate((4, 8, 3, 1, 4, 12))))
+        rows = [row for row in json.loads(cluster.run("jobs", "-A", "-o", "json"))["items"] if row.get("cause")]
+        self.assertEqual(len(rows), 6)
+        for row in rows:
+            name = f"{row['namespace']}/{row['name']}"
+            text = cluster.explain(name)
+            title, cause = text.splitlines()[0].split(": ", 1)
+            self.assertIn(name, title)
+            self.assertIn(cause, (row["cause"], f"not enough free {GPU}"))
+            self.assertRegex(text, "(?s)\n  start .*\n  remedy ")
+            self.assertLessEqual(sum(max(1, math.ceil(len(line) / 80)) for line in text.splitlines()), 28, text)
+
     def test_more_than_two_holders_are_counted(self):
         for count in 2, 3:
             urgent = (job(f"a/urgent{i}", HOUR, size=2, priority=9, deadline=HOUR) for i in range(count))

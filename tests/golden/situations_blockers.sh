@@ -63,14 +63,16 @@ absent 'block each other'
 situation 16
 expect 3 'stop job/moe' explain -f in.yaml -A -o wide
 first 'wait about 10h for job/moe to end' # It is expected to run as long again as it has.
-has 'kubectl patch -n ml job/moe .*"suspend":true'
 absent 'pod of job/moe'
 absent 'PriorityClass'
+commands
+has 'kubectl patch -n ml job/moe .*"suspend":true'
 situation 16 '/kind: Job, metadata: {name: moe,/s/completions: 2/completions: 50/'
 why 'stop 1 pod of job/moe'
 situation 07
 why 'stop vcjob/plots'
 absent 'pod of vcjob/plots'
+commands
 absent 'kubectl delete'
 
 # ---- required pod affinity ----

@@ -36,17 +36,19 @@ replica() {
 
 { node a && replica x 3 && job 'name: fit' 6; } >in.yaml
 why 'not enough free cpu (a pod requests 6, and at most 5 is left on a node)'
-absent 'kubectl scale' # The service is another team's.
 wide 'stop 1 pod of deployment/web/wiki'
 check 'others come last' test "$(awk '$1 == "remedy" || $1 == "or" {print $2}' out | xargs)" = 'request add free create'
+absent 'kubectl scale' # The service is another team's.
+commands
 has 'kubectl scale -n web deployment/wiki --current-replicas=1 --replicas=0$'
 absent 'kubectl delete'
 absent 'deletion-cost'
 replica y 1 >>in.yaml
-wide 'kubectl annotate -n web pod/wiki-5d-x --overwrite controller.kubernetes.io/pod-deletion-cost=-1000'
+has_command 'kubectl annotate -n web pod/wiki-5d-x --overwrite controller.kubernetes.io/pod-deletion-cost=-1000'
 has 'current-replicas=2 --replicas=1$'
 edit 's/kind: ReplicaSet/kind: StatefulSet/'
 wide 'scale the service down'
+commands
 absent 'kubectl scale'
 absent 'kubectl delete'
 

@@ -138,7 +138,7 @@ class Commands(Case):
     def test_they_name_the_limit_and_the_user(self):
         Run(nodes(4), by("ann", [pod("t/a", nodeName="n0"), pod("t/b")]), job("t/wide", 2), teams=[limited(8)])
         text = " ".join(muster("explain", "-n", "t", "pod/b", *INPUT).split())
-        assert "jobs of user ann release 8 nvidia.com/gpu, or have the userLimit of queue t raised to 16" in text, text
+        assert "wait for pod/a to end, or have the userLimit of queue t raised to 16" in text, text
         queue = json.loads(muster("explain", "-n", "t", "pod/b", "-o", "json", *INPUT))["teamQueue"]
         assert (queue["userLimit"], queue["stop"]["kind"], queue["stop"]["user"]) == (8, "userLimit", "ann")
         assert "larger than the userLimit of queue t" in muster("jobs", "-A", "-o", "wide", *INPUT)

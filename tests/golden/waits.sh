@@ -277,7 +277,7 @@ expect 3 "$UNKNOWN the earlier stage cannot start" explain -f in.yaml
 
 { nodes 1; job old | sed 's/, limits: {[^}]*}//'; job new; } >base.yaml
 says 'not enough'
-expect 3 'Job default/old: cannot be expanded: spec.template.spec.containers[0].resources.limits' explain -f in.yaml
+expect 3 'cause    cannot be expanded: spec.template.spec.containers[0].resources.limits' explain -f in.yaml
 sed 's/uid: old, //' base.yaml >in.yaml
 expect 2 'error: Job default/old' explain -f in.yaml
 

@@ -58,6 +58,14 @@ def job(name, age, on=(), size=1, deadline=0, ran=0, gpus=8, priority=0, total=0
     return [owner, *pods]
 
 
+def by(user, objects):
+    """Gives the pods among the objects that user, or with an empty name none."""
+    for o in objects:
+        if user and o["kind"] == "Pod":
+            o["metadata"]["labels"] = {"scheduling.muster/user": user}
+    return objects
+
+
 def written(name, deadline=HOUR, **how):
     made = job(name, 0, deadline=deadline, **how)[0]
     return [{key: value for key, value in made.items() if key != "status"}

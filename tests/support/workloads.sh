@@ -16,6 +16,20 @@ sim() {
     expect "$sim_code" "$sim_text" simulate -f in.yaml --nodes "$sim_nodes:cpu=1,memory=8Gi" "$@"
 }
 has() { check "prints $1" grep -qE -- "$1" out; }
+# commands [ARGUMENT...] - puts the commands of explain's JSON in "out"; its text has none that stop other users' jobs
+commands() {
+    "$MUSTER" explain -f in.yaml -o json "$@" 2>/dev/null | python3 -c 'import json, sys
+for line in sys.stdin:
+    for fix in json.loads(line)["fixes"]:
+        print(*fix.get("commands", []), sep="\n")' >out
+}
+# has_command TEXT [ARGUMENT...]
+has_command() {
+    command_text=$1
+    shift
+    commands "$@"
+    check "has the command $command_text" grep -qF -- "$command_text" out
+}
 # A pod that preempts at 1m and runs for 1m.
 urgent() {
     object scheduling.k8s.io/v1 PriorityClass 'name: high' 'value: 10'

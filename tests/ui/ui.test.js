@@ -40,6 +40,13 @@ test("a gang that does not start shows its evidence as text", async (t) => {
   assert.equal(await count(page, "img"), 0);
 });
 
+test("a remedy that stops another user's job has no command", async (t) => {
+  const page = await open(t, report("-f", "examples/mixed-classes"));
+  await pick(page, "tune-large");
+  await see(page, "#detail li", "which evicts podgroup/tune");
+  assert.doesNotMatch((await texts(page, "#detail")).join(), /kubectl/);
+});
+
 test("the map marks the rack that a remedy frees", async (t) => {
   const nodes = ["a", "b", "c", "d"].map(node);
   nodes.forEach(({ metadata }, i) => { metadata.labels = { [RACK]: i < 2 ? "important" : "simple" }; });

@@ -90,6 +90,7 @@ struct mst_diagnosis {
     struct mst_facts facts;
     MST_VEC(struct mst_hold) holds;
     mst_share_positions positions; /* They are those of the input, before any attempt. */
+    MST_LIST(uint32_t) restarting; /* root groups with a restart hold, which may lack nodes */
     mst_holdings held;             /* It is empty unless the run has a restarting gang. */
     /* Private. */
     struct mst_apiserver *server;

@@ -38,6 +38,35 @@ static struct mst_sum *sum_of(struct mst_diagnosis *d, uint32_t team, uint32_t r
     return sum;
 }
 
+static struct mst_bound_check user_check(struct mst_diagnosis *d, uint32_t leaf,
+                                         const struct mst_share_verdict *v)
+{
+    const struct mst_ledger *l = mst_ledger_of(d->options.run->engine);
+    const mst_sym user = mst_sym_find(d->syms, v->user),
+                  resource = mst_sym_find(d->syms, v->resource);
+    const struct mst_sum_key key = { MST_BOOK_TEAM, l->tree->teams.v[leaf].name, resource,
+                                     mst_sym_of(d->syms, TEXT(d, "user %s", v->user.p)) };
+    const struct mst_bound_check check = { mst_sum_of(d, key), PHRASE(d, "queue %s", v->leaf.p),
+                                           "userLimit", v->requested, .limit = v->bound };
+    if (check.sum->used)
+        return check;
+    uint32_t r = 0;
+    while (l->counters.v[r].name != resource)
+        r++;
+    for (uint32_t pod = 0; pod < l->charges.n; pod++) {
+        const struct mst_pod_charge charge = l->charges.v[pod];
+        if (charge.state < MST_CHARGE_NOMINATED || charge.leaf != leaf)
+            continue;
+        const struct mst_pod_row *p = &d->cluster->pods.v[pod];
+        if (p->user != user)
+            continue;
+        const struct mst_meta *meta = mst_job_pod_named(d->scenario, SYM_STR(d, p->ns), p->name);
+        mst_sum_charge(d, check.sum, meta ? mst_holder_of(d, "pod", meta) : NULL,
+                       mst_ledger_amounts(l, pod)[r]);
+    }
+    return check;
+}
+
 /* The verdict has the first bound that stops the job, but a wait must get it past all of them. */
 static struct mst_wait judge(struct mst_diagnosis *d, struct mst_ref entity,
                              const struct mst_share_verdict *v)
@@ -54,7 +83,8 @@ static struct mst_wait judge(struct mst_diagnosis *d, struct mst_ref entity,
                                 PHRASE(d, "%.*s starts first and may keep that room",
                                        MST_ARG(v->holder)),
                                 "run explain for that job, or have the limit raised");
-    if (!meta || (v->stop != MST_STOP_LIMIT && v->stop != MST_STOP_UNLENT))
+    const bool of_user = v->stop == MST_STOP_USER && !v->kept && v->requested <= v->bound;
+    if (!meta || (v->stop != MST_STOP_LIMIT && v->stop != MST_STOP_UNLENT && !of_user))
         return (struct mst_wait){ 0 };
     mst_sums_open(d);
     const struct mst_group_row *g = p->group == MST_ROW_NONE ? NULL : &c->groups.v[p->group];
@@ -62,11 +92,14 @@ static struct mst_wait judge(struct mst_diagnosis *d, struct mst_ref entity,
     MST_AUTO(mst_bound_checks) checks = { .self = mst_holder_of(d, "pod", meta),
                                           .in_turns = !g || !g->scheduled_count ||
                                                       g->scheduled_count >= g->min_count };
+    if (of_user)
+        mst_vec_push(&checks.list, user_check(d, job.leaf, v));
     for (uint32_t t = job.leaf; t != MST_TEAM_NONE; t = l->tree->teams.v[t].parent)
         for (uint32_t r = 0; r < l->counters.n; r++) {
             const char *name = SYM_TEXT(d, l->tree->teams.v[t].name);
             const struct mst_balance *a = &l->accounts[t].of[r];
-            const bool named = (v->queue.n ? mst_str_is(v->queue, name) : t == MST_TEAM_ROOT) &&
+            const bool named = !of_user &&
+                               (v->queue.n ? mst_str_is(v->queue, name) : t == MST_TEAM_ROOT) &&
                                mst_str_is(v->resource, SYM_TEXT(d, l->counters.v[r].name));
             const bool unlent = named && v->stop == MST_STOP_UNLENT;
             if (!named &&

@@ -2,6 +2,7 @@
  * restarting.c - gangs and services whose nodes are held until their lost pods are replaced.
  */
 #include "api/conditions.h"
+#include "cluster/movable.h"
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "manifest/job_names.h"
@@ -59,8 +60,28 @@ static void add_hold(struct mst_diagnosis *d, const struct mst_cluster *c,
     hold->advice = MST_STR("wait for its controller to replace the lost pods");
 }
 
+static void find_restarting_roots(struct mst_diagnosis *d)
+{
+    const struct mst_cluster *c = d->cluster;
+    d->restarting.n = 0;
+    if (!c || !c->restart_holds)
+        return;
+    bool *listed = MST_NEW_N(&d->arena, bool, c->groups.n);
+    d->restarting.v = MST_NEW_N(&d->arena, uint32_t, c->groups.n);
+    MST_EACH_ITEM (p, c->pods) {
+        if (!p->live || p->nominee != MST_NOMINEE_RESTART || p->early)
+            continue;
+        const uint32_t root = mst_adapted_root_row(c, p->ns, mst_stand_in_holder(p));
+        if (root == MST_ROW_NONE || listed[root])
+            continue;
+        listed[root] = true;
+        d->restarting.v[d->restarting.n++] = root;
+    }
+}
+
 void mst_find_restarting(struct mst_diagnosis *d)
 {
+    find_restarting_roots(d);
     d->held = d->cluster && d->cluster->restart_holds
                   ? mst_holdings_with_dormant(d->options.run->engine, &d->arena)
                   : (mst_holdings){ 0 };

@@ -1,6 +1,5 @@
 /*
- * sooner.c - keeps the proposals that bring a job's start much closer, and sorts the remedies by
- * who must act.
+ * sooner.c - keeps the proposals that bring a job's start much closer.
  */
 #include "diagnosis/diagnosis_internal.h"
 #include "forecast/remedied.h"
@@ -28,6 +27,7 @@ struct mst_proposing mst_proposing_for(struct mst_diagnosis *d, const struct mst
     const mst_start_list all = mst_starts_so_far(d->starts);
     struct mst_proposing proposing = { .wanted = true,
                                        .thorough = !d->options.run->limits_remedies };
+    proposing.user_capped = v.stop == MST_STOP_USER;
     if (v.stop != MST_STOP_RESERVED)
         return proposing;
     MST_EACH_ITEM (item, all) {
@@ -77,7 +77,7 @@ static bool works_alone(const struct mst_fix *fix)
 static bool has_like(mst_fixes fixes, const struct mst_fix *like)
 {
     MST_EACH_ITEM (fix, fixes)
-        if (fix->kind == like->kind && fix->of_others <= like->of_others && works_alone(fix))
+        if (fix->kind == like->kind && fix->owner <= like->owner && works_alone(fix))
             return true;
     return false;
 }
@@ -89,26 +89,6 @@ static bool is_repeat(mst_fixes kept, const struct mst_fix *fix)
             mst_str_eq(other->changes.v->text, fix->changes.v->text))
             return true;
     return false;
-}
-
-/* The order among the remedies of one actor. */
-typedef enum { DECLARATION, FORECAST, OTHER, PURCHASE, STEPS } step;
-
-/* The correction of a mistake has rank 0. A job that cannot start needs the mildest cure first. */
-static uint32_t rank_of(const struct mst_explanation *e, const struct mst_fix *fix, bool waits)
-{
-    if (fix->kind < MST_FIX_WAIT && mst_str_eq(fix->text, e->fixes.v->text))
-        return 0;
-    step at = OTHER;
-    if (fix->wait_s.set)
-        at = fix->kind == MST_FIX_USER ? DECLARATION : FORECAST;
-    else if (fix->kind == MST_FIX_RUNTIME && works_alone(fix))
-        at = DECLARATION;
-    if (!waits)
-        return 1 + at;
-    if (fix->kind >= MST_FIX_NODES && fix->kind <= MST_FIX_LARGER_NODES)
-        at = PURCHASE;
-    return 1 + mst_fix_actor(fix) * STEPS + at;
 }
 
 static void drop_overtaken(mst_fixes *fixes)
@@ -127,21 +107,19 @@ void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
         drop_overtaken(&e->fixes);
     if (!waits_long(d, start) || !e->situation.start.text.n || e->situation.evicts.n)
         return;
-    mst_fixes all = { MST_NEW_N(arena, struct mst_fix, e->proposals.n + e->fixes.n), 0 };
+    mst_fixes all = { MST_NEW_N(arena, struct mst_fix, e->proposals.n + MST_FIXES_MAX), 0 };
+    const uint32_t corrections = mst_fixes_correct_mistake(e->fixes);
+    if (corrections)
+        all.v[all.n++] = e->fixes.v[0];
     MST_EACH_ITEM (fix, e->proposals) {
         const bool known =
             has_like(all, fix) || (fix->kind == MST_FIX_UNCORDON && has_like(e->fixes, fix));
         if (!known && !mst_first_only_placed(d, fix).n && try_proposal(d, start, arena, fix))
             all.v[all.n++] = *fix;
     }
-    MST_EACH_ITEM (fix, e->fixes)
-        if (!is_repeat(all, fix))
-            all.v[all.n++] = *fix;
-    mst_fixes sorted = { MST_NEW_N(arena, struct mst_fix, MST_FIXES_MAX), 0 };
-    const bool waits = start->at_ns != MST_NEVER || mst_waiting_suffices(e->fixes);
-    for (uint32_t r = 0; r <= MST_ACTORS * STEPS; r++)
-        MST_EACH_ITEM (fix, all)
-            if (rank_of(e, fix, waits) == r && sorted.n < MST_FIXES_MAX)
-                sorted.v[sorted.n++] = *fix;
-    e->fixes = sorted;
+    for (uint32_t i = corrections; i < e->fixes.n; i++)
+        if (!is_repeat(all, &e->fixes.v[i]))
+            all.v[all.n++] = e->fixes.v[i];
+    mst_fixes_sort(all, start->at_ns != MST_NEVER || mst_waiting_suffices(e->fixes));
+    e->fixes = (mst_fixes){ all.v, MST_MIN(all.n, (uint32_t)MST_FIXES_MAX) };
 }

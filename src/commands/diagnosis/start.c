@@ -52,7 +52,12 @@ static bool is_ahead(const struct mst_start *other, const struct mst_start *own)
 
 static bool is_restarting(const struct mst_diagnosis *d, const struct mst_start *start)
 {
-    return start->kind != MST_ENTITY_POD && mst_restart_of(d, start->ns, start->name);
+    if (start->kind == MST_ENTITY_POD)
+        return false;
+    MST_EACH_ITEM (root, d->restarting)
+        if (*root == mst_start_entity(start, d->cluster).row)
+            return true;
+    return false;
 }
 
 static void add_ahead(struct mst_diagnosis *d, struct mst_ref job, mst_jobs_ahead *ahead)
@@ -72,12 +77,11 @@ mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *o
     const mst_start_list all = mst_starts_so_far(d->starts);
     const bool restarts = is_restarting(d, own);
     mst_jobs_ahead ahead = { MST_NEW_N(arena, struct mst_ref, MST_AHEAD_MAX + 1), 0 };
-    MST_EACH_ITEM (held, d->held) {
-        if (restarts || held->holder.row == MST_ROW_NONE ||
-            held != mst_restart_of(d, held->ns, held->name))
-            continue;
-        if (held->priority >= own->priority && mst_diagnosis_is_pending(d, held->holder))
-            add_ahead(d, held->holder, &ahead);
+    MST_EACH_ITEM (root, d->restarting) {
+        const struct mst_ref gang = mst_group_ref(d->cluster, *root);
+        if (!restarts && mst_ref_meta(d->cluster, gang).priority >= own->priority &&
+            mst_diagnosis_is_pending(d, gang))
+            add_ahead(d, gang, &ahead);
     }
     for (uint32_t i = 0; i < all.n && all.v[i] != own && ahead.n <= MST_AHEAD_MAX; i++) {
         const struct mst_start *other = all.v[i];

@@ -4,6 +4,7 @@
 #include "forecast/remedied.h"
 
 #include "adapters/inference.h"
+#include "api/conditions.h"
 #include "cluster/copy.h"
 #include "codec/doc.h"
 #include "forecast/obstacles.h"
@@ -85,6 +86,13 @@ static void heal(struct mst_syms *syms, struct mst_node *node, struct mst_arena 
             node->taints.v[node->taints.n++] = *taint;
 }
 
+/* A failed pod stores that its node is closed. */
+static void forget_closure(struct mst_pod *pod)
+{
+    if (mst_condition_find(&pod->status.conditions, MST_COND_NODE_CLOSED))
+        pod->status.conditions.n = 0;
+}
+
 struct mst_starts *mst_healed_starts(const struct mst_starts_options *options,
                                      struct mst_arena *arena)
 {
@@ -95,6 +103,8 @@ struct mst_starts *mst_healed_starts(const struct mst_starts_options *options,
     MST_EACH_ITEM (doc, scenario->docs)
         if (doc->object.kind == MST_KIND_NODE)
             heal(scenario->syms, &doc->object.u.node, arena);
+        else if (doc->object.kind == MST_KIND_POD)
+            forget_closure(&doc->object.u.pod);
     struct mst_starts *starts = mst_starts_new(options);
     scenario->docs.v = docs;
     return starts;

@@ -61,6 +61,8 @@ struct mst_str mst_start_occasion(const struct mst_start *start, struct mst_aren
         [MST_LEFT_EXPIRED] = { "is evicted at its time limit", "are evicted at their time limit" },
         [MST_LEFT_EVICTED] = { "is evicted", "are evicted" },
     };
+    if (!start->after.n && start->tried_node.n)
+        return mst_arena_printf(arena, "if %s passes its next trial", start->tried_node.p);
     if (!start->after.n)
         return start->timers.backoff_s ? MST_STR("after its Job's back-off") : MST_STR("");
     const mst_strs jobs = mst_start_awaited(start, start->ns, arena);

@@ -45,6 +45,7 @@ struct mst_start {
     int64_t end_ns;  /* likewise */
     int64_t at_ns;   /* when its next pod gets a node; MST_NEVER: not as far as the run has gone */
     int64_t shown_s; /* that time for all output: rounded, if it is a guess */
+    struct mst_str tried_node; /* a node that has refused pods, and gets its trial with this job */
     struct mst_job_timers timers;
     uint32_t before;                          /* so many other jobs start earlier */
     mst_basis basis;                          /* the worst of the pods that have ended by then */

@@ -152,11 +152,7 @@ void mst_web_explanation_json(struct mst_diagnosis *d, struct mst_web_subject su
     write_cause(d, &cause, w);
     nearest_json(&e, w);
     e.classes.n = e.topology.n = 0; /* they list every node; the text has their summary */
-    if (mst_advice_is_alternative(&e) && e.fixes.n < MST_FIXES_MAX) {
-        e.fixes.v[e.fixes.n++] =
-            (struct mst_fix){ MST_FIX_WAIT_JOBS, .text = e.situation.advice, .tried = true };
-        e.situation.advice = MST_STR_NONE;
-    }
+    mst_explain_merge_advice(&e, &arena);
     for (uint32_t i = 0; i < e.fixes.n; i++)
         e.fixes.v[i].text = mst_job_words(scenario, e.ns, e.fixes.v[i].text, &arena);
     mst_jw_put_array(w, "rules");

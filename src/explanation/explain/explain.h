@@ -146,11 +146,8 @@ struct mst_explanation {
     struct mst_situation situation; /* from diagnosis/diagnosis.h, or if its team queue stops it */
 };
 
-/* Returns whether the advice is one more alternative, and no step before the remedies. */
-static inline bool mst_advice_is_alternative(const struct mst_explanation *e)
-{
-    return e->situation.layer == MST_LAYER_TEAM_QUEUE && e->fixes.n && e->fixes.v->wait_s.set;
-}
+/* Moves the advice among the remedies if it is an alternative to them, and no step before them. */
+void mst_explain_merge_advice(struct mst_explanation *e, struct mst_arena *arena);
 
 /*
  * A group of a tree is explained through its root. Everything in `out` lives in `arena`.

@@ -119,6 +119,19 @@ void mst_explain_fixes(const struct mst_trial *t, struct mst_preview *preview,
                               .text = MST_STR("none needed: the next attempt would succeed") };
 }
 
+void mst_explain_merge_advice(struct mst_explanation *e, struct mst_arena *arena)
+{
+    struct mst_situation *s = &e->situation;
+    if (s->layer != MST_LAYER_TEAM_QUEUE || !s->advice.n || !e->fixes.n || !e->fixes.v->wait_s.set)
+        return;
+    const mst_fixes all = { MST_NEW_N(arena, struct mst_fix, e->fixes.n + 1), e->fixes.n + 1 };
+    memcpy(all.v, e->fixes.v, e->fixes.n * sizeof(*all.v));
+    all.v[e->fixes.n] = (struct mst_fix){ MST_FIX_WAIT_JOBS, .text = s->advice, .tried = true };
+    mst_fixes_sort(all, true);
+    e->fixes = all;
+    s->advice = MST_STR_NONE;
+}
+
 void mst_explain_unremedied(struct mst_explanation *e)
 {
     struct mst_situation *s = &e->situation;

@@ -60,10 +60,11 @@ struct mst_situation {
     mst_layer layer;
     struct mst_str kind; /* if set, the explanation is of such an object, not of a pod or group */
     uint32_t bound, pending, uncreated;
-    struct mst_str scheduler; /* of its stored pods that have no node */
-    struct mst_str reporter;  /* a scheduler, queue or controller of the cluster */
-    struct mst_str reported;  /* its message */
-    mst_strs evidence;        /* Other objects on its path have reported these. */
+    struct mst_str scheduler;  /* of its stored pods that have no node */
+    struct mst_str reporter;   /* a scheduler, queue or controller of the cluster */
+    struct mst_str reported;   /* its message */
+    mst_strs evidence;         /* Other objects on its path have reported these. */
+    struct mst_str full_cause; /* in an answer whose first line has only the short cause */
     struct mst_str queue;
     struct mst_str advice; /* for a layer before placement */
     mst_strs awaited;      /* The advice waits for these jobs, as "job/NAMESPACE/train". */

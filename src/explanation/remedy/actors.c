@@ -1,5 +1,5 @@
 /*
- * actors.c - who must act for a remedy: the job's user, a teammate or an administrator.
+ * actors.c - whose pods a remedy stops, and who must act: the user, a teammate or an administrator.
  */
 #include "config/queue_args.h"
 #include "context/context.h"
@@ -15,12 +15,43 @@ mst_sym mst_advisor_user(const struct mst_advisor *a, uint32_t pod)
     return object ? mst_user_of(a->syms, &(struct mst_queue_args){ 0 }, &object->u.meta) : p->ns;
 }
 
+/* People share namespaces, so a pod that names no user may be anyone's in the team. */
+static mst_pod_owner owner_of(struct mst_advisor *a, uint32_t pod)
+{
+    const struct mst_pod_row *p = &a->cluster->pods.v[pod],
+                             *own = &a->cluster->pods.v[a->pending.v[0]];
+    if (own->team ? p->team != own->team : p->ns != own->ns)
+        return MST_OWNER_OTHER_TEAM;
+    const mst_sym user = mst_advisor_user(a, pod);
+    const bool same_user = user != p->ns && user == mst_advisor_user(a, a->pending.v[0]);
+    return same_user || mst_advisor_owns(a, pod) ? MST_OWNER_USER : MST_OWNER_COLLEAGUE;
+}
+
+void mst_fix_find_owners(struct mst_advisor *a, const struct mst_draft *d, struct mst_fix *fix)
+{
+    for (const struct mst_edit *e = d->v; e < d->v + d->n; e++) {
+        const bool interrupts =
+            e->kind == MST_FIX_FREE || e->kind == MST_FIX_MOVE || e->kind == MST_FIX_PRIORITY;
+        if (!interrupts && e->kind != MST_FIX_CONSOLIDATE)
+            continue;
+        MST_EACH_ITEM (pod, e->pods) {
+            const mst_pod_owner owner = owner_of(a, *pod);
+            fix->owner = MST_MAX(fix->owner, owner);
+            if (owner == MST_OWNER_USER ||
+                mst_advisor_ending(a, *pod).ending == MST_STAYS_TERMINATING)
+                continue;
+            fix->stops_others = true;
+            fix->harms_others |= interrupts && !e->mistake;
+        }
+    }
+}
+
 static mst_actor actor_of(const struct mst_fix *fix, const struct mst_change *c)
 {
     if (c->kind == MST_FIX_FREE || c->kind == MST_FIX_MOVE) {
-        if (fix->intrusive)
+        if (fix->owner == MST_OWNER_OTHER_TEAM)
             return MST_ACTOR_ADMINISTRATOR;
-        return fix->of_others ? MST_ACTOR_TEAM : MST_ACTOR_USER;
+        return fix->owner == MST_OWNER_COLLEAGUE ? MST_ACTOR_TEAM : MST_ACTOR_USER;
     }
     if (c->kind == MST_FIX_PRIORITY) /* Only an administrator creates a class. */
         return c->value.n ? MST_ACTOR_TEAM : MST_ACTOR_ADMINISTRATOR;

@@ -80,38 +80,6 @@ static bool fits_behind(struct mst_advisor *a, struct mst_draft *d)
     return false;
 }
 
-static bool is_intrusive(const struct mst_advisor *a, const struct mst_draft *d)
-{
-    const struct mst_pod_row *pods = a->cluster->pods.v, *own = &pods[a->pending.v[0]];
-    for (const struct mst_edit *e = d->v; e < d->v + d->n; e++)
-        for (uint32_t i = 0; (e->kind == MST_FIX_FREE || e->kind == MST_FIX_MOVE) && i < e->pods.n;
-             i++)
-            if (own->team ? pods[e->pods.v[i]].team != own->team : pods[e->pods.v[i]].ns != own->ns)
-                return true;
-    return false;
-}
-
-static bool stops_colleague(const struct mst_advisor *a, const struct mst_draft *d)
-{
-    for (const struct mst_edit *e = d->v; e < d->v + d->n; e++) {
-        if (e->kind != MST_FIX_FREE && e->kind != MST_FIX_MOVE)
-            continue;
-        MST_EACH_ITEM (pod, e->pods)
-            if (mst_advisor_user(a, *pod) != mst_advisor_user(a, a->pending.v[0]))
-                return true;
-    }
-    return false;
-}
-
-struct mst_fix mst_proposal_describe(struct mst_advisor *a, const struct mst_draft *d,
-                                     struct mst_arena *arena)
-{
-    struct mst_fix fix = mst_draft_describe(a, d, arena);
-    fix.intrusive = is_intrusive(a, d);
-    fix.of_others = stops_colleague(a, d);
-    return fix;
-}
-
 struct mst_fix mst_offer_describe(struct mst_advisor *a, struct mst_draft *d,
                                   struct mst_arena *arena)
 {
@@ -127,7 +95,7 @@ struct mst_fix mst_offer_describe(struct mst_advisor *a, struct mst_draft *d,
         mst_draft_load(a, NULL);
         a->steps += steps - CHECK_STEPS;
     }
-    struct mst_fix fix = mst_proposal_describe(a, d, arena);
+    struct mst_fix fix = mst_draft_describe(a, d, arena);
     fix.overtaken = overtaken;
     if (overtaken || d->v[d->n - 1].count != alone)
         fix.text = mst_arena_printf(arena, "%s%s", fix.text.p,

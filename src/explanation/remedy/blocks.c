@@ -113,7 +113,8 @@ void mst_remedy_find_blocks(struct mst_advisor *a, struct mst_eval *eval, struct
         if (a->nodes->unschedulable[row] && rejects(eval, cordon, row))
             blocks |= MST_BLOCK_CORDON;
         if (mst_closing_refuses(a->cluster, row) && cordon != MST_ROW_NONE)
-            blocks |= MST_BLOCK_LEAVING;
+            blocks |= a->nodes->maintenance[row] & MST_NODE_REFUSING ? MST_BLOCK_CONDITION
+                                                                     : MST_BLOCK_LEAVING;
         if (!mst_class_has_pool_of(mst_advisor_class(a, s->member->pod), a->nodes, row))
             blocks |= MST_BLOCK_FINAL;
         else if (rejects(eval, selector, row))
@@ -171,13 +172,11 @@ static void unblock(struct mst_advisor *a, const struct mst_shortfall *s, mst_ro
 {
     const struct mst_class *k = mst_advisor_class(a, s->member->pod);
     const uint32_t row = rows.v[0];
-    mst_sym condition = MST_SYM_NONE;
+    const mst_sym condition = mst_recovery_key(a, s, row);
     if (s->blocks[row] & MST_BLOCK_CORDON)
         MST_ADD_EDIT(d, MST_FIX_UNCORDON, .nodes = rows);
     MST_EACH_ITEM (t, a->nodes->taint_sets.v[a->nodes->taint_set[row]]) {
         const uint8_t block = mst_taint_repels(a, s->member->pod, t) & s->blocks[row];
-        if (block == MST_BLOCK_CONDITION)
-            condition = t->key;
         /* A taint with the name of a resource only keeps out the pods that do not request it. */
         const bool named = mst_usage_amount(&s->usage, mst_nodes_resource_find(a->nodes, t->key));
         if (block == MST_BLOCK_TAINT)

@@ -38,6 +38,7 @@ typedef MST_LIST(struct mst_ref) mst_jobs_ahead;
 struct mst_proposing {
     bool wanted;
     bool thorough;    /* Changes that seldom help are wanted too; a list cannot afford them. */
+    bool user_capped; /* A userLimit stops the job. */
     int64_t window_s; /* until the job for which a queue keeps room starts; 0: unknown */
 };
 

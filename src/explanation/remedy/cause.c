@@ -45,6 +45,9 @@ static void fault_cause(struct mst_advisor *a, const struct mst_edit *e)
     const uint32_t row = e->nodes.v[0];
     if (e->kind == MST_FIX_UNCORDON) {
         MST_CAUSE(a, "nodes cordoned", "%s %s cordoned", names, verb(e->nodes, "is", "are"));
+    } else if (mst_edit_reopens(a, e)) {
+        MST_CAUSE(a, "nodes unhealthy", "%s %s closed for refusing pods", names,
+                  verb(e->nodes, "is", "are"));
     } else if (e->kind == MST_FIX_LABEL) {
         MST_CAUSE(a, "node label missing", "%s %s the label %s", names,
                   verb(e->nodes, "lacks", "lack"), key);
@@ -93,23 +96,17 @@ static bool leaving_cause(struct mst_advisor *a, const struct mst_shortfall *s)
 {
     mst_row_list rows = mst_advisor_rows(a, a->node_count);
     mst_row_list closing = mst_advisor_rows(a, a->node_count);
-    mst_row_list refusing = mst_advisor_rows(a, a->node_count);
     for (uint32_t row = 0; row < a->node_count; row++) {
         mst_row_list *list = mst_closing_refuses(a->cluster, row) ? &closing : &rows;
-        if (a->nodes->maintenance[row] & MST_NODE_REFUSING)
-            list = &refusing;
         if ((s->blocks[row] & ~MST_BLOCKS_REPAIRABLE) == MST_BLOCK_LEAVING)
             list->v[list->n++] = row;
     }
-    if (refusing.n)
-        MST_CAUSE(a, "nodes unhealthy", "%s %s closed for refusing pods",
-                  mst_advisor_node_names(a, refusing), verb(refusing, "is", "are"));
     if (closing.n)
         closing_cause(a, closing);
     if (rows.n)
         MST_CAUSE(a, "nodes being removed", "an autoscaler is removing %s",
                   mst_advisor_node_names(a, rows));
-    return rows.n || closing.n || refusing.n;
+    return rows.n || closing.n;
 }
 
 /* No node is eligible: what blocks those that come closest. */
@@ -124,10 +121,10 @@ static void block_causes(struct mst_advisor *a, const struct mst_shortfall *s)
         const char *pair = mst_edit_pair(a, e);
         if (e->kind == MST_FIX_UNCORDON)
             MST_CAUSE(a, "nodes cordoned", "the suitable nodes are cordoned");
+        else if (e->kind == MST_FIX_RESTORE || mst_edit_reopens(a, e))
+            fault_cause(a, e);
         else if (e->kind == MST_FIX_RECOVER)
             MST_CAUSE(a, "nodes unhealthy", "the suitable nodes are unhealthy (%s)", pair);
-        else if (e->kind == MST_FIX_RESTORE)
-            fault_cause(a, e);
         else if (e->kind == MST_FIX_TOLERATE)
             MST_CAUSE(a, "untolerated taint", "the taint %s is not tolerated", pair);
         else if (e->kind == MST_FIX_DROP_SELECTOR)

@@ -342,6 +342,8 @@ static void clear_taints(struct mst_advisor *a, const struct mst_edit *e, uint8_
                 kept[n++] = old.v[k];
         mst_whatif_taints(&a->whatif, row, (struct mst_taint_set){ kept, n },
                           block != MST_BLOCK_CORDON && a->nodes->unschedulable[row]);
+        if (block == MST_BLOCK_CONDITION)
+            mst_whatif_reopen(&a->whatif, row);
     }
 }
 

@@ -4,7 +4,9 @@
  * Nothing in the API marks a taint as a fault. It counts as one only if its key or value says so.
  * The value is ignored if the key names a pool, resource or label. A fault is never tolerated.
  */
+#include "api/conditions.h"
 #include "base/sort.h"
+#include "cluster/closing.h"
 #include "remedy/remedy_internal.h"
 
 enum { RECOVERIES_MAX = 3 };
@@ -113,13 +115,23 @@ static void add_repair(struct survey *x, struct mst_edit e)
         mst_draft_add(x->draft, e);
 }
 
-static mst_sym fault_of(const struct survey *x, uint32_t row)
+mst_sym mst_recovery_key(const struct mst_advisor *a, const struct mst_shortfall *s, uint32_t row)
 {
     mst_sym key = MST_SYM_NONE;
-    MST_EACH_ITEM (t, x->a->nodes->taint_sets.v[x->a->nodes->taint_set[row]])
-        if (mst_taint_repels(x->a, x->s->member->pod, t) & x->s->blocks[row] & MST_BLOCK_CONDITION)
+    if (!(s->blocks[row] & MST_BLOCK_CONDITION))
+        return key;
+    if (a->nodes->maintenance[row] & MST_NODE_REFUSING)
+        key = mst_sym_of_text(a->syms, MST_COND_NODE_CLOSED);
+    MST_EACH_ITEM (t, a->nodes->taint_sets.v[a->nodes->taint_set[row]])
+        if (mst_taint_repels(a, s->member->pod, t) == MST_BLOCK_CONDITION)
             key = t->key;
     return key;
+}
+
+bool mst_edit_reopens(const struct mst_advisor *a, const struct mst_edit *e)
+{
+    return e->kind == MST_FIX_RECOVER &&
+           e->key == mst_sym_find(a->syms, MST_STR(MST_COND_NODE_CLOSED));
 }
 
 static void find_recoveries(struct survey *x)
@@ -128,12 +140,13 @@ static void find_recoveries(struct survey *x)
     bool *done = MST_NEW_N(&a->arena, bool, x->rows.n);
     for (uint32_t i = 0, found = 0; i < x->rows.n && found < RECOVERIES_MAX; i++) {
         struct mst_edit e = { MST_FIX_RECOVER,
-                              .key = done[i] ? MST_SYM_NONE : fault_of(x, x->rows.v[i]) };
+                              .key = done[i] ? MST_SYM_NONE
+                                             : mst_recovery_key(a, x->s, x->rows.v[i]) };
         if (e.key == MST_SYM_NONE)
             continue;
         e.nodes = mst_advisor_rows(a, x->rows.n - i);
         for (uint32_t k = i; k < x->rows.n; k++)
-            if (fault_of(x, x->rows.v[k]) == e.key) {
+            if (mst_recovery_key(a, x->s, x->rows.v[k]) == e.key) {
                 done[k] = true;
                 e.nodes.v[e.nodes.n++] = x->rows.v[k];
             }

@@ -106,6 +106,16 @@ static void propose_within(struct mst_advisor *a, struct excess x, bool started)
         propose_shrink(a, x);
 }
 
+static int64_t usage_of_user(const struct mst_advisor *a, struct excess x)
+{
+    const struct mst_pod_row *pods = a->cluster->pods.v;
+    int64_t usage = 0;
+    MST_EACH_ITEM (pod, x.ledger->accounts[x.leaf].pods)
+        if (pods[*pod].assigned && pods[*pod].user == pods[a->pending.v[0]].user)
+            usage += mst_ledger_amounts(x.ledger, *pod)[x.counter];
+    return usage;
+}
+
 static void propose_for_team(struct mst_advisor *a, const struct mst_ledger *l)
 {
     const struct mst_ledger_job job = mst_ledger_job(a->preview->engine, a->subject);
@@ -122,6 +132,11 @@ static void propose_for_team(struct mst_advisor *a, const struct mst_ledger *l)
         if (!job.next[r])
             continue;
         const struct mst_balance *own = &l->accounts[job.leaf].of[r];
+        if (a->catalog->proposing.user_capped && own->user_limit != MST_TEAM_UNLIMITED) {
+            struct excess x = { l, job.leaf, r, job.next[r] - own->user_limit };
+            x.amount += usage_of_user(a, x);
+            propose_stop(a, x, true);
+        }
         int64_t room = MST_TEAM_UNLIMITED;
         for (uint32_t t = job.leaf; t != MST_TEAM_ROOT; t = l->tree->teams.v[t].parent)
             room = MST_MIN(room, l->accounts[t].of[r].limit - l->accounts[t].of[r].usage);
@@ -133,8 +148,9 @@ static void propose_for_team(struct mst_advisor *a, const struct mst_ledger *l)
             propose_stop(a, (struct excess){ l, job.leaf, r, job.next[r] }, true);
     }
     const struct mst_pod_row *p = &a->cluster->pods.v[a->pending.v[0]];
-    if (a->catalog->proposing.thorough && p->user == p->ns && !l->args.ignores_users &&
-        !p->user_limited && !a->templates.v->entry.generated)
+    const bool may_help = a->catalog->proposing.user_capped ||
+                          (a->catalog->proposing.thorough && !l->args.ignores_users);
+    if (may_help && p->user == p->ns && !a->templates.v->entry.generated)
         propose(a, (struct mst_edit){ MST_FIX_USER,
                                       .key = mst_sym_of(a->syms, mst_user_label(&l->args)) });
 }

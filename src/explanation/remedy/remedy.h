@@ -40,7 +40,7 @@ typedef enum {
     MST_FIX_UNCORDON,    /* `nodes` */
     MST_FIX_LABEL,       /* give `nodes` the label `key`=`value` */
     MST_FIX_RESTART,     /* the running `pods` of `group`, which then fits in `key`=`value` */
-    MST_FIX_RECOVER,     /* `nodes`, from the taint `key` of a fault */
+    MST_FIX_RECOVER,     /* `nodes`, from `key`: the taint of a fault, or MST_COND_NODE_CLOSED */
     MST_FIX_RESTORE,     /* all of the capacity of `key` on `nodes` */
     MST_FIX_DEVICES,     /* repair the tainted devices of `nodes` */
     MST_FIX_SCALE,       /* the workload to `count` replicas, which ends the running `pods` */
@@ -96,6 +96,9 @@ struct mst_field {
     bool recreate;               /* the field is immutable, or running pods do not follow it */
 };
 
+/* Whose a running pod is, as the waiting job's user sees it. */
+typedef enum { MST_OWNER_USER, MST_OWNER_COLLEAGUE, MST_OWNER_OTHER_TEAM } mst_pod_owner;
+
 /* One remedy: all of its changes are needed. The first five fields repeat its last change. */
 struct mst_fix {
     mst_fix_kind kind;
@@ -105,8 +108,9 @@ struct mst_fix {
     struct mst_str text;
     bool tried; /* false: the trial lacked something, such as extenders or missing child groups */
     bool overtaken;            /* The jobs ahead would take the capacity that it adds. */
-    bool intrusive;            /* The commands stop or move another team's pods. */
-    bool of_others;            /* The changes stop or move another user's pods. */
+    mst_pod_owner owner;       /* the most distant one of the pods that it ends, moves or evicts */
+    bool stops_others;         /* Some are not the user's, so only JSON has the commands. */
+    bool harms_others;         /* Those lose work: they are neither stuck nor declared movable. */
     struct mst_opt_int wait_s; /* until the start after this remedy, if a forecast has tried it */
     MST_LIST(struct mst_change) changes;
     MST_LIST(struct mst_field) fields;
@@ -121,6 +125,17 @@ mst_actor mst_fix_actor(const struct mst_fix *fix);
 
 enum { MST_FIXES_MAX = 8 };
 typedef MST_LIST(struct mst_fix) mst_fixes;
+
+static inline bool mst_fixes_correct_mistake(mst_fixes fixes)
+{
+    return fixes.n && fixes.v->kind < MST_FIX_WAIT;
+}
+
+/*
+ * Puts the least harmful first, but behind a leading correction. Equals keep their order.
+ * `waits`: the job would also start without a remedy, after a long wait.
+ */
+void mst_fixes_sort(mst_fixes fixes, bool waits);
 
 /* Returns whether one remedy is merely to wait for running jobs. */
 static inline bool mst_waiting_suffices(mst_fixes fixes)

@@ -325,9 +325,10 @@ void mst_advise(const struct mst_advice_request *r, struct mst_advice *out)
     if (!r->proposes)
         mst_sort(a.offers, a.offer_count, sizeof(*a.offers), least_disruptive_first, &a);
     for (uint32_t i = 0; r->remedies && i < a.offer_count && i < MST_FIXES_MAX; i++)
-        out->fixes.v[out->fixes.n++] = r->proposes
-                                           ? mst_proposal_describe(&a, &a.offers[i], r->arena)
-                                           : mst_offer_describe(&a, &a.offers[i], r->arena);
+        out->fixes.v[out->fixes.n++] = r->proposes ? mst_draft_describe(&a, &a.offers[i], r->arena)
+                                                   : mst_offer_describe(&a, &a.offers[i], r->arena);
+    if (!r->proposes)
+        mst_fixes_sort(out->fixes, false);
     out->omitted = a.omitted;
     out->steps = STEPS_MAX - a.steps;
     out->cause = mst_arena_str(r->arena, mst_buf_span(&a.cause));

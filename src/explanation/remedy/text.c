@@ -266,7 +266,7 @@ struct mst_fix mst_draft_describe(struct mst_advisor *a, const struct mst_draft 
             mst_arena_str(arena, (struct mst_str){ w.text.p + start, w.text.n - start });
     }
     const struct mst_change *last = &changes[d->n - 1];
-    const struct mst_fix fix = {
+    struct mst_fix fix = {
         .kind = last->kind,
         .count = last->count,
         .node = last->nodes.n ? last->nodes.v[0] : MST_STR_NONE,
@@ -283,6 +283,7 @@ struct mst_fix mst_draft_describe(struct mst_advisor *a, const struct mst_draft 
                       w.commands.n },
         .manifest = mst_arena_str(arena, mst_buf_span(&w.manifest)),
     };
+    mst_fix_find_owners(a, d, &fix);
     mst_buf_done(&w.text);
     mst_buf_done(&w.command);
     mst_buf_done(&w.manifest);

@@ -231,8 +231,23 @@ static void node_command(struct mst_writing *w, const struct mst_change *c, cons
         mst_command_operand(w, "node", c->nodes.v[i]);
 }
 
+static void write_reopening(struct mst_writing *w, const struct mst_change *c)
+{
+    mst_buf_text(&w->text, "repair ");
+    mst_write_names(w, c->nodes);
+    MST_WRITE(w, " (devices, driver or plugin), and then open %s", c->nodes.n == 1 ? "it" : "them");
+    node_command(w, c, "cordon");
+    mst_command_end(w, "");
+    node_command(w, c, "uncordon");
+    mst_command_end(w, "");
+}
+
 void mst_write_repair(struct mst_writing *w, struct mst_change *c)
 {
+    if (mst_edit_reopens(w->a, w->edit)) {
+        write_reopening(w, c);
+        return;
+    }
     if (c->kind == MST_FIX_UNCORDON)
         mst_buf_text(&w->text, "uncordon ");
     else if (c->kind == MST_FIX_ADVERTISE)

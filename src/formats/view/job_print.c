@@ -81,13 +81,19 @@ static void drop_repeats(struct mst_explanation *e, struct mst_arena *arena)
         *reported = MST_STR_NONE;
 }
 
+static void drop_instructions(struct mst_fix *fix)
+{
+    fix->notes.n = fix->commands.n = 0;
+    fix->manifest = MST_STR_NONE;
+}
+
 /* The line `start` says more than a wait. The user's remedies leave room for another's. */
 static void shorten(struct mst_explanation *e, struct mst_arena *arena)
 {
     enum { REMEDIES_MAX = 3 };
     struct mst_situation *s = &e->situation;
     const mst_fixes all = e->fixes;
-    const bool corrects = all.n && all.v->kind < MST_FIX_WAIT; /* A mistake needs no one else. */
+    const bool corrects = mst_fixes_correct_mistake(all); /* A mistake needs no one else. */
     bool has_others = false;
     e->fixes = (mst_fixes){ MST_NEW_N(arena, struct mst_fix, REMEDIES_MAX), 0 };
     for (uint32_t i = 0; i < all.n && e->fixes.n < REMEDIES_MAX; i++) {
@@ -100,7 +106,10 @@ static void shorten(struct mst_explanation *e, struct mst_arena *arena)
         struct mst_fix *fix = &e->fixes.v[e->fixes.n++];
         *fix = all.v[i];
         has_others |= mst_fix_actor(fix) != MST_ACTOR_USER;
-        fix->commands.n = fix->intrusive ? 0 : fix->commands.n;
+        if (fix->harms_others) { /* The rest are no milder. */
+            drop_instructions(fix);
+            break;
+        }
     }
     if (s->layer == MST_LAYER_PLACEMENT && mst_str_contains(s->reporter, "muster"))
         s->reported = MST_STR_NONE;
@@ -110,6 +119,18 @@ static void shorten(struct mst_explanation *e, struct mst_arena *arena)
         e->held.n = e->unlisted_holders = 0;
 }
 
+/* The first line gets the cause that `jobs` shows, unless the whole cause is about as short. */
+static void split_cause(struct mst_explanation *e)
+{
+    enum { SHORT_MAX = 40 };
+    if (!e->short_cause.n || e->cause.n <= MST_MAX(e->short_cause.n, (size_t)SHORT_MAX))
+        return;
+    if (mst_str_eq(e->state, e->cause))
+        e->state = MST_STR_NONE;
+    e->situation.full_cause = e->cause;
+    e->cause = e->short_cause;
+}
+
 /* Without a remedy, the reasons of the nodes are all that the user can go by. */
 static bool is_unexplained(const struct mst_explanation *e)
 {
@@ -117,11 +138,48 @@ static bool is_unexplained(const struct mst_explanation *e)
            mst_str_has_prefix(e->situation.advice, "unknown");
 }
 
+static void print_answer(struct mst_explanation e, const struct mst_job_printing *how, bool brief,
+                         struct mst_buf *out)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_explain_merge_advice(&e, &arena);
+    (brief ? mst_explanation_print_brief : mst_explanation_print)(&e, how->colours, &text);
+    const mst_entity_kind kind = e.situation.kind.n ? MST_ENTITY_GROUP : e.kind;
+    finish(mst_buf_span(&text), &(struct subject){ kind, e.ns, e.name }, how, out);
+}
+
+/* A screen has 28 rows, of which the lines after the answer take up to four. */
+static bool fits_screen(const struct mst_explanation *e, struct mst_job_printing how)
+{
+    enum { ROWS = 24, COLUMNS = 80 };
+    MST_AUTO(mst_buf) text = { 0 };
+    how.colours = false;
+    print_answer(*e, &how, true, &text);
+    size_t rows = 0, column = 0;
+    for (size_t i = 0; i < text.n; i++) {
+        if (text.p[i] == '\n')
+            column = 0;
+        else if (column++ % COLUMNS == 0)
+            rows++;
+    }
+    return rows <= ROWS;
+}
+
+/* Cuts the remedies that `shorten` has copied, from the last. The sentence of the first stays. */
+static void cut_to_screen(struct mst_explanation *e, const struct mst_job_printing *how)
+{
+    for (uint32_t n = e->fixes.n; n && !fits_screen(e, *how); n--) {
+        drop_instructions(&e->fixes.v[n - 1]);
+        if (n > 1 && !fits_screen(e, *how))
+            e->fixes.n--;
+    }
+}
+
 void mst_job_explanation_print(const struct mst_explanation *e, const struct mst_job_printing *how,
                                struct mst_buf *out)
 {
     MST_AUTO(mst_arena) arena = { 0 };
-    MST_AUTO(mst_buf) text = { 0 };
     /* The names in a table must be known before it is laid out. */
     struct mst_explanation shown = *e;
     shown.tree.v = MST_NEW_N(&arena, struct mst_branch, e->tree.n);
@@ -136,9 +194,11 @@ void mst_job_explanation_print(const struct mst_explanation *e, const struct mst
     const bool brief = how->brief && !is_unexplained(e);
     if (brief)
         shorten(&shown, &arena);
-    (brief ? mst_explanation_print_brief : mst_explanation_print)(&shown, how->colours, &text);
-    const mst_entity_kind kind = e->situation.kind.n ? MST_ENTITY_GROUP : e->kind;
-    finish(mst_buf_span(&text), &(struct subject){ kind, e->ns, e->name }, how, out);
+    if (how->brief)
+        split_cause(&shown);
+    if (brief)
+        cut_to_screen(&shown, how);
+    print_answer(shown, how, brief, out);
 }
 
 void mst_job_preempt_print(const struct mst_preempt_answer *answer,

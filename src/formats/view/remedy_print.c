@@ -41,6 +41,8 @@ void mst_remedies_print(const struct mst_explanation *e, bool colours, struct ms
             print_detail((struct mst_str){ rest.p, n }, out);
             rest = (struct mst_str){ rest.p + n + 1, rest.n - n - 1 };
         }
+        if (fix->stops_others)
+            continue;
         for (uint32_t k = 0; k < fix->commands.n; k++)
             if (fix->commands.v[k].n <= COMMAND_SHOWN_MAX)
                 print_detail(fix->commands.v[k], out);
@@ -131,6 +133,8 @@ static void fix_json(const struct mst_fix *fix, struct mst_json_writer *w)
     mst_jw_put_text(w, "actor", actors[mst_fix_actor(fix)]);
     mst_jw_put_bool(w, "tried", fix->tried);
     optional_int(w, "startsInSeconds", fix->wait_s.value, fix->wait_s.set);
+    if (fix->stops_others)
+        mst_jw_put_bool(w, "stopsOthers", true);
     optional_list(w, "commands", fix->commands);
     optional_str(w, "manifest", fix->manifest.n ? fix->manifest : MST_STR_NONE);
     fields_json(fix, w);

@@ -19,19 +19,17 @@ static void print_line(const char *label, mst_style style, struct mst_str text, 
 void mst_situation_print(const struct mst_explanation *e, bool colours, struct mst_buf *out)
 {
     const struct mst_situation *s = &e->situation;
+    print_line("cause", MST_STYLE_PLAIN, s->full_cause, colours, out);
     print_line("evicted", MST_STYLE_PLAIN, s->evicted, colours, out);
     for (uint32_t i = 0; i < s->rules.n; i++)
         print_line("rule", MST_STYLE_PLAIN, s->rules.v[i], colours, out);
     print_line("start", MST_STYLE_BOLD, s->start.text, colours, out);
     print_line("", MST_STYLE_DIM, s->start.terms, colours, out);
     /* After advice, the remedies are for the placement that follows. */
-    const bool advice_first = s->advice.n && !mst_advice_is_alternative(e);
+    const bool advice_first = s->advice.n > 0;
     if (!advice_first)
         mst_remedies_print(e, colours, out);
-    print_line(!advice_first ? "or"
-               : e->fixes.n  ? "first"
-                             : "remedy",
-               MST_STYLE_GOOD, s->advice, colours, out);
+    print_line(e->fixes.n ? "first" : "remedy", MST_STYLE_GOOD, s->advice, colours, out);
     print_line("then", s->forecast.fit < s->forecast.pods ? MST_STYLE_BAD : MST_STYLE_PLAIN,
                s->forecast.text, colours, out);
     if (advice_first)

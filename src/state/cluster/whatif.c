@@ -3,6 +3,7 @@
  */
 #include "cluster/whatif.h"
 
+#include "cluster/closing.h"
 #include "cluster/cluster_internal.h"
 #include "cluster/copy.h"
 #include "cluster/node_index.h"
@@ -15,6 +16,7 @@ typedef enum {
     UNDO_GROUP,
     UNDO_TAINTS,
     UNDO_TAINT_SET,
+    UNDO_CLOSURE,
     UNDO_FILL,
     UNDO_LABELS,
     UNDO_ALLOCATABLE,
@@ -26,6 +28,7 @@ struct mst_whatif_entry {
     uint32_t row, taint_set, label_set, resource;
     int64_t amount;
     bool unschedulable;
+    uint8_t maintenance;
     void *at;
     const void *bytes;
     size_t size;
@@ -155,6 +158,25 @@ void mst_whatif_taints(struct mst_whatif *w, uint32_t row, struct mst_taint_set 
            (struct mst_whatif_entry){ UNDO_TAINTS, .row = row, .taint_set = nodes->taint_set[row],
                                       .unschedulable = nodes->unschedulable[row] });
     set_taints(nodes, row, taint_set_of(w, taints), unschedulable);
+}
+
+static void set_closure(struct mst_nodes *nodes, uint32_t row, int64_t closes_s,
+                        uint8_t maintenance)
+{
+    nodes->closes_s[row] = closes_s;
+    nodes->maintenance[row] = maintenance;
+    mst_nodes_touch(nodes, row);
+}
+
+void mst_whatif_reopen(struct mst_whatif *w, uint32_t row)
+{
+    struct mst_nodes *nodes = &w->cluster->nodes;
+    const uint8_t old = nodes->maintenance[row];
+    if (!(old & MST_NODE_REFUSING))
+        return;
+    record(w, (struct mst_whatif_entry){ UNDO_CLOSURE, .row = row, .amount = nodes->closes_s[row],
+                                         .maintenance = old });
+    set_closure(nodes, row, 0, old & ~(MST_NODE_CLOSED | MST_NODE_REFUSING));
 }
 
 static void set_pods_allowed(struct mst_nodes *nodes, uint32_t row, int64_t count)
@@ -319,6 +341,7 @@ void mst_whatif_undo(struct mst_whatif *w)
             c->nodes.taint_sets.n--;
             c->nodes.image_generation++; /* the id is reused: recompile classes, but keep domains */
             break;
+        case UNDO_CLOSURE: set_closure(&c->nodes, e->row, e->amount, e->maintenance); break;
         case UNDO_FILL: set_pods_allowed(&c->nodes, e->row, e->amount); break;
         case UNDO_LABELS: set_labels(&c->nodes, e->row, e->label_set); break;
         case UNDO_ALLOCATABLE: set_allocatable(&c->nodes, e->row, e->resource, e->amount); break;

@@ -40,6 +40,8 @@ uint32_t mst_whatif_volumes(struct mst_whatif *w, const struct mst_pod_volumes *
 /* Replaces a node's spec.unschedulable and taints, which must last until the undo. */
 void mst_whatif_taints(struct mst_whatif *w, uint32_t row, struct mst_taint_set taints,
                        bool unschedulable);
+/* Opens a node if it is closed for refusing pods. */
+void mst_whatif_reopen(struct mst_whatif *w, uint32_t row);
 /* Leaves a node no room for another pod. */
 void mst_whatif_fill(struct mst_whatif *w, uint32_t row);
 /* Sets one label of a node. Topology domains become invalid, here and at the undo. */
