@@ -35,7 +35,7 @@ class Order(unittest.TestCase):
             c = self.cluster(*who)
             answer = c.answer("a/fit")
             self.assertEqual([kind for kind in kinds(answer) if kind != "waitForJobs"],
-                             ["shrinkJob", "lowerRequest", "uncordon", "addNodes", "freeResource", "raisePriority"], who)
+                             ["shrinkJob", "lowerRequest", "uncordon", "addNodes", "freeResource", "raisePriority"])
             self.assertTrue(all(fix["stopsOthers"] and fix["commands"] for fix in answer["fixes"][-2:]))
             for command in "explain", "doctor", "jobs":
                 self.assertNotRegex(c.run(command, "-A", "-o", "wide"), "kubectl (?!uncordon)")
@@ -65,7 +65,8 @@ class Limits(unittest.TestCase):
         self.assertEqual(Cluster(*others, by("ann", job("a/fit", 1))).waits(), [("fit", 0)])
 
     def test_a_user_limit_names_the_users_own_holders(self):
-        c = Cluster(nodes(2), self.capped, notebook("a/his", "bob"), notebook("a/lab", "ann"), by("ann", job("a/fit", 1)))
+        c = Cluster(nodes(2), self.capped, notebook("a/his", "bob"), notebook("a/lab", "ann"),
+                    by("ann", job("a/fit", 1)))
         answer = c.answer("a/fit")
         self.assertRegex(answer["cause"], "used 1, userLimit 8, held by pod/lab$")
         self.assertEqual((kinds(answer), answer["waitsFor"]), (["freeResource"], ["pod/a/lab"]))

@@ -427,7 +427,7 @@ static void preempt_one(struct explaining *x, struct mst_ref entity)
             mst_buf_char(&x->out, '\n');
         struct mst_explanation e = { .queued = answer.result == MST_PREEMPT_UNSCHEDULABLE };
         if (e.queued)
-            mst_explain_held(x->run.engine, entity, x->run.held_detail, &arena, &e);
+            mst_explain_held(mst_run_held(&x->run), entity, x->run.held_detail, &arena, &e);
         const struct mst_job_printing how = printing_of(x, entity, &arena);
         mst_job_preempt_print(&answer, &e, &how, &x->out);
     }

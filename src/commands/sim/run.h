@@ -97,7 +97,14 @@ struct mst_run {
     struct mst_proposing proposing;  /* likewise */
     struct mst_wait_outlook outlook; /* likewise */
     struct mst_endings endings;
-    uint64_t endings_stamp; /* It tells the state that they were found in. */
+    const struct mst_node_survey *survey;
+    struct mst_arena survey_arena;
+    uint64_t endings_stamp; /* the state in which the endings and the survey were found */
+    struct {
+        struct mst_held_survey survey;
+        struct mst_arena arena;
+        uint64_t stamp;
+    } held;
 };
 
 mst_rc mst_run_init(struct mst_run *run, const struct mst_run_options *options, struct mst_err *err)
@@ -124,6 +131,8 @@ void mst_run_explain_preempt(struct mst_run *run, struct mst_ref entity, struct 
                              struct mst_preempt_answer *out);
 /* The result is valid until the run changes. No preview may be open. */
 const struct mst_endings *mst_run_endings(struct mst_run *run);
+/* The survey lasts until the run changes. */
+const struct mst_held_survey *mst_run_held(struct mst_run *run);
 /* Returns the first profile's levels of compact placement, or NULL if it has none. */
 const struct mst_levels *mst_run_levels(const struct mst_run *run);
 /* Virtual time since the start, without the ticks that keep events apart. */

@@ -107,7 +107,8 @@ void mst_run_explain(struct mst_run *run, struct mst_ref entity, struct mst_aren
     while (!mst_explain_with(run->engine, &question, arena, out, &calls))
         answer_all(run, &calls);
     mst_effects_done(&calls);
-    mst_explain_held(run->engine, entity, run->held_detail, arena, out);
+    if (run->held_detail != MST_HELD_NONE)
+        mst_explain_held(mst_run_held(run), entity, run->held_detail, arena, out);
     run->remedy_steps += out->fix_steps;
     mst_nodes_remedy(run, entity, arena, out);
     out->job = mst_job_of_entity(run->server.scenario, out->kind, out->ns, out->name);

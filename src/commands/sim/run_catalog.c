@@ -4,6 +4,7 @@
 #include "codec/doc.h"
 #include "manifest/job_names.h"
 #include "manifest/stalls.h"
+#include "remedy/survey.h"
 #include "sim/run_internal.h"
 
 static struct mst_catalog_entry find(void *ctx, mst_kind kind, struct mst_str ns,
@@ -119,22 +120,41 @@ static const char *selector_source(void *ctx, const struct mst_catalog_entry *po
     return workload ? "Kueue or a webhook" : "a webhook or an earlier template";
 }
 
+static uint64_t stamp_of(const struct mst_run *run)
+{
+    return run->server.change_count + run->step_count + 1;
+}
+
+const struct mst_held_survey *mst_run_held(struct mst_run *run)
+{
+    if (run->held.stamp != stamp_of(run)) {
+        mst_arena_reset(&run->held.arena);
+        run->held.survey = mst_held_survey_of(run->engine, &run->held.arena);
+        run->held.stamp = stamp_of(run);
+    }
+    return &run->held.survey;
+}
+
 struct mst_catalog mst_run_catalog(struct mst_run *run)
 {
-    const struct mst_catalog catalog = { run,
-                                         find,
-                                         next,
-                                         job,
-                                         cannot_start,
-                                         selector_source,
-                                         .endings = &run->endings,
-                                         .ahead = run->ahead,
-                                         .proposing = run->proposing,
-                                         .outlook = run->outlook };
-    const uint64_t stamp = run->server.change_count + run->step_count + 1;
-    if (run->endings_stamp != stamp)
+    struct mst_catalog catalog = { run,
+                                   find,
+                                   next,
+                                   job,
+                                   cannot_start,
+                                   selector_source,
+                                   .endings = &run->endings,
+                                   .ahead = run->ahead,
+                                   .proposing = run->proposing,
+                                   .outlook = run->outlook };
+    if (run->endings_stamp != stamp_of(run)) {
         mst_endings_find(run->engine, &catalog, &run->endings);
-    run->endings_stamp = stamp;
+        mst_arena_reset(&run->survey_arena);
+        run->survey =
+            mst_node_survey_of(mst_engine_cluster(run->engine), &catalog, &run->survey_arena);
+        run->endings_stamp = stamp_of(run);
+    }
+    catalog.survey = run->survey;
     return catalog;
 }
 

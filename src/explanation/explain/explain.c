@@ -522,7 +522,8 @@ bool mst_explain(struct mst_engine *engine, struct mst_ref entity, int64_t now_n
     const struct mst_question question = { .entity = entity, .now_ns = now_ns };
     if (!mst_explain_with(engine, &question, arena, out, calls))
         return false;
-    mst_explain_held(engine, entity, MST_HELD_ALL, arena, out);
+    const struct mst_held_survey survey = mst_held_survey_of(engine, arena);
+    mst_explain_held(&survey, entity, MST_HELD_ALL, arena, out);
     return true;
 }
 

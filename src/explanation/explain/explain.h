@@ -181,9 +181,18 @@ typedef enum {
     MST_HELD_BRIEF, /* The reservations and nominations of many other jobs are only counted. */
     MST_HELD_NONE,
 } mst_held_detail;
-/* Sets out->held and out->protections by out->queued and out->feasible. Not in a preview. */
-void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, mst_held_detail detail,
-                      struct mst_arena *arena, struct mst_explanation *out);
+
+/* The part of mst_explain_held that is the same for all jobs, until the engine changes. */
+struct mst_held_survey {
+    struct mst_engine *engine;
+    mst_holdings all;          /* not measured */
+    MST_LIST(uint32_t) marked; /* bound pods that ask not to be preempted */
+};
+/* Not in a preview. O(pods). */
+struct mst_held_survey mst_held_survey_of(struct mst_engine *engine, struct mst_arena *arena);
+/* Sets `held`, which points into the survey, and `protections` by `queued` and `feasible`. */
+void mst_explain_held(const struct mst_held_survey *survey, struct mst_ref entity,
+                      mst_held_detail detail, struct mst_arena *arena, struct mst_explanation *out);
 
 /* Without a trial. A member stands for its job. Not in a preview. */
 struct mst_team_explanation mst_explain_team(struct mst_engine *engine, struct mst_ref entity,

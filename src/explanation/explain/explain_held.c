@@ -41,22 +41,39 @@ static int by_marker_and_pod(const void *a, const void *b, void *ctx)
     return compare_markers(x, y) ? compare_markers(x, y) : mst_str_cmp(x->pod, y->pod);
 }
 
-static void find_protections(struct mst_engine *engine, struct mst_ref whole,
+struct mst_held_survey mst_held_survey_of(struct mst_engine *engine, struct mst_arena *arena)
+{
+    const struct mst_cluster *c = mst_engine_cluster(engine);
+    const struct mst_adapters *adapters = mst_engine_adapters(engine);
+    struct mst_held_survey s = { engine, .all = mst_holdings_unmeasured(engine, arena) };
+    if (!adapters)
+        return s;
+    s.marked.v = MST_NEW_N(arena, uint32_t, c->pods.n);
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (mst_adapters_protection(adapters, pod) && p->assigned &&
+            (!p->deleting || mst_pod_preempted(p)))
+            s.marked.v[s.marked.n++] = pod;
+    }
+    return s;
+}
+
+static void find_protections(const struct mst_held_survey *survey, struct mst_ref whole,
                              struct mst_arena *arena, struct mst_explanation *out)
 {
+    struct mst_engine *engine = survey->engine;
     const struct mst_cluster *c = mst_engine_cluster(engine);
     const struct mst_adapters *adapters = mst_engine_adapters(engine);
     const int32_t priority = mst_ref_meta(c, whole).priority;
     const bool needs_victims = out->queued && !out->feasible && priority <= MST_USER_PRIORITY_MAX;
     MST_VEC(struct marked) found = { 0 };
-    for (uint32_t pod = 0; adapters && pod < c->pods.n; pod++) {
-        const struct mst_pod_row *p = &c->pods.v[pod];
-        const char *marker = mst_adapters_protection(adapters, pod);
-        if (marker && p->assigned && (!p->deleting || mst_pod_preempted(p)) &&
-            (is_same(mst_whole_of(c, mst_pod_ref(pod)), whole) ||
-             (needs_victims && mst_may_evict_some(c, whole, p->priority))))
+    MST_EACH_ITEM (pod, survey->marked) {
+        const struct mst_pod_row *p = &c->pods.v[*pod];
+        const char *marker = mst_adapters_protection(adapters, *pod);
+        if (is_same(mst_whole_of(c, mst_pod_ref(*pod)), whole) ||
+            (needs_victims && mst_may_evict_some(c, whole, p->priority)))
             mst_vec_push(&found, (struct marked){ marker, p->non_preemptible,
-                                                  mst_engine_pod_key(engine, arena, pod) });
+                                                  mst_engine_pod_key(engine, arena, *pod) });
     }
     mst_sort(found.v, found.n, sizeof(*found.v), by_marker_and_pod, NULL);
     struct mst_str *names = MST_NEW_N(arena, struct mst_str, found.n);
@@ -117,17 +134,16 @@ static void shorten(struct mst_explanation *e, struct mst_ref whole)
             e->held.v[e->held.n++] = *h;
 }
 
-void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, mst_held_detail detail,
-                      struct mst_arena *arena, struct mst_explanation *out)
+void mst_explain_held(const struct mst_held_survey *survey, struct mst_ref entity,
+                      mst_held_detail detail, struct mst_arena *arena, struct mst_explanation *out)
 {
-    if (detail == MST_HELD_NONE)
-        return;
+    mst_assert(detail != MST_HELD_NONE);
+    struct mst_engine *engine = survey->engine;
     const struct mst_cluster *c = mst_engine_cluster(engine);
     const struct mst_ref whole = mst_whole_of(c, entity);
     const struct mst_ref waiter = pending_pod_of(c, whole);
-    const mst_holdings all = mst_holdings_unmeasured(engine, arena);
-    out->held.v = all.v;
-    MST_EACH_ITEM (h, all) {
+    out->held.v = MST_NEW_N(arena, struct mst_holding, survey->all.n);
+    MST_EACH_ITEM (h, survey->all) {
         bool usable = h->kind != MST_HOLDING_RESERVATION;
         for (uint32_t k = 0; !usable && out->queued && k < h->pods; k++)
             usable = mst_job_may_use(c, whole, h->places[k].row);
@@ -140,5 +156,5 @@ void mst_explain_held(struct mst_engine *engine, struct mst_ref entity, mst_held
     if (detail == MST_HELD_BRIEF)
         shorten(out, whole);
     out->held = mst_holdings_measure(engine, out->held, arena);
-    find_protections(engine, whole, arena, out);
+    find_protections(survey, whole, arena, out);
 }

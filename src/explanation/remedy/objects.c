@@ -1,5 +1,5 @@
 /*
- * objects.c - what the catalog says about the pending pods, their workload and the nodes.
+ * objects.c - what the catalog says about the pending pods and their workload.
  */
 #include "adapters/inference.h"
 #include "controllers/provenance.h"
@@ -174,26 +174,5 @@ void mst_advisor_find_templates(struct mst_advisor *a)
         else if (k < TEMPLATES_MAX)
             a->templates.v[a->templates.n++] =
                 (struct mst_template){ pod, 1, entry, mst_advisor_job(a, pod) };
-    }
-}
-
-/* A device plugin takes an unhealthy device out of allocatable, and leaves it in capacity. */
-void mst_advisor_find_capacity(struct mst_advisor *a)
-{
-    a->capacity = MST_NEW_N(&a->arena, int64_t *, a->nodes->resource_count);
-    for (uint32_t row = 0; a->catalog && row < a->node_count; row++) {
-        const struct mst_object *node = mst_advisor_find(a, MST_KIND_NODE, MST_SYM_NONE,
-                                                         mst_sym_str(a->syms, a->nodes->name[row]))
-                                            .object;
-        for (uint32_t i = 0; node && i < node->u.node.capacity.n; i++) {
-            const struct mst_resource *has = &node->u.node.capacity.v[i];
-            const uint32_t r = mst_nodes_resource_find(a->nodes, has->name);
-            if (r == MST_RES_NONE || !a->nodes->resource_extended[r] ||
-                mst_quantity_value(&has->quantity) <= a->nodes->allocatable[r][row])
-                continue;
-            if (!a->capacity[r])
-                a->capacity[r] = MST_NEW_N(&a->arena, int64_t, a->node_count);
-            a->capacity[r][row] = mst_quantity_value(&has->quantity);
-        }
     }
 }

@@ -7,6 +7,7 @@
 #include "base/sort.h"
 #include "cluster/nominees.h"
 #include "remedy/remedy_internal.h"
+#include "remedy/survey.h"
 
 enum { STEPS_MAX = 2000000, ROUNDS_MAX = 4, UNBLOCKS_MAX = 4, PRUNED_MAX = 16 };
 
@@ -237,28 +238,14 @@ static void advise_on_all_bases(struct mst_advisor *a, bool remedies)
 
 /* ---- setting up ---- */
 
-static void scan_running(struct mst_advisor *a)
+static void take_survey(struct mst_advisor *a)
 {
-    const struct mst_cluster *c = a->cluster;
-    a->daemons = MST_NEW_N(&a->arena, int64_t *, c->nodes.resource_count);
-    a->terminating.v = mst_arena_alloc(&a->arena, c->pods.n * sizeof(uint32_t));
-    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
-        const struct mst_pod_row *p = &c->pods.v[pod];
-        if (!mst_pod_is_placed(p) || !(p->per_node || p->deleting))
-            continue;
-        if (!p->per_node) {
-            if (mst_advisor_ending(a, pod).ending != MST_STAYS_TERMINATING)
-                a->terminating.v[a->terminating.n++] = pod;
-            continue;
-        }
-        const struct mst_usage *u = mst_cluster_usage(c, p->usage);
-        for (uint32_t i = 0; i < u->amounts.n; i++) {
-            int64_t **column = &a->daemons[u->amounts.v[i].resource];
-            if (!*column)
-                *column = MST_NEW_N(&a->arena, int64_t, a->node_count);
-            (*column)[p->node] += MST_MIN(u->amounts.v[i].amount, INT64_MAX - (*column)[p->node]);
-        }
-    }
+    const struct mst_node_survey *s = a->catalog ? a->catalog->survey : NULL;
+    if (!s || s->resource_count != a->nodes->resource_count)
+        s = mst_node_survey_of(a->cluster, a->catalog, &a->arena);
+    a->daemons = s->daemons;
+    a->capacity = s->capacity;
+    a->terminating = (mst_row_list){ s->terminating.v, s->terminating.n };
 }
 
 /* In the queue's order, then those that it does not hold. */
@@ -290,9 +277,8 @@ static void run_advisor(struct mst_advisor *a, const struct mst_advice_request *
     a->extenders = asks != NULL;
     a->placer.evals->asks = NULL;
     a->placer.batch.batch = NULL;
-    scan_running(a);
+    take_survey(a);
     mst_advisor_find_templates(a);
-    mst_advisor_find_capacity(a);
     if (r->proposes)
         mst_remedy_propose(a);
     else

@@ -39,11 +39,11 @@ void mst_stuck_find(struct mst_advisor *a, const struct mst_draft *base)
     for (int i = 0; i < TIERS; i++)
         tiers[i] = mst_advisor_rows(a, a->cluster->pods.n);
     for (uint32_t pod = 0; pod < a->cluster->pods.n; pod++) {
-        if (!is_other(a, pod) || mst_advisor_ending(a, pod).ending == MST_STAYS_SERVICE)
+        const mst_ending ending = mst_advisor_ending(a, pod).ending;
+        if (ending == MST_STAYS_SERVICE || !is_other(a, pod))
             continue;
-        const bool stuck = mst_advisor_ending(a, pod).ending >= MST_STAYS_PARTIAL;
-        if (mst_advisor_ending(a, pod).ending == MST_STAYS_PARTIAL && mst_advisor_owns(a, pod) &&
-            !mst_ref_is_group(a->entity))
+        const bool stuck = ending >= MST_STAYS_PARTIAL;
+        if (ending == MST_STAYS_PARTIAL && mst_advisor_owns(a, pod) && !mst_ref_is_group(a->entity))
             continue;
         mst_row_list *to = &tiers[stuck                           ? STUCK
                                   : mst_advisor_may_await(a, pod) ? ENDING
