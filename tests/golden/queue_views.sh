@@ -267,4 +267,13 @@ echo '{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfigurat
   profiles: [{pluginConfig: [{name: GangScheduling, args: {smallJobsFirst: 1h}}]}]}' >config.yaml
 run 3 'Waiting in team queues' status --config config.yaml
 has 'fresh a 4 of 4'
+
+# Running pods count although no waiting pod names their scheduler.
+echo "- {name: a, guarantee: {$GPU: 16}, namespaces: ['*']}" >queues.yaml
+{
+    map 'namespace: kube-system'
+    pod only a 'schedulerName: muster, nodeName: node-0'
+} >in.yaml
+expect 0 USED top queues -f in.yaml --nodes $NODES
+has "a $GPU 8 16"
 finish

@@ -50,11 +50,13 @@ static void collect(const struct mst_scenario *scenario, bool adapts, names *out
         if (object->kind != MST_KIND_POD)
             continue;
         const struct mst_str name = mst_sym_str(scenario->syms, object->u.pod.spec.scheduler_name);
+        if (mst_str_is(name, "muster")) /* Without the profile, no queue counts running pods. */
+            add_name(scenario->syms, name, out);
         /* A profile of that name lets running pods refuse preemption. */
         if (object->u.pod.spec.node_name != MST_SYM_NONE &&
             !(stored && adapts && mst_str_is(name, "volcano")))
             continue;
-        if (stored || (scenario->imaginary && scenario->submits) || mst_str_is(name, "muster") ||
+        if (stored || (scenario->imaginary && scenario->submits) ||
             (adapts && mst_adapter_of_scheduler(name) < MST_ADAPTER_COUNT))
             add_name(scenario->syms, name, out);
     }

@@ -8,6 +8,7 @@
  *
  * The names in the pod templates of workloads count too. Of hand-written pods without any stored
  * object, only the name "muster" counts: other names belong to other schedulers.
+ * That name also counts if all of its pods run.
  */
 #ifndef MST_NAME_PROFILES_H
 #define MST_NAME_PROFILES_H
