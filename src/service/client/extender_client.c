@@ -132,8 +132,10 @@ mst_rc mst_extender_client_new(const struct mst_config *config, struct mst_exten
     struct mst_extender_client *client = mst_calloc(1, sizeof(*client));
     client->config = config;
     client->peers = mst_calloc(config->extenders.n + 1, sizeof(*client->peers));
-    const CURLcode code = curl_global_init(CURL_GLOBAL_DEFAULT);
-    mst_assert(code == CURLE_OK);
+    if (config->extenders.n) { /* Starting OpenSSL takes as long as a small simulation. */
+        const CURLcode code = curl_global_init(CURL_GLOBAL_DEFAULT);
+        mst_assert(code == CURLE_OK);
+    }
     for (uint32_t i = 0; i < config->extenders.n; i++) {
         const mst_rc rc =
             set_up(&client->peers[i], &config->extenders.v[i], &client->authorities, err);
@@ -154,8 +156,9 @@ void mst_extender_client_free(struct mst_extender_client *client)
         peer_done(&client->peers[i]);
     mst_free(client->peers);
     mst_authorities_done(&client->authorities);
+    if (client->config->extenders.n)
+        curl_global_cleanup();
     mst_free(client);
-    curl_global_cleanup();
 }
 
 /* ---- errors, as Go's client words them ---- */
