@@ -11,6 +11,7 @@ project(muster VERSION ${version} LANGUAGES C
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS VERSION)
 
 set(MST_SANITIZE "" CACHE STRING "value of -fsanitize=, for example address,undefined")
+option(MST_TRAP_UNDEFINED "undefined behaviour raises SIGILL instead of printing its kind" OFF)
 option(MST_SLOW_ASSERTS "also check assertions that cost O(n) or more" OFF)
 option(MST_FUZZ "build tests/fuzz as libFuzzer programs (clang)" OFF)
 option(MST_WERROR "a warning stops the build, as in .ci/run" OFF)
@@ -20,7 +21,8 @@ option(MST_COVERAGE "count executed lines (gcov)" OFF)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "" FORCE)
 endif()
-set(CMAKE_C_FLAGS_RELEASE "-O3 -g")
+# Profiles and backtraces need only lines. Describing the variables takes a quarter of the build.
+set(CMAKE_C_FLAGS_RELEASE "-O3 -g1")
 # On arm64, -fno-plt gives each function a GOT entry, and the static glibc reaches only 4,096.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   string(APPEND CMAKE_C_FLAGS_RELEASE " -fno-plt")
@@ -74,9 +76,14 @@ if(MST_SANITIZE)
                          -g1) # reports need only line numbers, and the build is faster
   target_link_options(mst_flags INTERFACE -fsanitize=${MST_SANITIZE})
 endif()
+if(MST_TRAP_UNDEFINED) # The messages need 20 MB of data, which each run relocates and scans for leaks.
+  target_compile_options(mst_flags INTERFACE -fsanitize-undefined-trap-on-error)
+endif()
 if(MST_SHARED_TESTS)
   target_compile_options(mst_flags INTERFACE -fPIC -fno-semantic-interposition)
   set(CMAKE_LINK_DEPENDS_NO_SHARED ON)
+  # Otherwise the linker reads all of libcurl's libraries again for each test.
+  target_link_options(mst_flags INTERFACE -Wl,--allow-shlib-undefined)
 endif()
 if(MST_FUZZ)
   target_compile_options(mst_flags INTERFACE -fsanitize=fuzzer-no-link)
@@ -142,10 +149,11 @@ foreach(path IN LISTS rooms)
   set(below mst_${room})
 endforeach()
 set(everything ${below})
-# xxHash is compiled from its header. Version 0.8.3 cannot force its functions inline at -Og.
+# xxHash is compiled from its header. At -Og it would take a tenth of the tests' time, and version
+# 0.8.3 could not force its functions inline. Coverage overrides the level with -O0.
 pkg_check_modules(xxhash REQUIRED libxxhash)
 target_include_directories(mst_base SYSTEM PRIVATE ${xxhash_INCLUDE_DIRS})
-target_compile_definitions(mst_base PRIVATE $<$<CONFIG:Debug>:XXH_NO_INLINE_HINTS=1>)
+target_compile_options(mst_base PRIVATE $<$<CONFIG:Debug>:-O2>)
 if(TARGET mst_cli)
   target_link_libraries(mst_cli PRIVATE mst_version)
   include(cmake/rbac.cmake)
@@ -199,13 +207,19 @@ if(MST_SHARED_TESTS)
   add_library(mst_shared SHARED ${all_objects})
   target_link_libraries(mst_shared PUBLIC mst_flags ${all_packages})
   set(under_test mst_shared)
+  if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
+    pkg_get_variable(curl_folder libcurl libdir)
+    target_sources(muster PRIVATE tests/support/lazy_curl.c)
+    target_compile_definitions(muster PRIVATE MST_LIBCURL="${curl_folder}/libcurl.so")
+    target_link_libraries(muster PRIVATE ${CMAKE_DL_LIBS})
+  endif()
 endif()
 
 # tests/support is compiled once. A fake replaces functions of src/, so only the tests that include
 # its header are linked with it.
 set(fakes "fake_client|writer_helper")
 file(GLOB support_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/support/*.c)
-list(FILTER support_sources EXCLUDE REGEX "/(${fakes})\\.c$")
+list(FILTER support_sources EXCLUDE REGEX "/(${fakes}|lazy_curl)\\.c$")
 add_library(support STATIC ${support_sources})
 target_include_directories(support PUBLIC tests/support ${PROJECT_SOURCE_DIR})
 target_link_libraries(support PUBLIC ${under_test} $<TARGET_NAME_IF_EXISTS:PkgConfig::jansson>)

@@ -22,10 +22,11 @@ run: release ## build muster and run a short demo (the default)
 release: deps-build
 	@tools/build release $(BUILD)/release muster
 
+# One test more than cores, because some only wait for timeouts.
 test: ## build with every assertion on, run all tests
 	@tools/deps --install build tests
 	@tools/build debug $(BUILD)/debug
-	@ctest --test-dir $(BUILD)/debug --output-on-failure --parallel $(JOBS) --no-tests=error; \
+	@ctest --test-dir $(BUILD)/debug --output-on-failure --parallel $$(($(JOBS) + 1)) --no-tests=error; \
 	status=$$?; tools/tally $(BUILD)/debug && exit $$status
 
 .PHONY: docs
@@ -86,7 +87,7 @@ hold-seeds: deps-build deps-tests ## the same with queues, pools, restart holds 
 .PHONY: asan-seeds
 asan-seeds: deps-build deps-tests ## the engine's seeded simulation under AddressSanitizer and UBSan (ASAN_SEEDS=2000)
 	@tools/build asan $(BUILD)/asan test_engine_sim
-	@$(BUILD)/asan/test_engine_sim --from $(SEED) --seeds $(or $(ASAN_SEEDS),2000) --jobs $(JOBS)
+	@ASAN_OPTIONS=handle_sigill=1 $(BUILD)/asan/test_engine_sim --from $(SEED) --seeds $(or $(ASAN_SEEDS),2000) --jobs $(JOBS)
 
 daemon-seeds: deps-build ## simulate two schedulers and a faulty API server (DAEMON_SEEDS=5000; five CPU minutes)
 	@tools/build release $(BUILD)/release test_daemon_sim
