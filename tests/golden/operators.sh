@@ -198,6 +198,9 @@ done
 { train '' && runtime "$torch podGroupPolicy: {coscheduling: {}}," "$staged"; } >in.yaml
 sim 3 'also counts pods that wait' 3
 has 'pods: 0 bound'
+sed -i 's/name: load/name: dataset-initializer/g' in.yaml
+sim 3 'pods: 1 bound' 3
+absent 'cannot start'
 { train 'trainer: {numNodes: 2, resourcesPerNode: {limits: {cpu: 9}}},' && runtime '' "{name: node, template: {$node}}"; } >in.yaml
 sim 0 'spec.trainer.numNodes: has no effect' 1
 has 'its resources have no effect'

@@ -7,6 +7,7 @@
  *
  * Source: Kubeflow Trainer v2.4.0, pkg/runtime.
  */
+#include "adapters/inference.h"
 #include "api/unmodelled.h"
 #include "controllers/plan_internal.h"
 
@@ -315,6 +316,26 @@ static void size_jobs(struct mst_planner *p, struct trainer *t, struct mst_doc *
 
 /* ---- the gang ---- */
 
+static bool is_initializer(struct mst_planner *p, const struct mst_draft *draft)
+{
+    const struct mst_doc *labels =
+        mst_doc_at(&p->scratch, draft->pod, "metadata.labels", MST_OBJECT);
+    const struct mst_doc *role = mst_doc_get(labels, MST_JOBSET_PREFIX "replicatedjob-name");
+    return role && mst_is_initializer(role->text);
+}
+
+/* Initializers do not count, since the scheduler runs them first and by themselves. */
+static bool waits_for_members(struct mst_planner *p, const struct mst_pod_set *set)
+{
+    for (uint32_t i = 0; i < set->after.n; i++) {
+        const struct mst_dependency *on = &set->after.v[i];
+        for (uint32_t k = 0; k < on->count; k++)
+            if (!is_initializer(p, p->drafts.v[on->first + k]))
+                return true;
+    }
+    return false;
+}
+
 /* With a podGroupPolicy: the pods of all replicated jobs, even of those that start later. */
 static void train_job_gang(struct mst_planner *p, const struct mst_value *job_set, bool volcano)
 {
@@ -324,7 +345,9 @@ static void train_job_gang(struct mst_planner *p, const struct mst_value *job_se
     bool staged = false;
     for (uint32_t i = 0; i < p->drafts.n; i++) {
         const struct mst_pod_set *set = &p->drafts.v[i]->set;
-        staged |= set->after.n > 0;
+        const bool further_replica = i && set->after.v == p->drafts.v[i - 1]->set.after.v;
+        if (!staged && !further_replica)
+            staged = waits_for_members(p, set);
         if (volcano)
             mst_plan_foreign_text(p, &group, "priorityClassName",
                                   mst_plan_text(p, set->template, "spec.priorityClassName"));
