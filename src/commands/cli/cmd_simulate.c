@@ -400,7 +400,7 @@ const struct mst_command mst_command_simulate = {
     .usage = "-f FILE|DIR|- ...|--kubeconfig FILE|--trace FILE [flags]",
     .about =
         "Reads nodes, pods, PodGroups and related objects, runs the scheduler on a virtual\n"
-        "clock that starts at 2026-06-01T00:00:00Z, and prints the result.\n"
+        "clock, and prints the result.\n"
         "With --kubeconfig or --context it starts from a read-only snapshot of that cluster.\n"
         "Manifests are added to the snapshot and replace objects of the same name.\n"
         "Jobs, Deployments, StatefulSets and the workloads of JobSet, LeaderWorkerSet, Kubeflow,\n"
