@@ -221,6 +221,10 @@ class IdleGpus(Case):
         remedies = self.answer("cpu", 2).remedies
         assert any("request at most 24 cpu" in text for _, text in remedies), remedies
 
+    def test_a_stop_that_frees_gpus_is_not_said_to_free_cores(self):
+        stops = [text for _, text in self.answer("cpu", 1).remedies if "stop job/run" in text]
+        assert stops and all(text.startswith("free capacity on ") for text in stops), stops
+
     def test_too_few_of_them_remain_the_cause(self):
         got = self.answer("cpu", 3)
         assert got.cause == LACK and got.events[0].endswith("free nvidia.com/gpu"), (got.cause, got.events)

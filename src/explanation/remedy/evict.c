@@ -137,6 +137,22 @@ struct mst_edit mst_free_edit(struct mst_advisor *a, uint32_t resource, mst_row_
     return e;
 }
 
+/* What the nodes with idle accelerators lack need not be what the victims' nodes lack. */
+static struct mst_edit stop_edit(struct mst_advisor *a, const struct mst_draft *base,
+                                 const struct mst_shortfall *s, mst_row_list victims)
+{
+    if (!s->where)
+        return mst_free_edit(a, s->resource, victims);
+    mst_draft_load(a, base);
+    const int64_t request = mst_usage_amount(&s->usage, s->resource);
+    MST_EACH_ITEM (pod, victims) {
+        const uint32_t row = a->cluster->pods.v[*pod].node;
+        if (row != MST_ROW_NONE && mst_nodes_free(a->nodes, s->resource, row) >= request)
+            return mst_free_edit(a, MST_RES_NONE, victims);
+    }
+    return mst_free_edit(a, s->resource, victims);
+}
+
 /* ---- waiting ---- */
 
 /* Waits for the cheapest victims, if they end. Only a forecast tells for how long. */
@@ -197,7 +213,7 @@ void mst_remedy_evict(struct mst_advisor *a, const struct mst_draft *base,
 {
     struct mst_edit move = { .kind = MST_FIX_MOVE };
     if (a->stuck.n && !mst_advisor_owns(a, a->stuck.v[0])) { /* Stopping these loses no work. */
-        struct mst_edit stop = mst_free_edit(a, s->resource, mst_stuck_with_peers(a));
+        struct mst_edit stop = stop_edit(a, base, s, mst_stuck_with_peers(a));
         stop.mistake = true;
         (void)mst_advisor_try(a, base, stop);
     }
@@ -213,7 +229,7 @@ void mst_remedy_evict(struct mst_advisor *a, const struct mst_draft *base,
     if (!victims.n)
         victims = needed_victims(a, base, s, move.pods);
     if (victims.n)
-        (void)mst_advisor_try(a, base, mst_free_edit(a, s->resource, victims));
+        (void)mst_advisor_try(a, base, stop_edit(a, base, s, victims));
     offer_wait(a, base, s, victims);
     if (chosen.victims.n && a->steps > 0)
         offer_priority(a, base, chosen);
