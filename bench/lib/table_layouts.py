@@ -119,10 +119,12 @@ def forecasts(generated: Lines, real: Lines) -> Rows:
                f"{line['within_factor_two_percent']} %"] for history, times, line in named)]
 
 
-def causes(lines: Lines) -> Rows:
+def causes(lines: Lines, hungry: Lines) -> Rows:
     rows = [["Cause", "Jobs", "Start sooner without it"]]
     limits = [line for line in lines if "limit" in line["cause"]]
-    for title, chosen in ("any", where(lines, cause="all")), ("a team's limit", limits):
+    lacks = [line for line in hungry if "cpu" in line["cause"] or "memory" in line["cause"]]
+    for title, chosen in (("any", where(lines, cause="all")), ("a team's limit", limits),
+                          ("any, with `--hungry`", where(hungry, cause="all")), ("cores or memory, likewise", lacks)):
         jobs = sum(line["jobs"] for line in chosen)
         sooner = sum(line["jobs"] * line["sooner_percent"] for line in chosen) / jobs
         rows.append([title, f"{jobs:,}", f"{sooner:.0f} %"])
@@ -194,7 +196,7 @@ TABLES = {
     "forecasts": Table(forecasts, ["forecast", "forecast --itp DATA --clusters 1 2 3 4 6 --days 14 28 42"]),
     "time-limits": Table(time_limits, [f"waits DATA --loads 90 --draws 1 --peers --max-runtime {limit}"
                                        for limit in ("Never", "24h")]),
-    "causes": Table(causes, ["causes"]),
+    "causes": Table(causes, ["causes", "causes --hungry --seeds 64"]),
     "kueue-teams": Table(kueue.weeks, ["kueue/run weeks DATA"]),
     "kueue-one-queue": Table(kueue.weeks, ["kueue/run weeks DATA --one-queue"]),
     "kueue-stream": Table(kueue.stream, ["kueue/run stream"]),
