@@ -73,6 +73,14 @@ class Limits(unittest.TestCase):
         self.assertIn("kubectl delete -n a pod/lab\n", c.explain("a/fit"))
         self.assertIn("pod/lab", c.run("doctor", "-A"))
 
+    def test_a_service_that_fills_a_user_limit_is_a_blocker(self):
+        server = notebook("a/chat", "ann")
+        server[0]["metadata"]["ownerReferences"] = [
+            {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "chat", "uid": "chat", "controller": True}]
+        for holder, blocks in (server, True), (by("ann", job("a/old", 5, on=[0])), False):
+            text = Cluster(nodes(2), self.capped, holder, by("ann", job("a/fit", 1))).run("doctor", "-A")
+            self.assertEqual("\nblocker " in text, blocks, text)
+
 
 class Repairs(unittest.TestCase):
     def test_a_closed_node(self):
