@@ -148,7 +148,7 @@ static struct mst_edit stop_edit(struct mst_advisor *a, const struct mst_draft *
     MST_EACH_ITEM (pod, victims) {
         const uint32_t row = a->cluster->pods.v[*pod].node;
         if (row != MST_ROW_NONE && mst_nodes_free(a->nodes, s->resource, row) >= request)
-            return mst_free_edit(a, MST_RES_NONE, victims);
+            return (struct mst_edit){ MST_FIX_FREE, .pods = victims, .key = MST_SYM_NONE };
     }
     return mst_free_edit(a, s->resource, victims);
 }
