@@ -35,6 +35,24 @@ static bool is_of_rival(const struct sim *s, int pod)
     return any;
 }
 
+/* An exempt member that has started late follows its gang, whose eviction was judged before. */
+static bool follows_evicted_gang(const struct sim *s, int pod)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_pod *p = &w->pods[pod];
+    if (!w->queues.on || !p->other_scheduler || p->group == SIM_NONE || !w->groups[p->group].whole)
+        return false;
+    bool any = false;
+    for (int i = 0; i < SIM_PODS; i++) {
+        if (!w->pods[i].live || w->pods[i].other_scheduler || !sim_together(w, i, pod))
+            continue;
+        if (sim_is_live(s, i) && !s->attempts[i].victim)
+            return false;
+        any |= sim_is_being_evicted(s, i);
+    }
+    return any;
+}
+
 static bool is_nominated(const struct sim *s)
 {
     const struct sim_world *w = &s->world;
@@ -172,7 +190,7 @@ static void effect(struct sim *s, const struct mst_effect *e)
     s->counts[SIM_COUNT_EXPIRED] += sim_has_expired(s, pod);
     if (victim_priority(w, p) - (sim_has_expired(s, pod) || yields_to_restart(s, p)) >=
             preemptor_priority(s) &&
-        !is_of_rival(s, pod))
+        !is_of_rival(s, pod) && !follows_evicted_gang(s, pod))
         sim_fail(s, "p%d is evicted for p%d, whose priority is no higher", pod, s->attempted);
     /* With the gate off, victims are evicted before the nomination. */
     if (s->config.gates.on[MST_GATE_SchedulerAsyncPreemption] && !is_nominated(s))
