@@ -31,7 +31,7 @@ def none_then_all(env, name):
     all_fit(env, name)
 
 
-def staged_job_set(env, path):
+def staged_job_set(env, path, after_event=False):
     """Its pods come first. They start after another job, so they move to a gang of their own."""
     job = env.api.create(f"/apis/batch/v1/namespaces/{env.ns}/jobs", {
         "metadata": {"name": "set-node-0"},
@@ -42,6 +42,8 @@ def staged_job_set(env, path):
         add_pod(env, "set", i, {**owned_by(job), "labels": {JOBSET + "jobset-name": "set",
                                                             JOBSET + "replicatedjob-name": "node"}})
     procs.until("the pods wait", 20, lambda: "for its owner" in (env.pod_condition("set-2")[2] or ""))
+    if after_event:
+        procs.until("an Event names the missing JobSet", 20, lambda: env.events("WaitingToStart", "set"))
     env.api.create(path, {
         "apiVersion": "jobset.x-k8s.io/v1alpha2", "kind": "JobSet",
         "metadata": {"name": "set", "annotations": {"scheduling.muster/gang": "true"}},
@@ -68,7 +70,7 @@ def waiting_event(env):
     try:
         with env.scheduler():
             batch_job(env, "batch", {"scheduling.muster/gang": "true"})
-            staged_job_set(env, sets)  # Its pods do not know its UID.
+            staged_job_set(env, sets, after_event=True)  # Neither its pods nor that Event know its UID.
             for kind, name in (("job", "batch"), ("jobset", "set")):
                 procs.until(f"describe explains {name}", 60, lambda kind=kind, name=name:
                             "exceeds the cluster" in env.plane.kubectl("-n", env.ns, "describe", kind, name))

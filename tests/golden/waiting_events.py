@@ -61,6 +61,12 @@ class Renewal(Case):
         run = Run(nodes(2), full(2), service("ReplicaSet", replicas=5, at=60), until=300)
         assert len(notices(run, "ReplicaSet", "default/s")) == 1
 
+    def test_a_group_that_arrives_after_its_pods(self):
+        spec = {"schedulingPolicy": {"gang": {"minCount": 1}}}
+        group = make("PodGroup", "late", "scheduling.k8s.io/v1beta1", 100, spec=spec)
+        run = Run(nodes(2), full(2), group, pod("late-0", schedulingGroup={"podGroupName": "late"}), until=400)
+        assert notices(run, "PodGroup", "default/late")[0] == (110, f"place 1 of 1 in line: {GPUS}")
+
     def test_a_job_that_a_limit_stops(self):
         run = Run(nodes(8), full(2, name="a/old"), job("a/next", 2, at=60), teams=[team("a", limit=16)])
         self.always_shown(run, "Job", "a/next", 60, 5 * HOUR)
