@@ -11,7 +11,7 @@ project(muster VERSION ${version} LANGUAGES C
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS VERSION)
 
 set(MST_SANITIZE "" CACHE STRING "value of -fsanitize=, for example address,undefined")
-option(MST_TRAP_UNDEFINED "undefined behaviour raises SIGILL instead of printing its kind" OFF)
+option(MST_TRAP_UNDEFINED "undefined behaviour raises a signal instead of printing its kind" OFF)
 option(MST_SLOW_ASSERTS "also check assertions that cost O(n) or more" OFF)
 option(MST_FUZZ "build tests/fuzz as libFuzzer programs (clang)" OFF)
 option(MST_WERROR "a warning stops the build, as in .ci/run" OFF)

@@ -87,7 +87,8 @@ hold-seeds: deps-build deps-tests ## the same with queues, pools, restart holds 
 .PHONY: asan-seeds
 asan-seeds: deps-build deps-tests ## the engine's seeded simulation under AddressSanitizer and UBSan (ASAN_SEEDS=2000)
 	@tools/build asan $(BUILD)/asan test_engine_sim
-	@ASAN_OPTIONS=handle_sigill=1 $(BUILD)/asan/test_engine_sim --from $(SEED) --seeds $(or $(ASAN_SEEDS),2000) --jobs $(JOBS)
+	@ASAN_OPTIONS=handle_sigill=1:handle_sigtrap=1:$${ASAN_OPTIONS:-} \
+		$(BUILD)/asan/test_engine_sim --from $(SEED) --seeds $(or $(ASAN_SEEDS),2000) --jobs $(JOBS)
 
 daemon-seeds: deps-build ## simulate two schedulers and a faulty API server (DAEMON_SEEDS=5000; five CPU minutes)
 	@tools/build release $(BUILD)/release test_daemon_sim
