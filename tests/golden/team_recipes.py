@@ -67,6 +67,14 @@ class MoveAhead(Case):
         self.assertEqual(plain.bound["train"], [4 * HOUR] * 4)
         self.assertEqual((ahead.bound["train"], ahead.evicted), ([HOUR] * 4, {}))
 
+    def test_teammates_do_not_take_its_nodes_one_by_one(self):
+        busy = [timeline.pod(f"t/busy{i}", run=i * HOUR, deadline=i * HOUR + 60) for i in (1, 2, 3)]
+        line = [timeline.pod(f"t/line-{i}", at=300, run=8 * HOUR, deadline=8 * HOUR + 60) for i in range(6)]
+        ahead = timeline.job("t/next", 3, 1200, rank="meek")
+        for queue, mode in (team("t", 24), "Guarantee"), (team("t", 24), "Share"), (team("t", 24, 24), "Guarantee"):
+            run = Run(nodes(3), busy, line, ahead, teams=[queue], queues={"reclaim": mode})
+            self.expect(run, next=[3 * HOUR])
+
     def test_the_class_waits_for_borrowers(self):
         busy = [job(f"speech/s{i}", 4, run=5 * HOUR) for i in range(4)]
         runs = [Practice(two_teams(), busy, o) for o in (guides_job("vision", 900, HOUR), self.resubmitted())]
