@@ -14,23 +14,30 @@ RULES = Path(__file__).resolve().parents[2] / "deploy/components/monitoring/prom
 SUSPENDED = '"PreemptionSuspended"'
 
 
-def chase(times, size=1, grace=30, write=list, **args):
-    """At each time, an urgent gang takes the nodes that `mid` has cleared for itself, and keeps them."""
+def chase(times, size=1, grace=30, write=list, rival="b", queues=True):
+    """At each time, a gang of team `rival` takes the nodes that `mid` has cleared for itself, and keeps them."""
     count = size * (len(times) + 1)
     low = [pod(f"a/low-{i}", on=f"n{i}", grace=grace, at=count - i) for i in range(count)]  # n0 has the youngest.
     top = [p for turn, at in enumerate(times) for i in range(size)
-           for p in members(f"a/top{turn}", size, [i], at=at, rank="top", on=f"n{turn * size + i}")]
-    return Run(write([TOP, *nodes(count), *low, job("a/mid", size, 100, rank="high"), *top]), **args)
+           for p in members(f"{rival}/top{turn}", size, [i], at=at, rank="top", on=f"n{turn * size + i}")]
+    teams = [team("a"), team("b", 8 * size * len(times))] if queues else []
+    return Run(write([TOP, *nodes(count), *low, job("a/mid", size, 100, rank="high"), *top]), teams=teams)
 
 
 class Loops(Case):
     def test_the_second_round_suspends_the_job_and_the_third_for_twice_as_long(self):
-        for how in {}, {"size": 2}, {"write": claimed}, {"teams": [team("a", 8)]}:
+        for how in {}, {"size": 2}, {"write": claimed}:
             with self.subTest(how):
                 run = chase([200, 400, 800], **how)
                 back = 230 + 10 * how.get("size", 1)  # The Job controller backs off.
                 assert run.evictions == {"low": [100, back, 700, 1400], "mid": [200, 400, 800]}, run.evictions
                 assert run.text.count(SUSPENDED) == 2
+
+    def test_urgent_teammates_are_no_loop(self):
+        for queues in False, True:
+            run = chase([200, 400, 800], rival="a", queues=queues)
+            assert run.evictions == {"low": [100, 240, 450, 870], "mid": [200, 400, 800]}, run.evictions
+            assert SUSPENDED not in run.text
 
     def test_a_long_grace_period_hides_no_loop(self):
         assert chase([800, 1500], grace=600).evictions["low"] == [100, 840, 1800]

@@ -1,6 +1,7 @@
 /* A preemptor that does not start or does not last, while its victims are replaced. */
 #include "device_host.h"
 #include "metrics_helper.h"
+#include "reclaim_helper.h"
 
 static void refuse_write(struct host *h, const struct mst_effect *e)
 {
@@ -146,7 +147,7 @@ static void test_futile_preemptions_stop(struct mst_test *t)
 /* The pod evicts the only pod of the node, and starts. */
 static void displace(struct host *h, const char *victim, const char *pod, int priority)
 {
-    host_add(h, (struct host_pod_spec){ pod, "8", .priority = priority });
+    add(h, (struct pod){ pod, .requests = "cpu: 8", .priority = priority });
     host_wait(h, 1);
     host_remove(h, MST_KIND_POD, victim);
     host_wait(h, 11);
@@ -155,14 +156,18 @@ static void displace(struct host *h, const char *victim, const char *pod, int pr
 static void test_a_loop_counts_from_its_second_suspension(struct mst_test *t)
 {
     struct world w;
-    metrics_world_init(&w, false, NULL);
+    metrics_world_init(
+        &w, false,
+        "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, "
+        "profiles: [{pluginConfig: [{name: GangScheduling, args: {queues: {}}}]}]}");
     host_start(w.h);
+    set_queues(w.h, QUEUE("a", 0, "") QUEUE("b", 8, ""));
     device_host_node(w.h, "n1", "r", "{name: d0}");
     for (int round = 0; round < 3; round++) {
-        host_add(w.h, (struct host_pod_spec){ "low", "8", .more = "nodeName: n1" });
-        displace(w.h, "low", "mid", 5);
-        displace(w.h, "mid", "top", 7);
-        host_remove(w.h, MST_KIND_POD, "top");
+        add(w.h, (struct pod){ "a-low", .requests = "cpu: 8", .node = 1 });
+        displace(w.h, "a-low", "a-mid", 5);
+        displace(w.h, "a-mid", "b-owner", 0);
+        host_remove(w.h, MST_KIND_POD, "b-owner");
         host_wait(w.h, 310);
         print(&w);
         t_ok(t, strstr(w.text.p, round < 2 ? "\nmuster_eviction_loops_total 0\n"

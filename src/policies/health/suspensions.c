@@ -11,7 +11,7 @@
 #include "api/members.h"
 #include "api/refusal.h"
 #include "backlog/reservation.h"
-#include "cluster/tree.h"
+#include "cluster/victims.h"
 #include "context/stats.h"
 #include "effects/effects.h"
 #include "effects/setbacks.h"
@@ -253,14 +253,26 @@ static bool has_just_started(const struct mst_engine *engine, const struct mst_p
     return engine->now_ns - since_ns < EARLY_NS;
 }
 
+/* Priority orders the jobs of one team strictly, so each loop has an eviction of another kind. */
+static bool yields_to_priority(const struct mst_cluster *c, struct mst_ref preemptor,
+                               uint32_t victim)
+{
+    const struct mst_ref job = mst_pod_entity(c, victim);
+    return mst_preemptor_priority(c, job) < mst_preemptor_priority(c, preemptor) &&
+           mst_job_team(c, preemptor) == mst_pod_team(c, victim);
+}
+
 /* If all preemptors start, endless evictions need a job that keeps evicting and being evicted. */
-static void count_loops(struct mst_engine *engine, const struct mst_victims *victims)
+static void count_loops(struct mst_engine *engine, struct mst_ref preemptor,
+                        const struct mst_victims *victims)
 {
     const struct record *counted = NULL; /* The victims of one job follow each other. */
     for (uint32_t i = 0; i < victims->n; i++) {
         const struct mst_pod_row *victim = &engine->cluster.pods.v[victims->pods[i]];
         struct record *r = record_of_evictor(engine, victim);
         if (!r || r == counted || !has_just_started(engine, victim))
+            continue;
+        if (yields_to_priority(&engine->cluster, preemptor, victims->pods[i]))
             continue;
         counted = r;
         /* One suspension can be bad luck with two urgent jobs, and is not worth an alert. */
@@ -299,7 +311,7 @@ static void victims_chosen(struct mst_engine *engine, struct mst_ref preemptor,
         if (!has_working_sibling(c, victim))
             mst_setbacks_cannot_run(engine, victims->pods[i]);
     }
-    count_loops(engine, victims);
+    count_loops(engine, preemptor, victims);
     forgive_loops(engine, victims);
     if (!mst_ref_is_group(preemptor)) {
         record_of(engine, preemptor.row)->evicted = true;
