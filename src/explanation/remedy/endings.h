@@ -20,12 +20,6 @@ typedef enum {
     MST_STAYS_TERMINATING, /* see mst_termination_is_stuck */
 } mst_ending;
 
-/* Returns whether a pod with this deletionTimestamp should have been gone long ago. */
-static inline bool mst_termination_is_stuck(int64_t deleted_s, int64_t now_ns)
-{
-    return deleted_s > 0 && deleted_s < (now_ns - 3 * MST_OVERDUE_NS) / MST_NS_PER_S;
-}
-
 struct mst_pod_ending {
     mst_ending ending;
     uint32_t round;     /* Its gang is completed after the pods of lower rounds have ended. */

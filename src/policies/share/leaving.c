@@ -18,10 +18,11 @@ static mst_prospect prospect_of(const struct mst_pod_row *p, int64_t now_ns, int
     if (!p->live || !p->deleting || !(p->assigned || p->assumed))
         return MST_GONE_SOON;
     const int64_t due_ns = mst_clamped_ns(p->runtime.deleted_s, INT64_MAX / 2);
-    if (now_ns >= due_ns + MST_OVERDUE_NS)
+    const int64_t overdue_ns = mst_overdue_from(p->runtime.deleted_s);
+    if (now_ns >= overdue_ns)
         return MST_GONE_OVERDUE;
     if (now_ns >= due_ns - SOON_NS) {
-        *ret_until_ns = due_ns + MST_OVERDUE_NS;
+        *ret_until_ns = overdue_ns;
         return MST_GONE_SOON;
     }
     const int64_t awaited_ns =

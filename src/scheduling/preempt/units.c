@@ -40,11 +40,13 @@ static bool is_running(const struct mst_pod_row *p)
 /*
  * A terminating member of a foreign gang is a unit of its own. It may have been spare, and to wait
  * for its capacity must not cost the rest of the gang. With team queues that holds for every gang.
+ * An overdue member would not go with its gang.
  */
 static bool stands_alone(const struct mst_preempt *x, const struct mst_pod_row *p)
 {
     return p->deleting && p->group != MST_ROW_NONE && x->fw->view.behaviour.victims_by_minimum &&
-           (mst_whole_below_min(x->fw->view.cluster, p->group) || x->fw->view.cluster->victim_rule);
+           (p->overdue || mst_whole_below_min(x->fw->view.cluster, p->group) ||
+            x->fw->view.cluster->victim_rule);
 }
 
 static uint32_t group_of(const struct mst_preempt *x, uint32_t pod)

@@ -57,6 +57,7 @@ void mst_cluster_done(struct mst_cluster *cluster)
     mst_vec_done(&cluster->index_stamps);
     mst_vec_done(&cluster->pods);
     mst_vec_done(&cluster->free_pods);
+    mst_vec_done(&cluster->overdue);
     mst_vec_done(&cluster->preempts);
     mst_map_done(&cluster->pod_ids);
     mst_vec_done(&cluster->unknown_head);

@@ -75,4 +75,15 @@ static inline int64_t mst_clamped_ns(int64_t unix_s, int64_t max_ns)
     return unix_s > max_ns / MST_NS_PER_S ? max_ns : MST_MAX(unix_s, (int64_t)0) * MST_NS_PER_S;
 }
 
+/* Returns from when a pod with this deletionTimestamp is stuck. */
+static inline int64_t mst_overdue_from(int64_t deleted_s)
+{
+    return mst_clamped_ns(deleted_s, INT64_MAX / 2) + MST_OVERDUE_NS;
+}
+
+static inline bool mst_termination_is_stuck(int64_t deleted_s, int64_t now_ns)
+{
+    return deleted_s > 0 && now_ns >= mst_overdue_from(deleted_s);
+}
+
 #endif

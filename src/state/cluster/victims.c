@@ -33,7 +33,7 @@ int64_t mst_evictable_from(const struct mst_cluster *cluster, struct mst_ref pre
                            uint32_t victim)
 {
     const struct mst_victim_rule *rule = cluster->victim_rule;
-    if (mst_race_spares(cluster, preemptor, victim))
+    if (mst_victim_is_futile(cluster, preemptor, victim))
         return MST_EVICTABLE_NEVER;
     if (rule)
         return rule->evictable_from(rule->ctx, preemptor, victim);
@@ -42,13 +42,52 @@ int64_t mst_evictable_from(const struct mst_cluster *cluster, struct mst_ref pre
     return mst_outranks(cluster, preemptor, victim) ? MST_EVICTABLE_NOW : MST_EVICTABLE_NEVER;
 }
 
+/* Returns the creation of the oldest pod that waits together with the preemptor. */
+static int64_t waits_since_s(const struct mst_cluster *c, struct mst_ref preemptor)
+{
+    const struct mst_ref job =
+        mst_ref_is_group(preemptor) ? preemptor : mst_pod_entity(c, preemptor.row);
+    if (!mst_ref_is_group(job))
+        return c->pods.v[job.row].created.unix_s;
+    int64_t since_s = INT64_MAX;
+    MST_EACH_TREE_POD (pod, c, job.row)
+        if (!c->pods.v[pod].assigned)
+            since_s = MST_MIN(since_s, c->pods.v[pod].created.unix_s);
+    return since_s;
+}
+
+/*
+ * Returns whether the pod was evicted in place of a victim that is still overdue. If both hang,
+ * as on broken storage, so would the next.
+ */
+static bool is_second_choice(const struct mst_cluster *c, struct mst_ref preemptor,
+                             const struct mst_pod_row *victim)
+{
+    const int64_t since_s = waits_since_s(c, preemptor);
+    MST_EACH_ITEM (row, c->overdue) {
+        const struct mst_pod_row *first = &c->pods.v[*row];
+        if (first == victim || !mst_pod_preempted(first) ||
+            first->disruption.last_transition.unix_s < since_s)
+            continue;
+        if (mst_termination_is_stuck(first->runtime.deleted_s,
+                                     mst_clamped_ns(victim->disruption.last_transition.unix_s,
+                                                    INT64_MAX)))
+            return true;
+    }
+    return false;
+}
+
 bool mst_victim_is_leaving(const struct mst_cluster *cluster, uint32_t row,
                            struct mst_ref preemptor)
 {
     const struct mst_pod_row *pods = cluster->pods.v;
-    for (uint32_t i = cluster->nodes.first_pod[row]; i != MST_ROW_NONE; i = pods[i].node_next)
-        if (mst_pod_preempted(&pods[i]) && mst_may_evict(cluster, preemptor, i))
+    for (uint32_t i = cluster->nodes.first_pod[row]; i != MST_ROW_NONE; i = pods[i].node_next) {
+        if (!mst_pod_preempted(&pods[i]))
+            continue;
+        if (pods[i].overdue ? is_second_choice(cluster, preemptor, &pods[i])
+                            : mst_may_evict(cluster, preemptor, i))
             return true;
+    }
     return false;
 }
 

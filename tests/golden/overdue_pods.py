@@ -1,0 +1,87 @@
+"""A pod that is stuck in Terminating neither blocks a job nor makes it empty the cluster."""
+
+import itertools
+import json
+
+from dra_forms import claimed
+from timeline import HOUR, Case, Run, job, main, node, pod, team
+from timeline_dumps import ask, dump
+
+TOLERANT = {"tolerations": [{"operator": "Exists"}]}
+# Priority without queues, priority in one queue, and reclaim.
+SETUPS = [], [{"name": "a", "namespaces": ["a", "b"]}], [team("a"), team("b", 32)]
+
+
+def hanging(name, at=600):
+    """No pod ends on an unreachable node. For tolerant pods, that imitates hung storage."""
+    o = node(name)
+    o["metadata"]["annotations"]["simulate.muster/unreachable-at"] = f"{at}s"
+    return o
+
+
+def running(count, **how):
+    """The youngest is on n0."""
+    return [pod(f"a/low{i}", on=f"n{i}", at=count - i, grace=30, **how) for i in range(count)]
+
+
+def urgent(size=1, at=HOUR, name="b/urgent"):
+    return job(name, size, at=at, rank="high", **TOLERANT)
+
+
+def hung_cluster(size, teams):
+    cluster = [hanging(f"n{i}") for i in range(12)]
+    last = pod("a/last", 0, at=30 * HOUR, **TOLERANT)
+    return Run(cluster, running(12, **TOLERANT), urgent(size), last, teams=teams, until=31 * HOUR)
+
+
+class OneStuckPod(Case):
+    def test_the_job_evicts_elsewhere_five_minutes_after_the_grace_period(self):
+        for teams, size, form in itertools.product(SETUPS, (1, 2), (list, claimed)):
+            with self.subTest(teams=teams, size=size, form=form.__name__):
+                cluster = hanging("n0", HOUR + 10), node("n1"), node("n2"), node("n3")
+                run = Run(form([*cluster, *running(4), urgent(size)]), teams=teams)
+                evicted = {f"low{i}": [HOUR] for i in range(size)} | {f"low{size}": [HOUR + 330]}
+                self.expect(run, evicted, urgent=[HOUR + 360])
+
+    def test_a_pod_that_is_already_overdue_attracts_no_job(self):
+        for teams in SETUPS:
+            run = Run(hanging("n0"), node("n1"), running(2), urgent(), teams=teams)
+            self.expect(run, {"low1": [HOUR]}, urgent=[HOUR + 30])
+
+    def test_an_earlier_jobs_stuck_victim_is_no_first_round(self):
+        cluster = hanging("n0"), node("n1"), hanging("n2"), node("n3")
+        for teams in SETUPS:
+            run = Run(*cluster, running(4, **TOLERANT), urgent(), urgent(at=2 * HOUR, name="b/later"), teams=teams)
+            assert (run.starts["urgent"], run.starts["later"]) == ([HOUR + 360], [2 * HOUR + 360]), run.starts
+
+    def test_a_reservation_does_not_count_on_it(self):
+        busy = [pod(f"a/busy{i}", on=f"n{i}", run=i * HOUR, deadline=i * HOUR) for i in (1, 2)]
+        small = [pod(f"a/small-{i}", at=1800, run=9 * HOUR) for i in range(2)]
+        run = Run(hanging("n0"), node("n1"), node("n2"), running(1), busy, job("a/gang", 2, 1500, **TOLERANT), small)
+        self.expect(run, gang=[2 * HOUR])
+
+
+class HungStorage(Case):
+    def test_a_job_evicts_twice_and_then_waits(self):
+        for teams, size in itertools.product(SETUPS, (1, 3)):
+            with self.subTest(teams=teams, size=size):
+                evicted = {f"low{i}": [HOUR + 330 * (i // size)] for i in range(2 * size)}
+                self.expect(hung_cluster(size, teams), evicted, urgent=[])
+
+    def test_a_new_leader_waits_too(self):
+        for teams, size in itertools.product(SETUPS, (1, 3)):
+            text = ask(dump(hung_cluster(size, teams), 5 * HOUR), "simulate", "--until", "0s", "-o", "effects")
+            ops = {e.get("op") for e in map(json.loads, text.splitlines())}
+            assert "attempt" in ops, text
+            assert "delete" not in ops, text
+
+    def test_explain_and_doctor_name_the_stuck_pods(self):
+        for teams, size in itertools.product(SETUPS, (1, 3)):
+            text = dump(hung_cluster(size, teams), HOUR + 700)
+            for command in ("explain", "-nb", "job/urgent"), ("doctor", "-A"):
+                said = " ".join(ask(text, *command).split())
+                self.assertRegex(said, r"pod a/low\d should have ended \d+ minutes ago, but is stuck on n\d")
+
+
+if __name__ == "__main__":
+    main()
