@@ -1,10 +1,12 @@
-"""Jobs that evict fillers are packed, so whole nodes can still be cleared."""
+"""Jobs that evict fillers are packed, take them from the right team, and look for them in every pool."""
 
 import itertools
+import json
+from collections import Counter
 
 from builders import make
 from dra_forms import claimed
-from timeline import Case, Run, job, main, nodes, pod, team
+from timeline import Case, Run, job, main, node, nodes, pod, team
 
 CLASSES = [make("PriorityClass", name, "scheduling.k8s.io/v1", value=value, preemptionPolicy="Never")
            for name, value in (("filler", -10), ("least", -20))]
@@ -37,6 +39,51 @@ class Packing(Case):
     def test_age_decides_among_other_victims(self):
         jobs = pod("a/one", 4, at=1200, rank="high"), pod("a/two", 4, at=1800, rank="high")
         self.expect(Run(nodes(2), fillers([None] * 4), *jobs), {"f3": [1200], "f2": [1800]})
+
+
+def sweep(name, count, **how):
+    return [pod(f"{name}-{i}", grace=30, **how) for i in range(count)]
+
+
+def losses(run):
+    deleted = [e["object"] for e in map(json.loads, run.text.splitlines()) if e.get("op") == "delete"]
+    return Counter(name.rpartition("/")[2].partition("-")[0] for name in deleted)
+
+
+class Teams(Case):
+    def test_borrowers_go_before_the_teams_own_covered_fillers(self):
+        running = sweep("red/own", 5, rank="filler"), sweep("blue/borrow", 7, at=60)
+        run = Run(CLASSES, nodes(12), *running, job("red/train", 4, at=3600), teams=[team("red", 64), team("blue", 32)])
+        assert losses(run) == {"borrow": 3, "own": 1}, losses(run)
+
+    def test_equal_teams_lose_alike(self):
+        running = sweep("blue/one", 6, rank="filler"), sweep("green/two", 6, at=60, rank="filler")
+        teams = [team("red", 48), team("blue", 8), team("green", 8)]
+        for mode in "Guarantee", "Share":
+            run = Run(CLASSES, nodes(12), *running, job("red/train", 4, at=3600), teams=teams, queues={"reclaim": mode})
+            assert losses(run) == {"one": 2, "two": 2}, losses(run)
+
+    def test_a_queue_of_lower_priority_is_packed_beside_other_borrowers(self):
+        jobs = pod("a/one", 4, at=1200), pod("a/two", 4, at=1800), pod("b/borrow", on="n2")
+        for queue in FILLER_QUEUE[1], team("f", priority=-1):
+            run = Run(CLASSES, nodes(3), fillers(), *jobs, teams=[team("a", 16), team("b"), queue])
+            assert run.nodes["one"] == run.nodes["two"] != ["n2"], run.nodes
+
+
+class Pools(Case):
+    def claim(self, *second_pool):
+        pools = [node(name) for name in ("a0", "a1", "h0", "h1")]
+        each = {"nvidia.com/gpu@A": 8, "nvidia.com/gpu@H": 8}
+        jobs = job("blue/train", 2), pod("red/notebook", 1, at=3600)
+        teams = [team("red", each), team("blue", each), FILLER_QUEUE[1]]
+        return Run(CLASSES, pools, *jobs, *second_pool, teams=teams, pools=True, until=3700)
+
+    def test_a_filler_in_a_later_pool_goes_before_a_training(self):
+        assert losses(self.claim(sweep("f/fill", 2, at=60, rank="filler"))) == {"fill": 1}
+
+    def test_the_first_pool_decides_if_the_fillers_make_no_room(self):
+        run = self.claim(sweep("blue/other", 2, at=60), pod("f/fill", 0, at=60, rank="filler", on="h0"))
+        assert losses(run) == {"train": 2}, losses(run)
 
 
 if __name__ == "__main__":

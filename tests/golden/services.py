@@ -88,6 +88,19 @@ class Rollouts(Case):
         new = [revision(2, 2, 2, at=4005), replica("s-2", 2, at=4005), replica("s-3", 2, at=4005)]
         self.expect(Run(nodes(2), old, revision(1, 0, 2, at=HOUR), new, NEXT), s=[0, 4005], next=[])
 
+    def update(self, grace, *others):
+        old = replica("s-0", delete=HOUR, grace=grace, rank="high")
+        sets = revision(1, 1, 1), revision(1, 0, 1, at=HOUR), revision(2, 1, 1, at=HOUR)
+        return Run(nodes(3), *sets, old, replica("s-1", 2, at=HOUR + 1, rank="high"), *others)
+
+    def test_a_new_pod_waits_for_the_old_one_rather_than_evict(self):
+        for grace in 30, 60, 400, 1800:
+            self.expect(self.update(grace, job("train", 2)), s=[0, HOUR + grace])
+
+    def test_a_new_pod_does_not_wait_long_to_spare_a_filler(self):
+        low = make("PriorityClass", "low", "scheduling.k8s.io/v1", value=-1)
+        self.expect(self.update(400, low, job("fill", 2, rank="low")), {"fill": [HOUR + 1]}, s=[0, HOUR + 31])
+
     def test_an_old_revision_does_not_hide_a_scale_to_zero(self):
         sets = [revision(2, 1, 1), revision(1, 0, 5), revision(2, 0, 0, at=HOUR)]
         self.expect(Run(nodes(1), sets, replica("s-0", 2, delete=HOUR), NEXT), next=[HOUR])

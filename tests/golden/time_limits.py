@@ -28,6 +28,30 @@ def events(result, reason):
     return sorted(int(float(e["at"][:-1])) for e in effects if e.get("reason") == reason)
 
 
+class SpareMembers(Case):
+    def elastic(self, owner="t"):
+        return members(f"{owner}/tune", 2, range(3), at=9000)
+
+    def test_a_spare_member_ends_no_turn(self):
+        for owner in "tu":
+            result = run(6, job("t/train", 4), self.elastic(owner), teams=[timed("t"), team("u")])
+            self.expect(result, train=[0], tune=[9000])
+
+    def test_nor_while_its_minimum_ends_one(self):
+        result = run(6, pod("t/small"), job("t/train", 4, at=60), self.elastic())
+        self.expect(result, {"small": [9000]}, train=[60])
+
+    def test_it_evicts_expired_fillers_and_spare_members(self):
+        low = make("PriorityClass", "low", "scheduling.k8s.io/v1", value=-1)
+        for old in [pod("t/old", rank="low"), pod("t/train")], members("t/old", 1, range(2)):
+            result = run(4, low, old, self.elastic("u"), teams=[timed("t"), team("u")])
+            self.expect(result, {"old": [9000]})
+
+    def test_it_keeps_the_rights_of_its_guarantee(self):
+        result = run(3, pod("t/old"), self.elastic("u"), teams=[timed("t"), team("u", 24)])
+        self.expect(result, {"old": [9000]})
+
+
 class OneTeam(Case):
     def test_expiry_alone_evicts_nothing(self):
         result = run(2, job("t/a", 2), pod("t/tiny", gpus=0, at=9 * HOUR), until=10 * HOUR)

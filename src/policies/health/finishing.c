@@ -5,7 +5,8 @@
  * them is nominated as usual, but evicts only if it still has to once the gang is gone or quiet.
  * It also waits for terminating pods that its search for victims has left out, if they make room.
  *
- * Invariants: a job waits at most WAIT_MAX_NS in FORGET_NS, whatever other tenants do.
+ * Invariants: a job waits at most WAIT_MAX_NS in FORGET_NS, whatever other tenants do. Only the
+ *             grace period of a pod that the job replaces can make that longer.
  */
 #include "backlog/backlog.h"
 #include "cluster/nominees.h"
@@ -62,10 +63,17 @@ static void member_leaves(struct mst_engine *engine, uint32_t pod)
 
 static void pod_changing(struct mst_engine *engine, uint32_t row, const struct mst_pod *pod)
 {
+    if (pod->meta.deleted.set)
+        member_leaves(engine, row);
+}
+
+static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
+                    bool added)
+{
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
-    if (!pod->meta.deleted.set)
+    (void)pod, (void)added;
+    if (!p->deleting)
         return;
-    member_leaves(engine, row);
     struct mst_finishing *s = engine->finishing;
     while (s->index.n <= row)
         mst_vec_push(&s->index, 0);
@@ -199,6 +207,19 @@ static bool may_have_missed_some(const struct mst_engine *engine, struct mst_ref
     return false;
 }
 
+/* Returns when the pods whose places are held for the job should be gone, or 0. */
+static int64_t predecessors_end(const struct mst_engine *engine, struct mst_ref job)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    int64_t end_s = 0;
+    MST_EACH_ITEM (pod, engine->finishing->deleted) {
+        const uint32_t held = mst_pod_restart_stand_in(c, *pod);
+        if (held != MST_ROW_NONE && mst_nominee_is_of(c, held, job))
+            end_s = MST_MAX(end_s, c->pods.v[*pod].runtime.deleted_s);
+    }
+    return mst_clamped_ns(end_s, INT64_MAX / 2);
+}
+
 static void victims_found(struct mst_engine *engine, struct mst_ref job,
                           struct mst_preemption *found)
 {
@@ -210,9 +231,11 @@ static void victims_found(struct mst_engine *engine, struct mst_ref job,
     int64_t held_ns = old ? old->held_ns : 0;
     if (!old && may_be_outranked(engine, job))
         held_ns = since_ns + QUIET_NS;
-    const int64_t limit_ns = since_ns + WAIT_MAX_NS;
     if (!s->gangs.n && !held_ns && !may_have_missed_some(engine, job))
         return;
+    int64_t limit_ns = since_ns + WAIT_MAX_NS;
+    if (mst_evicts_ordinary_pod(&engine->cluster, found))
+        limit_ns = MST_MAX(limit_ns, predecessors_end(engine, job) + QUIET_NS);
     const int64_t hope_ns = hope_ends(engine, job, found, limit_ns, &held_ns);
     const int64_t until_ns = MST_MIN(MST_MAX(hope_ns, held_ns), limit_ns);
     if (until_ns <= engine->now_ns)
@@ -259,7 +282,7 @@ static void poll(struct mst_engine *engine)
             mst_queue_activate(engine->queue, w.job, engine->now_ns);
             w.retry_ns = INT64_MAX;
         }
-        if (engine->now_ns < w.since_ns + FORGET_NS)
+        if (w.retry_ns != INT64_MAX || engine->now_ns < w.since_ns + FORGET_NS)
             s->waiters.v[kept++] = w;
     }
     s->waiters.n = kept;
@@ -294,6 +317,7 @@ const struct mst_policy mst_finishing_policy = {
     .done = done,
     .deadline = mst_finishing_deadline,
     .pod_changing = pod_changing,
+    .pod_set = pod_set,
     .pod_removed = pod_removed,
     .group_removed = group_removed,
     .victims_found = victims_found,

@@ -6,7 +6,7 @@
 #include "cluster/victims.h"
 #include "cycle/attempt.h"
 #include "preempt/preempt.h"
-#include "share/share_internal.h"
+#include "share/reclaim_internal.h"
 
 enum { STANDINGS_KEPT = 128 };
 
@@ -315,18 +315,26 @@ static void pod_rejected(struct mst_engine *engine, uint32_t pod, const struct m
     mst_pools_release(engine->share);
 }
 
-/* Terminating pods may make room in a later pool, where the job would have to evict nothing. */
+static bool any_pod_ends_or_fills(struct mst_engine *engine)
+{
+    const struct mst_ledger *l = &engine->share->ledger;
+    for (uint32_t r = 0; r < l->counters.n; r++)
+        if (l->counters.v[r].pool && l->accounts[MST_TEAM_ROOT].of[r].terminating)
+            return true;
+    for (uint32_t team = 0; team < l->tree->teams.n; team++)
+        if (mst_is_filler_priority(mst_leaf_priority_min(engine->reclaim, team)))
+            return true;
+    return false;
+}
+
+/* Terminating pods or fillers may make room in a later pool, where no other job would have to go. */
 static void victims_found(struct mst_engine *engine, struct mst_ref entity,
                           struct mst_preemption *found)
 {
-    const struct mst_share *s = engine->share;
-    bool ending = false;
     (void)entity;
-    for (uint32_t r = 0; r < s->ledger.counters.n; r++)
-        ending |=
-            s->ledger.counters.v[r].pool && s->ledger.accounts[MST_TEAM_ROOT].of[r].terminating;
-    if (!ending || !engine->pass.later_pools || engine->pass.awaits == MST_AWAITED ||
-        !mst_evicts_running_pod(&engine->cluster, found))
+    if (!engine->pass.later_pools || engine->pass.awaits == MST_AWAITED)
+        return;
+    if (!mst_evicts_ordinary_pod(&engine->cluster, found) || !any_pod_ends_or_fills(engine))
         return;
     engine->pass.awaits = MST_AWAITING;
     *found = (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };

@@ -155,3 +155,18 @@ int64_t mst_leaf_borrowed(struct mst_engine *engine, uint32_t leaf, uint32_t lev
     mst_assert_slow(units->borrowed.v[at] == sum_borrowed(l, list, bound, counter));
     return units->borrowed.v[at];
 }
+
+uint32_t mst_leaf_rival_rank(struct mst_reclaim *r, uint32_t leaf)
+{
+    const struct mst_ledger *l = mst_reclaim_ledger(r);
+    struct mst_leaf_units *units = &r->leaves.v[leaf];
+    if (!renew(r, &units->rivalled, l->generation + 1))
+        return units->rival_rank;
+    units->rival_rank = UINT32_MAX;
+    for (uint32_t other = 0; other < r->leaves.n; other++) {
+        const mst_bound bound = mst_bound_at(MST_BOUND_BACKED, l->accounts[other].inner_level);
+        if (other != leaf && l->accounts[other].pods.n && mst_team_is_over(r, l, other, bound))
+            units->rival_rank = MST_MIN(units->rival_rank, r->leaves.v[other].rank);
+    }
+    return units->rival_rank;
+}

@@ -139,4 +139,7 @@ static inline bool mst_evicts_running_pod(const struct mst_cluster *cluster,
     return false;
 }
 
+/* Returns whether some victim is neither terminating nor a filler. */
+bool mst_evicts_ordinary_pod(const struct mst_cluster *cluster, const struct mst_preemption *found);
+
 #endif

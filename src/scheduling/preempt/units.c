@@ -221,11 +221,6 @@ static inline void find_pod(void *ctx, uint32_t pod)
         mst_vec_push(&f->list, unit);
 }
 
-static bool is_filler(const struct mst_cluster *c, uint32_t pod)
-{
-    return mst_is_filler_priority(mst_pod_victim_priority(c, pod));
-}
-
 /* Nominees count, so that jobs which arrive within one grace period are packed too. */
 static uint8_t firm_cards_on(const struct finding *f, uint32_t row)
 {
@@ -234,11 +229,11 @@ static uint8_t firm_cards_on(const struct finding *f, uint32_t row)
     const struct mst_pod_row *pods = c->pods.v;
     int64_t cards = 0;
     for (uint32_t i = c->nodes.first_pod[row]; i != MST_ROW_NONE; i = pods[i].node_next)
-        if (!pods[i].deleting && !is_filler(c, i))
+        if (!pods[i].deleting && !mst_pod_is_filler(c, i))
             cards += mst_packer_pod_cards(fw->view.packer, fw->profile, i);
     for (uint32_t i = mst_cluster_nominated_first(c, row); i != MST_ROW_NONE;
          i = pods[i].nominated_next)
-        if (pods[i].nominee != MST_NOMINEE_RESERVED && !is_filler(c, i))
+        if (pods[i].nominee != MST_NOMINEE_RESERVED && !mst_pod_is_filler(c, i))
             cards += mst_packer_pod_cards(fw->view.packer, fw->profile, i);
     return (uint8_t)MST_MIN((cards + MST_CARD - 1) / MST_CARD, (int64_t)MST_FIRM_CARDS_MAX);
 }
@@ -517,4 +512,14 @@ uint32_t mst_victims_unit(const struct mst_cluster *cluster, const struct mst_vi
                           uint32_t i)
 {
     return victims->groups ? victims->groups[i] : mst_pod_victim_unit(cluster, victims->pods[i]);
+}
+
+bool mst_evicts_ordinary_pod(const struct mst_cluster *cluster, const struct mst_preemption *found)
+{
+    for (uint32_t i = 0; i < found->victims.n; i++) {
+        const uint32_t pod = found->victims.pods[i];
+        if (!cluster->pods.v[pod].deleting && !mst_pod_is_filler(cluster, pod))
+            return true;
+    }
+    return false;
 }
