@@ -235,6 +235,22 @@ static void keep_best(const struct task *t, struct walk *w)
         w->best_rows[i] = t->seats->v[i].a.node;
 }
 
+/*
+ * Returns whether a victim shares its nodes with units that stay and leave no room there. A rule
+ * can forbid every set, and then no best one would cut these countless branches off.
+ */
+static bool has_useless_victim(const struct task *t, const struct walk *w)
+{
+    if (!t->seats->x->rule)
+        return false;
+    for (uint32_t i = 0; i < w->depth; i++) {
+        const struct mst_unit *unit = &t->units->v[i];
+        if (w->evicted[i] && !t->leaves[i] && !unit->minimum && !mst_seats_may_need(t->seats, unit))
+            return true;
+    }
+    return false;
+}
+
 /* Decides the unit at this depth: it stays, or, if that was tried or cannot be, it goes. */
 static bool decide(struct task *t, struct walk *w)
 {
@@ -244,14 +260,14 @@ static bool decide(struct task *t, struct walk *w)
         if (can_stay(t, &t->units->v[i])) {
             w->evicted[i] = false;
             w->depth++;
-            return true;
+            return !has_useless_victim(t, w);
         }
         mst_seats_take(t->seats, &t->units->v[i]);
     }
     w->tried[i] = true;
     w->evicted[i] = true;
     w->depth++;
-    return is_promising(t, w);
+    return !has_useless_victim(t, w) && is_promising(t, w);
 }
 
 /* Back to the last unit that stays: next it goes. False: there is none. */

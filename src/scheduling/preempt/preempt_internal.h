@@ -293,6 +293,8 @@ void mst_seats_take(struct mst_seats *s, const struct mst_unit *unit);
 void mst_seats_give_back(struct mst_seats *s, const struct mst_unit *unit);
 /* Do the seats still hold now that the unit is back (NULL: whatever changed)? */
 bool mst_seats_hold(struct mst_seats *s, const struct mst_unit *unit);
+/* False if the absence of the unit is of no use to any member, on whichever node. */
+bool mst_seats_may_need(struct mst_seats *s, const struct mst_unit *unit);
 
 /* Moves the seats to other rows of their node sets where they hold, found within *steps. */
 mst_search_result mst_seats_find(struct mst_seats *s, int64_t *steps);

@@ -330,6 +330,39 @@ bool mst_seats_hold(struct mst_seats *s, const struct mst_unit *unit)
     return hold;
 }
 
+static bool is_linked(struct mst_seats *s, const struct mst_unit *unit)
+{
+    for (uint32_t i = 0; i < unit->n; i++)
+        for (uint32_t f = 0; f < s->probe.families.n; f++)
+            if (mst_probe_links(&s->probe, s->probe.families.v[f], unit->pods[i])->n)
+                return true;
+    return false;
+}
+
+static bool takes_a_member(struct mst_seats *s, uint32_t row)
+{
+    for (uint32_t i = 0; i < s->n; i++) {
+        const struct mst_seat *seat = &s->v[i];
+        if (i && seat->class == s->v[i - 1].class)
+            continue;
+        if (mst_probe_fits_locally(&s->probe, seat->class, seat->a.pod, row))
+            return true;
+    }
+    return false;
+}
+
+bool mst_seats_may_need(struct mst_seats *s, const struct mst_unit *unit)
+{
+    if (s->lent || s->limited)
+        return true;
+    if (!s->all_local && is_linked(s, unit))
+        return true;
+    for (uint32_t i = 0; i < unit->n; i++)
+        if (unit->rows[i] != MST_ROW_NONE && takes_a_member(s, unit->rows[i]))
+            return true;
+    return false;
+}
+
 /* ---- another assignment ---- */
 
 /* One for each run of seats with the same node set. */
