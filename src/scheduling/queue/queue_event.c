@@ -221,6 +221,7 @@ static void end_backoff(struct mst_queue *queue, uint32_t id, int64_t now_ns)
     mst_assert(e->store == MST_STORE_ERROR_BACKOFF);
     if (e->not_before_ns > now_ns)
         return;
+    mst_q_end_rest(queue, id);
     const int64_t initial_s = queue->o.config->initial_backoff_s;
     const int64_t from_ns = e->errors_count ? e->queued_ns : mst_q_floor_second(e->queued_ns);
     if ((now_ns - from_ns) / MST_Q_SECOND >= initial_s || (e->timed_retry && !e->errors_count)) {

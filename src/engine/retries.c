@@ -1,0 +1,72 @@
+/*
+ * retries.c - the policy that asserts that no job is rejected again and again while nothing changes.
+ *
+ * Only builds with slow assertions have the policy. A change is any event about an object. Errors
+ * and extenders' answers can pass without one, so their retries are not counted.
+ */
+#include "context/context.h"
+#include "cycle/attempt.h"
+
+/* The first backoffs and the policies' timers need some attempts, and so does the periodic flush. */
+enum { ATTEMPTS_MAX = 16, ATTEMPTS_PER_FLUSH = 2 };
+
+struct streak {
+    uint64_t object_events;
+    int64_t since_ns, attempts;
+};
+
+struct mst_retries {
+    MST_VEC(struct streak) jobs; /* by mst_entity_slot */
+};
+
+static void count_rejection(struct mst_engine *engine, struct mst_ref job)
+{
+    struct mst_retries *s = engine->retries;
+    while (s->jobs.n <= mst_entity_slot(job))
+        mst_vec_push(&s->jobs, (struct streak){ 0 });
+    struct streak *streak = &s->jobs.v[mst_entity_slot(job)];
+    if (streak->object_events != engine->object_events)
+        *streak = (struct streak){ engine->object_events, engine->now_ns, 0 };
+    streak->attempts++;
+    const int64_t quiet_s = (engine->now_ns - streak->since_ns) / MST_NS_PER_S;
+    const int64_t flushes = quiet_s / MST_MAX(engine->config->unschedulable_timeout_s, 1);
+    const bool retried_without_cause =
+        streak->attempts > ATTEMPTS_MAX + ATTEMPTS_PER_FLUSH * flushes;
+    mst_assert(!retried_without_cause);
+}
+
+static void group_decided(struct mst_engine *engine, const struct mst_group_try *t,
+                          struct mst_str refusal)
+{
+    if (!refusal.p && t->code != MST_SUCCESS && t->code != MST_ERROR)
+        count_rejection(engine, mst_group_ref(&engine->cluster, t->group));
+}
+
+static void pod_rejected(struct mst_engine *engine, uint32_t pod, const struct mst_pod_no *no)
+{
+    if (!no->failure.error)
+        count_rejection(engine, mst_pod_ref(pod));
+}
+
+static bool init(struct mst_engine *engine)
+{
+#ifdef MST_SLOW_ASSERTS
+    if (engine->config->behaviour.park_groups && !engine->config->extenders.n)
+        engine->retries = mst_calloc(1, sizeof(*engine->retries));
+#endif
+    return engine->retries != NULL;
+}
+
+static void done(struct mst_engine *engine)
+{
+    mst_vec_done(&engine->retries->jobs);
+    mst_free(engine->retries);
+}
+
+const struct mst_policy mst_retries_policy = {
+    .init = init,
+    .done = done,
+    .entity_stopped = count_rejection,
+    .group_decided = group_decided,
+    .pod_rejected = pod_rejected,
+};

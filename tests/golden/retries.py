@@ -1,0 +1,41 @@
+"""A waiting job is attempted when something has changed, and not every few seconds."""
+
+import json
+
+from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
+
+
+def attempts(run, name):
+    return sum(e.get("op") == "attempt" and name in e["object"] for e in map(json.loads, run.text.splitlines()))
+
+
+class Retries(Case):
+    def test_victims_that_may_not_go_together(self):
+        """Team b can spare either of its pods on n0 and n1, but not both."""
+        running = pod("b/one", on="n0", run=HOUR), pod("b/two", on="n1"), pod("b/far", on="x0", at=9)
+        gang = job("a/gang", 2, at=60, nodeSelector={"model": "N"})
+        later = pod("b/more", on="x1", at=HOUR // 2 + 7)
+        run = Run(nodes(2), node("x0"), node("x1"), *running, gang, later, teams=[team("a", 16), team("b", 16)])
+        self.expect(run, {"one": [1807], "two": [1807]})
+        assert 2 <= attempts(run, "gang") <= 16, attempts(run, "gang")
+
+    def test_any_other_cause_that_no_count_foresees(self):
+        gang, other = job("gang", 2, at=60, gpus=1), pod("other", 1, run=HOUR + 7)
+        for spec in gang["spec"]["template"]["spec"], other["spec"]:
+            spec["containers"][0]["ports"] = [{"containerPort": 80, "hostPort": 80}]
+        run = Run(nodes(2), other, gang)
+        self.expect(run, gang=[HOUR + 7])
+        assert 2 <= attempts(run, "gang") <= 20, attempts(run, "gang")
+
+    def test_the_end_of_a_protection_wakes_a_job_under_the_parents_limit(self):
+        """Once the gang may evict `low`, its reservation keeps nothing of the limit from team b."""
+        teams = [team("p", limit=24), team("a", 24, parent="p", minRuntime="850s"), team("b", parent="p"),
+                 team("c", 16)]
+        running = job("c/full", 2, run=HOUR, deadline=HOUR, nodeSelector={"model": "N"}), pod("a/low", on="x0")
+        gang = job("a/gang", 2, at=10, rank="high", nodeSelector={"model": "N"})
+        run = Run(nodes(2), node("x0"), node("x1"), *running, gang, pod("b/next", at=700), teams=teams, until=2000)
+        self.expect(run, next=[850])
+
+
+if __name__ == "__main__":
+    main()
