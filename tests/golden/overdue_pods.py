@@ -48,6 +48,15 @@ class OneStuckPod(Case):
             run = Run(hanging("n0"), node("n1"), running(2), urgent(), teams=teams)
             self.expect(run, {"low1": [HOUR]}, urgent=[HOUR + 30])
 
+    def test_doctor_names_it_although_no_job_waits(self):
+        def findings(now, scope):
+            found = json.loads(ask(dump(run, now), "doctor", scope, "-o", "json"))["findings"]
+            return [f["message"].partition(": ")[2] for f in found if f["check"] == "overdue-pods"]
+
+        run = Run(hanging("n0"), node("n1"), running(2), urgent())
+        assert findings(2 * HOUR, "-A") == ["a/low0 on n0"]
+        assert findings(2 * HOUR, "-nb") == findings(1100, "-A") == []
+
     def test_an_earlier_jobs_stuck_victim_is_no_first_round(self):
         cluster = hanging("n0"), node("n1"), hanging("n2"), node("n3")
         for teams in SETUPS:
@@ -81,6 +90,7 @@ class HungStorage(Case):
             for command in ("explain", "-nb", "job/urgent"), ("doctor", "-A"):
                 said = " ".join(ask(text, *command).split())
                 self.assertRegex(said, r"pod a/low\d should have ended \d+ minutes ago, but is stuck on n\d")
+                assert "end the stuck pods" in said, said
 
 
 if __name__ == "__main__":

@@ -192,6 +192,7 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
     mst_doctor_check_disks(&d);
     mst_doctor_check_nominations(&d);
     mst_doctor_check_loops(&d);
+    mst_doctor_check_overdue(&d);
     mst_doctor_check_events(&d);
     selected += mst_doctor_check_refusals(&d);
     if (selected)

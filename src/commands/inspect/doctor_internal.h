@@ -136,6 +136,8 @@ void mst_doctor_check_evictions(struct doctor *d);
 void mst_doctor_check_group(struct doctor *d, struct subject *s);
 /* doctor_loops.c */
 void mst_doctor_check_loops(struct doctor *d);
+/* doctor_overdue.c */
+void mst_doctor_check_overdue(struct doctor *d);
 /* doctor_summary.c; the first notes that the newest finding is about a job that waits its turn. */
 void mst_doctor_note_turn(struct doctor *d, struct mst_ref entity);
 void mst_doctor_summarise(struct doctor *d);

@@ -153,6 +153,19 @@ static struct mst_edit stop_edit(struct mst_advisor *a, const struct mst_draft *
     return mst_free_edit(a, s->resource, victims);
 }
 
+/* Preemption passes over the pods that are stuck in Terminating, but ending them loses no work. */
+static mst_row_list hung_victims(struct mst_advisor *a, const struct mst_draft *base,
+                                 const struct mst_shortfall *s)
+{
+    if (!a->cluster->overdue.n)
+        return (mst_row_list){ 0 };
+    mst_draft_load(a, base);
+    bool *allowed = MST_NEW_N(&a->arena, bool, a->cluster->pods.n);
+    MST_EACH_ITEM (pod, a->cluster->overdue)
+        allowed[*pod] = true;
+    return mst_remedy_clear(a, base, s, allowed, NULL);
+}
+
 /* ---- waiting ---- */
 
 /* Waits for the cheapest victims, if they end. Only a forecast tells for how long. */
@@ -225,7 +238,9 @@ void mst_remedy_evict(struct mst_advisor *a, const struct mst_draft *base,
     const struct choice chosen = can_preempt(a) && a->steps > 0
                                      ? choose(a, base, MST_USER_PRIORITY_MAX, true)
                                      : (struct choice){ 0 };
-    mst_row_list victims = needed_victims(a, base, s, chosen.victims);
+    mst_row_list victims = needed_victims(a, base, s, hung_victims(a, base, s));
+    if (!victims.n)
+        victims = needed_victims(a, base, s, chosen.victims);
     if (!victims.n)
         victims = needed_victims(a, base, s, move.pods);
     if (victims.n)

@@ -403,7 +403,10 @@ void mst_write_free(struct mst_writing *w, struct mst_change *c)
     const holders all = find_holders(w, c);
     c->nodes = nodes_of_pods(w);
     c->count = c->nodes.n;
-    if (mst_advisor_ending(w->a, all.v->pod).ending == MST_STAYS_TERMINATING && all.n == 1) {
+    bool all_hang = true;
+    MST_EACH_ITEM (h, all)
+        all_hang &= mst_advisor_ending(w->a, h->pod).ending == MST_STAYS_TERMINATING;
+    if (all_hang) {
         mst_buf_text(&w->text,
                      "end the stuck pods: check their finalizers and volumes, or restart ");
         mst_write_names(w, c->nodes);
