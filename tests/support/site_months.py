@@ -1,9 +1,11 @@
 """A seeded month at seven kinds of site, as a timeline for `muster simulate`. bench/sites compares builds on them."""
 
 import random
+import time
 from typing import Any, Literal, NamedTuple
 
 from builders import GPU, make
+from random_timeline import START_S
 from timeline import CLASSES, HOUR, job, node, pod, service, team, times
 
 DAY = 24 * HOUR
@@ -12,13 +14,14 @@ PATIENCE = 300
 NODE_SIZE = {GPU: 8, "cpu": 64}
 CORES = {GPU: 6, "cpu": 1}  # that a pod requests for each unit of its size
 REBOOT = 20 * 60
+COURSE = 4  # So many users copy the same mistake.
 FILLER_CLASS = make("PriorityClass", "filler", "scheduling.k8s.io/v1", value=-10, preemptionPolicy="Never")
 Manifest = dict[str, Any]
 
 
 class Kind(NamedTuple):
     name: str
-    form: Literal["job", "gang", "array", "shell", "service", "impatient", "elastic", "filler"]
+    form: Literal["job", "gang", "array", "shell", "service", "impatient", "elastic", "filler", "mistyped", "stuck"]
     count: int  # in a month
     sizes: tuple[float, ...]  # of a pod, in the site's resource
     hours: float = 0  # the median run time; with 0, the pods never end
@@ -41,10 +44,13 @@ class Site(NamedTuple):
     upgrade: bool = False
     reboots: int = 0  # of each node
     user_limit: int = 0
+    outages: int = 0  # So many nodes stop answering for hours. No node of such a site may fail, reboot or be upgraded.
 
 
 STUDENTS = tuple(f"student{i}" for i in range(12))
 IMPATIENT = Kind("gives up in 5 min", "impatient", 60, (1,))
+MISTYPED = Kind("mistyped command", "mistyped", 8 * COURSE, (1,))
+STUCK = Kind("stuck in Terminating", "stuck", 4, (8,))
 SITES = {
     "lab": Site("four nodes without queues", "aaaa", (
         Kind("endless shell", "shell", 3, (2,)),
@@ -54,6 +60,7 @@ SITES = {
         Kind("sweep", "array", 8, (1,), 2, (16, 24), rounds=14),
         Kind("whole node", "job", 40, (8,), 3),
         Kind("gang", "gang", 6, (8,), 4, (2, 3)),
+        MISTYPED,
     )),
     "department": Site("two teams with users, guarantees and sweeps", "a" * 7, (
         Kind("endless notebook", "service", 2, (1,), users=("eve",)),
@@ -65,7 +72,9 @@ SITES = {
         Kind("whole node", "job", 50, (8,), 4),
         Kind("gang", "gang", 12, (8,), 8, (2,)),
         Kind("week-long run", "job", 4, (8,), 168),
-    ), guarantees=(24, 32)),
+        MISTYPED,
+        STUCK,
+    ), guarantees=(24, 32), outages=1),
     "training": Site("week-long gangs, failing nodes and a node upgrade", "a" * 16, (
         Kind("endless shell", "shell", 3, (1,)),
         Kind("endless workspace", "service", 4, (1,)),
@@ -109,7 +118,9 @@ SITES = {
         Kind("whole node", "job", 60, (8,), 6),
         Kind("gang", "gang", 20, (8,), 6, (2,)),
         Kind("filler", "filler", 1, (1,), 24, (48,), rank="filler", rounds=100),
-    )),
+        MISTYPED,
+        STUCK._replace(rank="filler"),
+    ), outages=1),
 }
 
 
@@ -141,8 +152,11 @@ class Month:
         self.uptimes: list[tuple[int, int]] = []
         self.add_nodes()
         for kind in self.site.kinds:
-            for _ in range(kind.count):
-                self.add_job(kind)
+            if kind.form not in ("mistyped", "stuck"):
+                for _ in range(kind.count):
+                    self.add_job(kind)
+        self.rng = random.Random(f"{name}/{seed}/mishaps")
+        self.add_mishaps()
 
     def add_node(self, name: str, begin: int, end: int, upgraded: bool) -> None:
         o = node(name, begin, end if end < END else 0)
@@ -213,6 +227,51 @@ class Month:
             o["spec"]["scheduling"] = {"schedulingPolicy": {"gang": {}}, "disruptionMode": {"all": {}}}
             o["metadata"]["annotations"] = times(how["at"]) | {"simulate.muster/follow-peers-after": "5s"}
         return o
+
+    def add_mishaps(self) -> None:
+        for o in self.rng.sample([o for o in self.objects if o["kind"] == "Node"], self.site.outages):
+            at = self.rng.randrange(DAY, MONTH)
+            back = times(at + self.rng.randint(2 * HOUR, 12 * HOUR))
+            self.objects.append(o | {"metadata": o["metadata"] | {"annotations": back}})
+            o["metadata"]["annotations"]["simulate.muster/unreachable-at"] = f"{at}s"
+        for kind in self.site.kinds:
+            if kind.form == "mistyped":
+                for _ in range(kind.count // COURSE):
+                    self.add_course(kind)
+            elif kind.form == "stuck":
+                for _ in range(kind.count):
+                    self.add_stuck_pod(kind)
+
+    def add_course(self, kind: Kind) -> None:
+        """For 20 minutes, each pod of these Jobs fails to start. A later pod succeeds after a minute."""
+        begin, size = self.arrival(kind), kind.sizes[0]
+        for i in range(COURSE):
+            name, at = f"j{len(self.jobs)}", begin + self.rng.randrange(600)
+            self.jobs[name] = Job(kind, size, 1)
+            o = job(f"team{i % (len(self.teams) or COURSE)}/{name}", at=at, run=60, gpus=size, cpu=CORES[GPU] * size)
+            del o["spec"]["backoffLimit"]
+            self.objects.append(o)
+            for moment in range(at + 5, at + 1200, 45):
+                how = {"fail-at": f"{moment}s", "exit-code": "128", "fail-reason": "StartError"}
+                notes = times(moment) | {f"simulate.muster/{key}": value for key, value in how.items()}
+                self.objects.append(o | {"metadata": o["metadata"] | {"annotations": notes}})
+
+    def add_stuck_pod(self, kind: Kind) -> None:
+        """The pod brings its own node, which is Ready after a second, and leaves with it.
+
+        `simulate` keeps the deletionTimestamp only of a pod that arrives on an unready node.
+        """
+        name, size = f"j{len(self.jobs)}", kind.sizes[0]
+        at, seconds = self.arrival(kind), self.rng.randint(6 * HOUR, 2 * DAY)
+        self.jobs[name] = Job(kind, size, 1)
+        unready = node(f"a-{name}", at)
+        unready["status"]["conditions"] = [{"type": "Ready", "status": "False"}]
+        self.objects.append(unready)
+        self.add_node(f"a-{name}", at + 1, at + seconds, upgraded=False)
+        o = pod(f"team{len(self.jobs) % max(len(self.teams), 1)}/{name}", size, CORES[GPU] * size, at,
+                rank=kind.rank, grace=seconds + 1, nodeName=f"a-{name}")
+        o["metadata"]["deletionTimestamp"] = time.strftime("%FT%TZ", time.gmtime(START_S + at + 30))
+        self.objects.append(o)
 
     def add_job(self, kind: Kind) -> None:
         rng, name = self.rng, f"j{len(self.jobs)}"
