@@ -129,7 +129,10 @@ class Hours(unittest.TestCase):
         for site, seed in months if LONG else [("elastic", 1)]:
             with self.subTest(site=site, seed=seed):
                 month = Month(site, seed)
-                done, ended, running = lead(month.objects, month.teams, length + 9 * HOUR)
+                # A pod that arrives terminating has never started, so the log has no line for it.
+                stuck = {name for name, drawn in month.jobs.items() if drawn.kind.form == "stuck"}
+                objects = [o for o in month.objects if o["metadata"]["name"] not in stuck]
+                done, ended, running = lead(objects, month.teams, length + 9 * HOUR)
                 error = self.compare([done.stderr], ended + [(*rest, length) for rest in running.values()], 0, length)
                 print(f"{site}, seed {seed}: error up to {error:.3%}")
 
