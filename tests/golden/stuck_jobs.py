@@ -58,6 +58,47 @@ class Victims(Case):
         self.expect(Run(nodes(2), cycle, group("PodGroup", "g", "a", "minCount"), bad, pod("next", at=60)), next=[60])
 
 
+class Avoidance(Case):
+    CREATE = "CreateContainerError"
+
+    def next_nodes(self, count, *states, grace=30):
+        """A Job's pods on the first nodes go through the states. Returns its nodes after the release."""
+        train, pods = job("train", len(states[0])), []
+        train["metadata"]["uid"] = "u"
+        owner = {"apiVersion": "batch/v1", "kind": "Job", "name": "train", "uid": "u", "controller": True}
+        for at, reasons in enumerate(states):
+            pods += [bound(pod(f"train-p{i}", at=at, grace=grace), i, reason) for i, reason in enumerate(reasons)]
+        for p in pods:
+            p["metadata"]["ownerReferences"] = [owner]
+        return Run(nodes(count), train, pods, releaseBrokenAfter="10m").nodes["train"]
+
+    def test_a_released_job_avoids_each_node_that_could_not_start_it(self):
+        for grace in 0, 30:
+            assert self.next_nodes(3, (self.CREATE, None), grace=grace) == ["n1", "n2"]
+        assert self.next_nodes(5, (self.CREATE, self.CREATE, None)) == ["n2", "n3", "n4"]
+        assert self.next_nodes(2, (self.CREATE,)) == ["n1"]
+
+    def test_the_nodes_of_crashing_peers_are_not_avoided(self):
+        assert self.next_nodes(3, (LOOP, self.CREATE)) == ["n0", "n2"]
+        assert self.next_nodes(3, (LOOP, "RunContainerError"), (LOOP, LOOP)) == ["n0", "n2"]
+
+    def test_a_node_that_has_started_the_pod_since_is_not_avoided(self):
+        assert self.next_nodes(3, (self.CREATE, None), (None, None), (LOOP, LOOP)) == ["n0", "n1"]
+
+    def test_a_missing_image_or_secret_is_not_the_fault_of_the_node(self):
+        assert self.next_nodes(4, (PULL, "CreateContainerConfigError")) == ["n0", "n1"]
+
+    def test_the_job_returns_rather_than_wait(self):
+        assert self.next_nodes(2, (self.CREATE, None)) == ["n0", "n1"]
+
+    def test_a_new_leader_learns_from_a_pod_that_is_still_leaving(self):
+        old = bound(pod("p", grace=30), 0, self.CREATE)
+        old["metadata"]["deletionTimestamp"] = "2026-06-01T00:00:30Z"
+        assert Run(nodes(2), old, pod("p", at=300)).nodes["p"] == ["n0"]
+        old["status"]["conditions"] = [{"type": "DisruptionTarget", "status": "True"}]
+        assert Run(nodes(2), old, pod("p", at=300)).nodes["p"] == ["n1"]
+
+
 class Release(Case):
     def test_the_next_job_starts_and_a_slow_pull_goes_on(self):
         parts = nodes(4), gang("bad", PULL, PULL), gang("slow", SLOW, SLOW, first=2), job("next", 2, at=60)

@@ -6,19 +6,19 @@
 enum { LOOP_RESTARTS = 2 };
 
 static const struct mst_pod_progress known[] = {
-    { MST_PROGRESS_STARTING, "ContainerCreating" },
-    { MST_PROGRESS_STARTING, "PodInitializing" },
-    { MST_PROGRESS_CRASHING, "CrashLoopBackOff" },
-    { MST_PROGRESS_CRASHING, "RunContainerError" },
-    { MST_PROGRESS_FAILING, "ErrImagePull" },
-    { MST_PROGRESS_FAILING, "ImagePullBackOff" },
-    { MST_PROGRESS_FAILING, "ErrImageNeverPull" },
-    { MST_PROGRESS_FAILING, "InvalidImageName" },
-    { MST_PROGRESS_FAILING, "ImageInspectError" },
-    { MST_PROGRESS_FAILING, "RegistryUnavailable" },
-    { MST_PROGRESS_FAILING, "SignatureValidationFailed" },
-    { MST_PROGRESS_FAILING, "CreateContainerConfigError" },
-    { MST_PROGRESS_FAILING, "CreateContainerError" },
+    { MST_PROGRESS_STARTING, "ContainerCreating", false },
+    { MST_PROGRESS_STARTING, "PodInitializing", false },
+    { MST_PROGRESS_CRASHING, "CrashLoopBackOff", false },
+    { MST_PROGRESS_CRASHING, "RunContainerError", true },
+    { MST_PROGRESS_FAILING, "ErrImagePull", false },
+    { MST_PROGRESS_FAILING, "ImagePullBackOff", false },
+    { MST_PROGRESS_FAILING, "ErrImageNeverPull", false },
+    { MST_PROGRESS_FAILING, "InvalidImageName", false },
+    { MST_PROGRESS_FAILING, "ImageInspectError", false },
+    { MST_PROGRESS_FAILING, "RegistryUnavailable", false },
+    { MST_PROGRESS_FAILING, "SignatureValidationFailed", false },
+    { MST_PROGRESS_FAILING, "CreateContainerConfigError", false },
+    { MST_PROGRESS_FAILING, "CreateContainerError", true },
 };
 
 static void take_worse(const struct mst_container_status *c, struct mst_pod_progress *worst)

@@ -19,6 +19,7 @@ typedef enum {
 struct mst_pod_progress {
     mst_progress state;
     const char *reason; /* a literal such as "ImagePullBackOff"; NULL if the pod is fine */
+    bool unstartable;   /* The runtime could not create or start a container. */
 };
 
 /* A pod is fine while a main container runs: one with devices, or without such the first. */

@@ -4,6 +4,7 @@
 #include "health/stuck.h"
 
 #include "api/progress.h"
+#include "api/refusal.h"
 #include "cluster/members.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
@@ -22,13 +23,14 @@
 
 struct trouble {
     struct mst_pod_progress progress;
-    int64_t since_ns;    /* The errors began then; 0: there were none. */
-    int64_t seen_ns;     /* when this engine learnt of them */
-    int64_t paused_ns;   /* The container last got going then. */
-    int64_t delay_ns;    /* of its release, by its annotation; -1: it has none */
-    int64_t excused_ns;  /* the beginning of the excuse for crashes, or 0 */
-    bool looping;        /* Its last error was a crash. */
-    bool excused;        /* It crashes, but may only miss a peer. */
+    int64_t since_ns;   /* The errors began then; 0: there were none. */
+    int64_t seen_ns;    /* when this engine learnt of them */
+    int64_t paused_ns;  /* The container last got going then. */
+    int64_t delay_ns;   /* of its release, by its annotation; -1: it has none */
+    int64_t excused_ns; /* the beginning of the excuse for crashes, or 0 */
+    bool looping;       /* Its last error was a crash. */
+    bool unstartable; /* The node could not start the pod, which CrashLoopBackOff does not show. */
+    bool excused;     /* It crashes, but may only miss a peer. */
     bool block_reported; /* of its release */
 };
 
@@ -83,9 +85,13 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
         return;
     const struct mst_pod_progress next = mst_pod_progress_of(engine->syms, &pod->u.pod);
     want_review(s);
-    if (next.state == MST_PROGRESS_FINE && row >= s->pods.n)
+    const bool unstartable = next.unstartable || mst_pod_has_start_error(&pod->u.pod);
+    if (next.state == MST_PROGRESS_FINE && !unstartable && row >= s->pods.n)
         return;
     struct trouble *t = trouble_of(s, row);
+    t->unstartable = unstartable || (t->unstartable && next.state == MST_PROGRESS_CRASHING);
+    if (t->unstartable && mst_str_is(p->disruption.status, "True"))
+        MST_CALL_HOOKS(start_abandoned, engine, row);
     if (has_error(t))
         t->paused_ns = engine->now_ns;
     t->progress = next;

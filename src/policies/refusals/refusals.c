@@ -1,6 +1,6 @@
 /*
  * refusals.c - remembers for a while which kubelets have refused whose pods, and on which nodes a
- * job's pods keep failing first.
+ * job's pods keep failing first or could not start.
  *
  * Once a pod of a job leaves, for whatever reason, the job's other pods may follow it at any time.
  * So of the pods that existed then, only the failure of that one counts against its node.
@@ -120,6 +120,18 @@ static void count_failure(struct mst_engine *engine, const struct mst_pod *pod,
         remember(&r->list, failed);
 }
 
+static void start_abandoned(struct mst_engine *engine, uint32_t row)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[row];
+    const struct mst_refusal entry = { .ns = p->ns,
+                                       .node = p->node_name,
+                                       .lineage = p->lineage,
+                                       .at_s = now_of(engine),
+                                       .gang = mst_gang_key(&engine->cluster, p->group),
+                                       .failures = 1 };
+    remember(&engine->refusals->list, entry);
+}
+
 /* ---- the policy ---- */
 
 static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
@@ -183,6 +195,7 @@ const struct mst_policy mst_refusals_policy = {
     .pod_removed = pod_leaves,
     .node_removed = node_removed,
     .pod_finished = pod_finished,
+    .start_abandoned = start_abandoned,
     .placeholder_added = set_lineage,
     .trial_begins = trial_begins,
 };

@@ -1,6 +1,6 @@
 /*
  * refusals.h - lists the nodes whose kubelets have recently refused a job's pods, or on which its
- * pods keep failing first.
+ * pods keep failing first or could not start.
  *
  * The policy `refusals` keeps the list, and placement/avoid.h reads it within trials.
  */
