@@ -1,7 +1,9 @@
 """A node that keeps refusing pods, or cannot start containers, is closed, so the waiting jobs keep their retries."""
 
 import json
+from functools import partial
 
+from builders import muster
 from dra_forms import claimed
 from timeline_dumps import ask, dump
 from timeline import HOUR, Case, Run, job, main, node, pod
@@ -101,13 +103,13 @@ class Bounds(Case):
         assert not closings(Run(full(), broken("x0", 4), rival, jobs(4, gpus=1)))
 
 
-def failing(*moments, reason="StartError"):
-    """At each of these times, the pods of the node x0 end with the exit code 128."""
-    updates = [node("x0", at=at) for at in moments]
+def failing(*moments, reason="StartError", model=lambda at: node("x0", at=at), since=0):
+    """At each of these times, the pods of the node x0, or of another model, end with the exit code 128."""
+    updates = [model(at=at) for at in moments]
     for at, o in zip(moments, updates, strict=True):
         how = {"fail-at": f"{at}s", "exit-code": "128", "fail-reason": reason}
         o["metadata"]["annotations"] |= {f"simulate.muster/{key}": value for key, value in how.items()}
-    return [node("x0"), *updates]
+    return [model(at=since), *updates]
 
 
 def trials(namespaces):
@@ -152,6 +154,75 @@ class StartErrors(Case):
 
     def test_start_errors_do_not_add_to_refusals(self):
         assert not closings(Run(full(), broken("x0", 2), failing(*self.OFTEN)[1:], trials("bbaaaa")))
+
+    def test_retries_count_once(self):
+        made = [job(name, at=60) for name in ("a/j", "b/j", "a/k")]
+        run = Run(full(), failing(*self.OFTEN), made[:2])
+        assert run.text.count('"node":"x0"') > 4 and not closings(run)
+        assert len(closings(Run(full(), failing(*self.OFTEN), made))) == 1
+
+    def test_a_retry_leaves_the_trial_to_the_next_job(self):
+        parts = full(), trials("ab"), job("a/again", at=70), pod("b/next", at=200)
+        run = Run(failing(75, 90, 105, 1920), *parts)
+        self.expect(run, again=[90, 1905], next=[1920])
+        assert closings(Run(failing(75, 90, 105, 1920, 1925), *parts)) == [("x0", 105), ("x0", 1925)]
+
+
+OCI = "failed to create containerd task: OCI runtime create failed: "
+RUNC = OCI + "runc create failed: unable to start container process: "
+INIT = RUNC + "error during container init: "
+NOT_FOUND = ": executable file not found in $PATH"
+
+
+class Mistakes(Case):
+    def course(self, message, statuses="containerStatuses"):
+        """The pods of three students fail with this message, and then a sound one comes."""
+        state = {"terminated": {"exitCode": 128, "reason": "StartError", "message": message}}
+        end = {"status": {"phase": "Failed", statuses: [{"name": "c", "state": state}]}}
+        pods = [[pod(f"s{at}/p", 1, at=at), pod(f"s{at}/p", 1, at=at + 5) | end] for at in (60, 120, 180)]
+        return Run(full(), node("x0"), *pods, pod("sound", 1, at=300))
+
+    def test_a_bad_command_never_counts(self):
+        for message in ('exec: "pyhton"' + NOT_FOUND,
+                        INIT + 'exec: "my-hook"' + NOT_FOUND,
+                        INIT + 'exec: "./fit": permission denied',
+                        RUNC + 'exec: "/fit": stat /fit: no such file or directory',
+                        RUNC + "eaccess /data/fit: permission denied",
+                        OCI + 'starting container process caused: exec: "fit"' + NOT_FOUND,
+                        OCI + r'starting container process caused "exec: \"fit\"' + NOT_FOUND,
+                        OCI + "executable file `fit` not found in $PATH: No such file or directory",
+                        OCI + "the path `/fit` exists but it is not executable: Operation not permitted",
+                        OCI + "the path `/data` is not a regular file: Operation not permitted",
+                        OCI + "open executable: Permission denied"):
+            with self.subTest(message):
+                self.expect(self.course(message), sound=[300])
+        self.expect(self.course(INIT + 'exec: "gti"' + NOT_FOUND, "initContainerStatuses"), sound=[300])
+
+    def test_a_missing_hook_or_runtime_counts(self):
+        for message in (INIT + "error running prestart hook #0: fork/exec /bin/nvidia-ctk: no such file or directory",
+                        INIT + 'error running hook #1: exit status 1, stdout: , stderr: exec: "ldconfig"' + NOT_FOUND,
+                        OCI + 'exec: "nvidia-container-runtime-hook"' + NOT_FOUND,
+                        OCI + 'unable to retrieve OCI runtime error: exec: "nvidia-container-runtime"' + NOT_FOUND,
+                        OCI + "error executing hook `/bin/nvidia-ctk` (exit code: 1)",
+                        'exec: "nvidia-container-runtime-hook"' + NOT_FOUND):
+            with self.subTest(message):
+                self.expect(self.course(message), sound=[185 + 1800])
+
+    def test_mistyped_jobs_delay_nobody(self):
+        for count in 2, 5:
+            typos = [failing(*range(65, 600, 30), model=partial(job, f"u{i}/typo", gpus=1), since=60)
+                     for i in range(count)]
+            run = Run(full(), node("x0"), *typos, pod("sound", 1, at=500))
+            self.expect(run, sound=[500])
+            assert len(run.starts["typo"]) > 3 and not closings(run)
+        run.at(HOUR, "--record", "run.rec")
+        assert "same effects" in muster("simulate", "--replay", "run.rec")
+
+    def test_a_bad_command_neither_fails_nor_passes_a_trial(self):
+        typo = failing(1910, model=partial(pod, "c/typo"), since=200)
+        run = Run(full(), failing(75, 90, 105, 3010), trials("aba"), typo, pod("b/next", at=3000))
+        self.expect(run, typo=[1905], next=[3000])
+        assert closings(run) == [("x0", 105), ("x0", 3010)]
 
 
 if __name__ == "__main__":

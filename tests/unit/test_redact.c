@@ -30,6 +30,8 @@ static void check_equal(struct mst_test *t, const struct mst_doc *doc, const cha
 static const struct {
     const char *version, *kind, *text, *want;
 } cases[] = {
+    { "v1", "Pod", "status: {containerStatuses: [{state: {terminated: {reason: R, message: S}}}]}",
+      "status: {containerStatuses: [{state: {terminated: {reason: R}}}]}" },
     { "v1", "Pod",
       "spec: {podNetwork: Isolated, securityContext: {seccompProfile: {type: OCI, oci: S}}}",
       "spec: {podNetwork: Isolated, securityContext: {seccompProfile: {type: OCI}}}" },

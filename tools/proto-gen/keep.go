@@ -76,7 +76,7 @@ var keep = map[reflect.Type][]string{
 	reflect.TypeOf(corev1.ContainerStatus{}):              {"name", "state", "restartCount", "allocatedResources", "resources"},
 	reflect.TypeOf(corev1.ContainerStateWaiting{}):        {"reason"},
 	reflect.TypeOf(corev1.ContainerStateRunning{}):        {"startedAt"},
-	reflect.TypeOf(corev1.ContainerStateTerminated{}):     {"exitCode", "reason"},
+	reflect.TypeOf(corev1.ContainerStateTerminated{}):     {"exitCode", "reason", "message"},
 
 	reflect.TypeOf(corev1.NodeSpec{}): {"unschedulable", "taints", "podPreemptionPolicy"},
 	reflect.TypeOf(corev1.NodeStatus{}): {"capacity", "allocatable", "conditions", "images",

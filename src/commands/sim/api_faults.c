@@ -13,6 +13,7 @@
 #include "sim/apiserver_internal.h"
 
 #define UNREACHABLE "node.kubernetes.io/unreachable"
+#define MISSING_COMMAND "exec: \"command\": executable file not found in $PATH"
 #define NODE_MONITOR_GRACE_NS (50 * MST_NS_PER_S)
 enum { DEFAULT_TOLERATION_S = 300 };
 
@@ -143,8 +144,8 @@ static void doom_peers(struct mst_apiserver *server, struct mst_served *lost)
     }
 }
 
-bool mst_faults_crash(struct mst_apiserver *server, struct mst_served *pod,
-                      const struct mst_faults *how)
+static bool crash(struct mst_apiserver *server, struct mst_served *pod,
+                  const struct mst_faults *how, bool by_node)
 {
     const struct mst_pod_spec *spec = &pod->object.u.pod.spec;
     const struct mst_served *host = host_of(server, pod);
@@ -162,6 +163,8 @@ bool mst_faults_crash(struct mst_apiserver *server, struct mst_served *pod,
                    MST_OBJECT);
     mst_doc_set_int(a, end, "exitCode", code);
     mst_doc_set_str(a, end, "reason", how->reason.n ? how->reason : MST_STR("Error"));
+    if (!by_node && mst_word_in(how->reason, "StartError ContainerCannotRun"))
+        mst_doc_set_str(a, end, "message", MST_STR(MISSING_COMMAND));
     set_now(server, end, "finishedAt");
     if (restarts) {
         int64_t count = 0;
@@ -179,6 +182,12 @@ bool mst_faults_crash(struct mst_apiserver *server, struct mst_served *pod,
     pod->doomed = !restarts;
     mst_apiserver_rewrite(server, pod, doc);
     return true;
+}
+
+bool mst_faults_crash(struct mst_apiserver *server, struct mst_served *pod,
+                      const struct mst_faults *how)
+{
+    return crash(server, pod, how, false);
 }
 
 /* The peers of a refused pod do not follow, because they still wait for it to start. */
@@ -325,7 +334,7 @@ void mst_faults_due(struct mst_apiserver *server, const struct mst_due *due)
                                due->rank == CRASH ? how : &(struct mst_faults){ 0 });
     } else if (due->rank == CRASH_ALL) {
         for (struct mst_served *pod = NULL; (pod = next_on(server, served, pod));)
-            (void)mst_faults_crash(server, pod, how);
+            (void)crash(server, pod, how, true);
     } else if (due->rank == SILENCE && !served->silent_ns) {
         silence(server, served, due->at_ns);
     } else if (due->rank == TAINT && due->at_ns == served->silent_ns + NODE_MONITOR_GRACE_NS) {

@@ -85,7 +85,7 @@ MESSAGE(m_pod_condition, "PodCondition", ONE(1, STRING, "type"), ONE(2, STRING, 
 MESSAGE(m_container_state_waiting, "ContainerStateWaiting", OMIT(1, STRING, "reason"))
 MESSAGE(m_container_state_running, "ContainerStateRunning", OMIT(1, TIME, "startedAt"))
 MESSAGE(m_container_state_terminated, "ContainerStateTerminated", ONE(1, INT32, "exitCode"),
-    OMIT(3, STRING, "reason"))
+    OMIT(3, STRING, "reason"), OMIT(4, STRING, "message"))
 MESSAGE(m_container_state, "ContainerState", SUB(1, m_container_state_waiting, "waiting"),
     SUB(2, m_container_state_running, "running"),
     SUB(3, m_container_state_terminated, "terminated"))

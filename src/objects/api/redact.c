@@ -142,10 +142,12 @@ static bool is_kept_annotation(struct mst_str key)
     return false;
 }
 
-/* Free text is decoded, but only the scheduler's own messages are ever used. */
+/* Free text is decoded, but only the scheduler's own messages are needed in a snapshot. */
 static bool is_free_text(const struct task *task, struct mst_str key)
 {
     if (mst_str_is(key, "message") && mst_evidence_is_private(task->doc))
+        return true;
+    if (mst_str_is(key, "message") && mst_str_is(task->doc->key, "terminated"))
         return true;
     if (task->schema != &mst_schema_condition || !mst_str_is(key, "message"))
         return mst_str_is(key, "description");

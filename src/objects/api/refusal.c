@@ -34,15 +34,55 @@ static bool is_start_error(const struct mst_container_status *container)
            mst_str_is(container->terminated_reason, "ContainerCannotRun");
 }
 
-bool mst_pod_has_start_error(const struct mst_pod *pod)
+/*
+ * Go words every failed search for a program alike, also that for a node's hook or runtime. So only
+ * the step that runc names just before "exec" shows that the container's command was sought.
+ */
+static bool is_bad_command(const struct mst_container_status *container)
+{
+    static const char *const phrases[] = {
+        /* runc, newest first */
+        "container init: exec: ",
+        "container process: exec: ",
+        "container process: eaccess ",
+        "container process caused: exec: ",
+        "container process caused \"exec: ",
+        /* crun */
+        "executable file `",
+        "` exists but it is not executable",
+        "` is not a regular file",
+        "open executable: ",
+    };
+    const struct mst_str message = container->terminated_message;
+    if (!is_start_error(container))
+        return false;
+    for (size_t i = 0; i < MST_COUNT(phrases); i++)
+        if (mst_str_contains(message, phrases[i]))
+            return true;
+    /* Docker names no step when it misses NVIDIA's hook. */
+    return mst_str_has_prefix(message, "exec: \"") && !mst_str_contains(message, "-hook\"");
+}
+
+static bool any_container(const struct mst_pod *pod,
+                          bool (*matches)(const struct mst_container_status *))
 {
     MST_EACH_ITEM (container, pod->status.init_container_statuses)
-        if (is_start_error(container))
+        if (matches(container))
             return true;
     MST_EACH_ITEM (container, pod->status.container_statuses)
-        if (is_start_error(container))
+        if (matches(container))
             return true;
     return false;
+}
+
+bool mst_pod_has_start_error(const struct mst_pod *pod)
+{
+    return any_container(pod, is_start_error);
+}
+
+bool mst_pod_has_bad_command(const struct mst_pod *pod)
+{
+    return any_container(pod, is_bad_command);
 }
 
 uint64_t mst_pod_lineage(const struct mst_syms *syms, const struct mst_pod *pod)

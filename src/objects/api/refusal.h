@@ -1,7 +1,8 @@
 /*
  * refusal.h - recognises the pods that a kubelet has refused to admit, and their replacements.
  *
- * Source: kubernetes v1.37 pkg/kubelet/lifecycle/predicate.go, cm/topologymanager.
+ * Source: kubernetes v1.37 pkg/kubelet/lifecycle/predicate.go, cm/topologymanager; containerd's
+ *         container_start.go; runc's libcontainer/standard_init_linux.go; crun's find_executable.
  */
 #ifndef MST_API_REFUSAL_H
 #define MST_API_REFUSAL_H
@@ -14,6 +15,8 @@ bool mst_pod_was_refused(const struct mst_syms *syms, const struct mst_pod *pod)
 bool mst_pod_has_crashed(const struct mst_syms *syms, const struct mst_pod *pod);
 /* Returns whether the runtime could not start one of the pod's containers, so no program ran. */
 bool mst_pod_has_start_error(const struct mst_pod *pod);
+/* Returns whether a container could not start because its command is missing or not executable. */
+bool mst_pod_has_bad_command(const struct mst_pod *pod);
 
 /*
  * Returns a hash that a pod shares with its replacements. It covers the namespace and the name of

@@ -316,7 +316,7 @@ static const struct mst_field terminated_fields[] = {
     FIELD(INT32, mst_container_status, exit_code, "exitCode"),
     SKIP("signal"),
     FIELD(STR, mst_container_status, terminated_reason, "reason"),
-    SKIP("message"),
+    FIELD(STR, mst_container_status, terminated_message, "message"),
     SKIP("startedAt"),
     SKIP("finishedAt"),
     SKIP("containerID"),

@@ -233,7 +233,8 @@ typedef MST_LIST(struct mst_group_claim_status) mst_claim_statuses;
 struct mst_container_status {
     struct mst_str name;
     struct mst_str waiting_reason, terminated_reason;
-    int64_t restarts, exit_code; /* The code is 0 unless the container is terminated now. */
+    struct mst_str terminated_message; /* perhaps a program's output, so redaction drops it */
+    int64_t restarts, exit_code;       /* The code is 0 unless the container is terminated now. */
     bool running;
     bool allocated_set, resources_set;
     mst_resources allocated;

@@ -7,15 +7,14 @@
  *
  * State   | The node is | Next
  * --------|-------------|------------------------------------------------------------------
- * SUSPECT | open        | CLOSED after three refusals, or three start errors, in a row
+ * SUSPECT | open        | CLOSED after enough refusals or start errors in a row
  * CLOSED  | closed      | OFFERED after a pause, which grows fourfold
  * OFFERED | open        | TRYING when a job gets the node
- * TRYING  | closed      | CLOSED after one more, or else forgotten after a minute
+ * TRYING  | closed      | CLOSED or OFFERED after a failure, or else forgotten after a minute
  * MENDED  | open        | forgotten in the next step, which stores the opening
  *
- * Invariants: at most a tenth of the nodes close, or one of several. A single job that runs nowhere
- *             else closes a node only once, and pauses grow only if the pods seem sound.
- *             The start errors of a single namespace close no SUSPECT node.
+ * Invariants: at most a tenth of the nodes close, or one of several.
+ * Not here:   which failures close a node (node_evidence.h).
  */
 #include "api/conditions.h"
 #include "api/members.h"
@@ -27,37 +26,27 @@
 #include "effects/job_log.h"
 #include "effects/stored_text.h"
 #include "maintenance/maintenance.h"
+#include "maintenance/node_evidence.h"
 
 #define PAUSE_MIN_NS (1800 * MST_NS_PER_S)
 #define PAUSE_MAX_NS (24 * 3600 * MST_NS_PER_S)
 #define ADMISSION_NS (60 * MST_NS_PER_S) /* A kubelet has judged a pod by then. */
 #define FORGET_NS (24 * 3600 * MST_NS_PER_S)
 /* Each trial costs a job a retry, often the same job, so the pauses grow fast. */
-enum { REFUSALS_MIN = 3, PAUSE_FACTOR = 4, CLOSED_SHARE = 10, DEPARTED_MAX = 256 };
+enum { PAUSE_FACTOR = 4, CLOSED_SHARE = 10, DEPARTED_MAX = 256 };
 
 typedef enum { SUSPECT, CLOSED, OFFERED, TRYING, MENDED } node_state;
-
-/* A node's start errors since it last started a container. */
-struct start_errors {
-    uint32_t count;
-    mst_sym last_ns;
-    bool widespread; /* Two namespaces were hit. In just one, a mistyped command looks the same. */
-};
 
 struct suspect {
     mst_sym node;
     node_state state;
-    int64_t refused_ns, pause_ns; /* the last refusal or start error, and the last pause */
-    int64_t due_ns;               /* The state ends then. */
-    uint32_t refusals;
-    uint64_t lineage; /* of the first refused pod */
-    bool confirmed;   /* The refusals are not just those of one job that no kubelet admits. */
-    bool at_fault;    /* Another namespace was refused too, or pods of that size run elsewhere. */
-    mst_sym first_ns;
-    struct start_errors starts;
-    bool of_cards;  /* Only a pod with accelerators can show that the node works. */
-    bool withdrawn; /* The node is cordoned or unready. */
-    mst_sym ns;     /* with `name` and `uid`, which are on the heap: the pod with the condition */
+    int64_t due_ns; /* The state ends then. */
+    struct mst_node_refusals refusals;
+    struct mst_node_start_errors starts;
+    struct mst_node_failure cause; /* of the last closure */
+    int64_t pause_ns;              /* of the last closure */
+    bool withdrawn;                /* The node is cordoned or unready. */
+    mst_sym ns; /* with `name` and `uid`, which are on the heap: the pod with the condition */
     struct mst_str name, uid;
 };
 
@@ -110,7 +99,7 @@ int64_t mst_broken_node_since(const struct mst_engine *engine, mst_sym node)
         earlier += is_closed(other);
     if (earlier && earlier >= engine->cluster.nodes.count / CLOSED_SHARE)
         return 0;
-    return s->refused_ns / MST_NS_PER_S;
+    return s->cause.at_ns / MST_NS_PER_S;
 }
 
 static void enter(struct mst_engine *engine, struct suspect *s, node_state state, int64_t due_ns)
@@ -139,13 +128,13 @@ static void set_carrier(struct suspect *s, const struct mst_meta *pod)
 static struct mst_str message_of(struct mst_engine *engine, const struct suspect *s)
 {
     return mst_arena_printf(&engine->arena, MST_SAYS_CLOSED_FROM "%s" MST_SAYS_UNTIL "%s",
-                            mst_message_time_text(s->refused_ns, &engine->arena).p,
-                            mst_message_time_text(s->refused_ns + s->pause_ns, &engine->arena).p);
+                            mst_message_time_text(s->cause.at_ns, &engine->arena).p,
+                            mst_message_time_text(s->cause.at_ns + s->pause_ns, &engine->arena).p);
 }
 
 static void store(struct mst_engine *engine, const struct suspect *s)
 {
-    const char *reason = s->of_cards ? "RefusesAccelerators" : "RefusesPods";
+    const char *reason = s->cause.cards ? "RefusesAccelerators" : "RefusesPods";
     const struct mst_cond cond = { .status = mst_str_of(s->state == CLOSED ? "True" : "False"),
                                    .reason = mst_str_of(s->state == CLOSED ? reason : "Opened"),
                                    .message = message_of(engine, s),
@@ -163,20 +152,22 @@ static void restore(struct mst_engine *engine, const struct mst_pod *pod,
     if (until_ns + FORGET_NS <= engine->now_ns || until_ns < from_ns)
         return;
     struct suspect *s = suspect_of(engine, pod->spec.node_name);
-    if (from_ns < s->refused_ns)
+    if (from_ns < s->cause.at_ns)
         return;
     const uint32_t row = mst_nodes_row(&engine->cluster.nodes, s->node);
     s->withdrawn = row != MST_ROW_NONE && mst_node_is_withdrawn(&engine->cluster.nodes, row);
-    s->refused_ns = from_ns;
+    s->cause =
+        (struct mst_node_failure){ .node = s->node,
+                                   .ns = pod->meta.namespace_,
+                                   .lineage = mst_pod_lineage(engine->syms, pod),
+                                   .cards = mst_str_is(stored->reason, "RefusesAccelerators"),
+                                   .at_ns = from_ns };
     s->pause_ns = until_ns - from_ns;
-    s->of_cards = mst_str_is(stored->reason, "RefusesAccelerators");
-    s->refusals = REFUSALS_MIN;
-    s->lineage = mst_pod_lineage(engine->syms, pod);
-    s->first_ns = pod->meta.namespace_;
-    s->confirmed = s->at_fault = s->pause_ns > PAUSE_MIN_NS;
-    s->starts = (struct start_errors){ 0 };
+    s->refusals.count = s->starts.count = 0; /* An older closure may have been listed first. */
     if (mst_pod_has_start_error(pod))
-        s->starts = (struct start_errors){ REFUSALS_MIN, pod->meta.namespace_, true };
+        s->starts = mst_node_start_errors_restore(&s->cause);
+    else
+        s->refusals = mst_node_refusals_restore(&s->cause, s->pause_ns > PAUSE_MIN_NS);
     set_carrier(s, &pod->meta);
     if (!mst_str_is(stored->status, "True"))
         enter(engine, s, SUSPECT, engine->now_ns);
@@ -187,7 +178,7 @@ static void restore(struct mst_engine *engine, const struct mst_pod *pod,
     mst_maintenance_review(engine); /* A command makes no step. */
 }
 
-/* ---- refusals ---- */
+/* ---- what the pods of a node show ---- */
 
 /* Returns a zeroed binding unless this scheduler has bound the pod. Each counts once. */
 static struct binding take_binding(struct mst_engine *engine, const struct mst_meta *pod)
@@ -206,20 +197,6 @@ static struct binding take_binding(struct mst_engine *engine, const struct mst_m
     return taken;
 }
 
-/* A refused pod gets a start time too, but ends in the same moment. */
-static bool was_admitted(const struct mst_engine *engine, const struct mst_pod_row *p)
-{
-    return p->assigned && p->start_time.set && p->start_time.unix_s < engine->now_ns / MST_NS_PER_S;
-}
-
-/* Returns whether the kubelet has admitted a like pod since the last refusal. */
-static bool shows_health(const struct mst_engine *engine, const struct suspect *s, uint32_t pod)
-{
-    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
-    return was_admitted(engine, p) && p->start_time.unix_s >= s->refused_ns / MST_NS_PER_S &&
-           (!s->of_cards || mst_job_pod_cards(engine, pod));
-}
-
 /* Returns whether the pod is another scheduler's, and may just have taken the devices. */
 static bool is_rival(const struct mst_engine *engine, uint32_t pod)
 {
@@ -230,19 +207,41 @@ static bool is_rival(const struct mst_engine *engine, uint32_t pod)
            mst_runtime_start(&engine->cluster, pod, engine->now_ns) + ADMISSION_NS > engine->now_ns;
 }
 
-/* Looks on other nodes for running pods that are as large as the refused one. */
-static void compare_with_others(const struct mst_engine *engine, struct suspect *s, int64_t cards)
+static bool containers_run(const struct mst_engine *engine, uint32_t pod)
 {
-    const struct mst_cluster *c = &engine->cluster;
-    for (uint32_t pod = 0; pod < c->pods.n && !(s->confirmed && s->at_fault); pod++) {
-        const struct mst_pod_row *p = &c->pods.v[pod];
-        if (!p->live || !was_admitted(engine, p) || p->node_name == s->node ||
-            mst_job_pod_cards(engine, pod) != cards)
-            continue;
-        s->confirmed |= p->lineage == s->lineage;
-        s->at_fault |= p->lineage == s->lineage || cards;
-    }
+    const struct mst_broken_nodes *b = engine->broken_nodes;
+    if (pod >= b->bound.n || !b->bound.v[pod].uid)
+        return false;
+    const struct binding *binding = &b->bound.v[pod];
+    const bool has_survived = engine->now_ns > binding->at_ns + ADMISSION_NS;
+    return binding->containers == UNREPORTED ? has_survived : binding->containers == STARTED;
 }
+
+/* Drops the evidence that this pod of the node refutes. */
+static void note_health(const struct mst_engine *engine, struct suspect *s, uint32_t pod)
+{
+    if (mst_pod_admitted_since(engine, pod, &s->refusals.last))
+        s->refusals.count = 0;
+    if (mst_pod_admitted_since(engine, pod, &s->starts.last) && containers_run(engine, pod))
+        s->starts.count = 0;
+}
+
+/* A program that has ended, however soon, shows that its node starts containers. */
+static void note_program_end(struct mst_engine *engine, const struct mst_pod *pod)
+{
+    struct suspect *s = find(engine, pod->spec.node_name);
+    if (!s || !s->starts.count)
+        return;
+    if (!mst_pod_facts(engine->syms, pod).succeeded && !mst_pod_has_crashed(engine->syms, pod))
+        return;
+    const struct binding binding = take_binding(engine, &pod->meta);
+    const struct mst_node_failure *last = &s->starts.last;
+    if (binding.uid && binding.at_ns >= last->at_ns &&
+        mst_node_failure_is_like(last, binding.cards))
+        s->starts.count = 0;
+}
+
+/* ---- closing ---- */
 
 static bool has_extended(const struct mst_nodes *nodes, uint32_t row)
 {
@@ -264,31 +263,30 @@ static bool may_close(const struct mst_engine *engine, const struct suspect *s, 
     return closed ? closed < alike / CLOSED_SHARE : alike > 1;
 }
 
-static void close_node(struct mst_engine *engine, struct suspect *s, const struct mst_meta *pod)
-{
-    const int64_t grown_ns = s->at_fault ? PAUSE_FACTOR * s->pause_ns : 0;
-    s->pause_ns = MST_MIN(MST_MAX(grown_ns, PAUSE_MIN_NS), PAUSE_MAX_NS);
-    enter(engine, s, CLOSED, s->refused_ns + s->pause_ns);
-    set_carrier(s, pod);
-    store(engine, s);
-    mst_effect_node_warning(
-        engine, mst_nodes_row(&engine->cluster.nodes, s->node), "NodeClosed",
-        mst_arena_printf(&engine->arena, "%s%s; after a repair, cordon and uncordon it",
-                         message_of(engine, s).p,
-                         s->starts.count ? ", because their containers do not start" : ""));
-}
-
 /* Enters the state that follows the pod's failure. */
-static void conclude(struct mst_engine *engine, struct suspect *s, const struct mst_meta *pod,
-                     bool closes)
+static void conclude(struct mst_engine *engine, const struct mst_pod *pod,
+                     const struct mst_node_failure *failure, struct mst_node_verdict verdict)
 {
-    if (closes && may_close(engine, s, mst_nodes_row(&engine->cluster.nodes, s->node)))
-        close_node(engine, s, pod);
-    else
+    struct suspect *s = find(engine, failure->node);
+    const uint32_t row = mst_nodes_row(&engine->cluster.nodes, s->node);
+    if (!verdict.closes || !may_close(engine, s, row)) {
         enter(engine, s, s->state == SUSPECT ? SUSPECT : OFFERED, engine->now_ns + FORGET_NS);
+        return;
+    }
+    const int64_t grown_ns = verdict.pause_grows ? PAUSE_FACTOR * s->pause_ns : 0;
+    s->pause_ns = MST_MIN(MST_MAX(grown_ns, PAUSE_MIN_NS), PAUSE_MAX_NS);
+    s->cause = *failure;
+    enter(engine, s, CLOSED, failure->at_ns + s->pause_ns);
+    set_carrier(s, &pod->meta);
+    store(engine, s);
+    const char *why = mst_pod_has_start_error(pod) ? ", because their containers do not start" : "";
+    mst_effect_node_warning(engine, row, "NodeClosed",
+                            mst_arena_printf(&engine->arena,
+                                             "%s%s; after a repair, cordon and uncordon it",
+                                             message_of(engine, s).p, why));
 }
 
-static void count_refusal(struct mst_engine *engine, const struct mst_pod *pod,
+static void count_failure(struct mst_engine *engine, const struct mst_pod *pod,
                           struct binding binding)
 {
     const struct mst_cluster *c = &engine->cluster;
@@ -298,83 +296,32 @@ static void count_refusal(struct mst_engine *engine, const struct mst_pod *pod,
     struct suspect *s = suspect_of(engine, pod->spec.node_name);
     if (s->state == CLOSED || s->state == MENDED)
         return;
+    const bool refused = mst_pod_was_refused(engine->syms, pod);
     for (uint32_t i = c->nodes.first_pod[row]; i != MST_ROW_NONE; i = c->pods.v[i].node_next) {
         if (mst_str_eq(c->pods.v[i].uid, pod->meta.uid))
             continue;
-        if (is_rival(engine, i))
+        if (refused && is_rival(engine, i))
             return;
-        if (shows_health(engine, s, i))
-            s->refusals = 0;
+        note_health(engine, s, i);
     }
-    const uint64_t lineage = mst_pod_lineage(engine->syms, pod);
-    if (!s->refusals) {
-        s->lineage = lineage;
-        s->first_ns = pod->meta.namespace_;
-        s->confirmed = s->at_fault = false;
+    const struct mst_node_failure failure = { .node = s->node,
+                                              .ns = pod->meta.namespace_,
+                                              .lineage = mst_pod_lineage(engine->syms, pod),
+                                              .cards = binding.cards,
+                                              .bound_ns = binding.at_ns,
+                                              .at_ns =
+                                                  engine->now_ns - engine->now_ns % MST_NS_PER_S };
+    struct mst_node_verdict verdict = { 0 };
+    if (refused) {
+        verdict = mst_node_refusals_add(engine, &s->refusals, &failure, s->state != SUSPECT);
+    } else {
+        if (s->refusals.count && !mst_node_failure_is_like(&s->refusals.last, binding.cards))
+            return;            /* The devices stay in doubt. */
+        s->refusals.count = 0; /* The kubelet has admitted the pod. */
+        if (!mst_pod_has_bad_command(pod))
+            verdict = mst_node_start_errors_add(&s->starts, &failure);
     }
-    s->starts = (struct start_errors){ 0 };
-    s->of_cards = binding.cards > 0;
-    s->confirmed |= lineage != s->lineage;
-    s->at_fault |= pod->meta.namespace_ != s->first_ns;
-    compare_with_others(engine, s, binding.cards);
-    /* Bad pods that were bound together count once. Their replacements try other nodes. */
-    s->refusals += !s->refusals || s->confirmed || binding.at_ns >= s->refused_ns + MST_NS_PER_S;
-    s->refused_ns = engine->now_ns - engine->now_ns % MST_NS_PER_S;
-    const bool closes = s->state == SUSPECT ? s->refusals >= REFUSALS_MIN : s->confirmed;
-    conclude(engine, s, &pod->meta, closes);
-}
-
-/* ---- start errors ---- */
-
-/* Returns whether a like pod has come since the last start error, and its containers run. */
-static bool shows_start(const struct mst_engine *engine, const struct suspect *s, uint32_t pod)
-{
-    const struct mst_broken_nodes *b = engine->broken_nodes;
-    if (pod >= b->bound.n || !b->bound.v[pod].uid)
-        return false;
-    const struct binding *binding = &b->bound.v[pod];
-    const bool has_survived = engine->now_ns > binding->at_ns + ADMISSION_NS;
-    const bool runs =
-        binding->containers == UNREPORTED ? has_survived : binding->containers == STARTED;
-    return runs && shows_health(engine, s, pod);
-}
-
-static void count_start_error(struct mst_engine *engine, const struct mst_pod *pod,
-                              struct binding binding)
-{
-    const struct mst_cluster *c = &engine->cluster;
-    const uint32_t row = mst_nodes_row(&c->nodes, pod->spec.node_name);
-    if (row == MST_ROW_NONE)
-        return;
-    struct suspect *s = suspect_of(engine, pod->spec.node_name);
-    if (s->state == CLOSED || s->state == MENDED)
-        return;
-    for (uint32_t i = c->nodes.first_pod[row]; i != MST_ROW_NONE; i = c->pods.v[i].node_next)
-        if (!mst_str_eq(c->pods.v[i].uid, pod->meta.uid) && shows_start(engine, s, i))
-            s->starts = (struct start_errors){ 0 };
-    if (s->refusals && s->of_cards && !binding.cards) /* The devices stay in doubt. */
-        return;
-    s->refusals = 0; /* The kubelet has admitted the pod. */
-    s->at_fault = s->starts.count && pod->meta.namespace_ != s->starts.last_ns;
-    s->starts.widespread |= s->at_fault;
-    s->starts.last_ns = pod->meta.namespace_;
-    s->starts.count++;
-    s->of_cards = binding.cards > 0;
-    s->refused_ns = engine->now_ns - engine->now_ns % MST_NS_PER_S;
-    conclude(engine, s, &pod->meta, s->starts.widespread && s->starts.count >= REFUSALS_MIN);
-}
-
-/* A program that has ended, however soon, shows that its node starts containers. */
-static void note_program_end(struct mst_engine *engine, const struct mst_pod *pod)
-{
-    struct suspect *s = find(engine, pod->spec.node_name);
-    if (!s || !s->starts.count)
-        return;
-    if (!mst_pod_facts(engine->syms, pod).succeeded && !mst_pod_has_crashed(engine->syms, pod))
-        return;
-    const struct binding binding = take_binding(engine, &pod->meta);
-    if (binding.uid && binding.at_ns >= s->refused_ns && (binding.cards || !s->of_cards))
-        s->starts = (struct start_errors){ 0 };
+    conclude(engine, pod, &failure, verdict);
 }
 
 /* ---- the policy ---- */
@@ -395,10 +342,9 @@ static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
     const struct binding binding = take_binding(engine, &pod->meta);
     if (!binding.uid)
         return;
-    if (unstarted) /* The image may have taken any time to pull. */
-        count_start_error(engine, pod, binding);
-    else if (engine->now_ns <= binding.at_ns + 2 * ADMISSION_NS)
-        count_refusal(engine, pod, binding);
+    /* Before a start error, the image may have taken any time to pull. */
+    if (unstarted || engine->now_ns <= binding.at_ns + 2 * ADMISSION_NS)
+        count_failure(engine, pod, binding);
 }
 
 static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *object,
@@ -425,7 +371,7 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
     b->bound.v[pod] = (struct binding){ mst_hash(p->uid.p, p->uid.n), engine->now_ns,
                                         mst_job_pod_cards(engine, pod), UNREPORTED };
     struct suspect *s = find(engine, p->node_name);
-    if (s && s->state == OFFERED && (b->bound.v[pod].cards || !s->of_cards))
+    if (s && s->state == OFFERED && mst_node_failure_is_like(&s->cause, b->bound.v[pod].cards))
         enter(engine, s, TRYING, engine->now_ns + ADMISSION_NS);
 }
 
@@ -433,10 +379,8 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
     struct mst_broken_nodes *b = engine->broken_nodes;
     struct suspect *s = find(engine, engine->cluster.pods.v[row].node_name);
-    if (s && shows_health(engine, s, row))
-        s->refusals = 0;
-    if (s && shows_start(engine, s, row))
-        s->starts = (struct start_errors){ 0 };
+    if (s)
+        note_health(engine, s, row);
     if (row >= b->bound.n)
         return;
     const bool is_fresh = engine->now_ns <= b->bound.v[row].at_ns + ADMISSION_NS;
