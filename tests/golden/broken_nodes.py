@@ -112,6 +112,9 @@ def failing(*moments, reason="StartError", model=lambda at: node("x0", at=at), s
     return [model(at=since), *updates]
 
 
+unexplained = partial(failing, reason="ContainerCannotRun")  # The simulation gives this reason no message.
+
+
 def trials(namespaces):
     return [pod(f"{ns}/t{i}", at=60 + i) for i, ns in enumerate(namespaces)]
 
@@ -157,15 +160,19 @@ class StartErrors(Case):
 
     def test_retries_count_once(self):
         made = [job(name, at=60) for name in ("a/j", "b/j", "a/k")]
-        run = Run(full(), failing(*self.OFTEN), made[:2])
+        run = Run(full(), unexplained(*self.OFTEN), made[:2])
         assert run.text.count('"node":"x0"') > 4 and not closings(run)
-        assert len(closings(Run(full(), failing(*self.OFTEN), made))) == 1
+        assert len(closings(Run(full(), unexplained(*self.OFTEN), made))) == 1
+
+    def test_retries_count_if_the_message_blames_the_driver(self):
+        run = Run(full(), failing(*self.OFTEN), job("a/j", at=60), job("b/j", at=60))
+        assert closings(run)[0] == ("x0", self.OFTEN[2])
 
     def test_a_retry_leaves_the_trial_to_the_next_job(self):
         parts = full(), trials("ab"), job("a/again", at=70), pod("b/next", at=200)
-        run = Run(failing(75, 90, 105, 1920), *parts)
+        run = Run(unexplained(75, 90, 105, 1920), *parts)
         self.expect(run, again=[90, 1905], next=[1920])
-        assert closings(Run(failing(75, 90, 105, 1920, 1925), *parts)) == [("x0", 105), ("x0", 1925)]
+        assert closings(Run(unexplained(75, 90, 105, 1920, 1925), *parts)) == [("x0", 105), ("x0", 1925)]
 
 
 OCI = "failed to create containerd task: OCI runtime create failed: "

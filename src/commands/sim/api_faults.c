@@ -14,6 +14,7 @@
 
 #define UNREACHABLE "node.kubernetes.io/unreachable"
 #define MISSING_COMMAND "exec: \"command\": executable file not found in $PATH"
+#define BAD_DRIVER "nvidia-container-cli: initialization error"
 #define NODE_MONITOR_GRACE_NS (50 * MST_NS_PER_S)
 enum { DEFAULT_TOLERATION_S = 300 };
 
@@ -163,8 +164,8 @@ static bool crash(struct mst_apiserver *server, struct mst_served *pod,
                    MST_OBJECT);
     mst_doc_set_int(a, end, "exitCode", code);
     mst_doc_set_str(a, end, "reason", how->reason.n ? how->reason : MST_STR("Error"));
-    if (!by_node && mst_word_in(how->reason, "StartError ContainerCannotRun"))
-        mst_doc_set_str(a, end, "message", MST_STR(MISSING_COMMAND));
+    if (mst_str_is(how->reason, "StartError"))
+        mst_doc_set_str(a, end, "message", mst_str_of(by_node ? BAD_DRIVER : MISSING_COMMAND));
     set_now(server, end, "finishedAt");
     if (restarts) {
         int64_t count = 0;

@@ -63,6 +63,18 @@ static bool is_bad_command(const struct mst_container_status *container)
     return mst_str_has_prefix(message, "exec: \"") && !mst_str_contains(message, "-hook\"");
 }
 
+/* Other errors of the hook can be the pod's, such as an image that needs a newer CUDA. */
+static bool is_bad_driver(const struct mst_container_status *container)
+{
+    const struct mst_str message = container->terminated_message;
+    if (!is_start_error(container))
+        return false;
+    if (mst_str_contains(message, "hook #") && mst_str_contains(message, ": fork/exec "))
+        return true;
+    return mst_str_contains(message, "nvidia-container-cli: initialization error") ||
+           mst_str_contains(message, "exec: \"nvidia-container-runtime");
+}
+
 static bool any_container(const struct mst_pod *pod,
                           bool (*matches)(const struct mst_container_status *))
 {
@@ -83,6 +95,11 @@ bool mst_pod_has_start_error(const struct mst_pod *pod)
 bool mst_pod_has_bad_command(const struct mst_pod *pod)
 {
     return any_container(pod, is_bad_command);
+}
+
+bool mst_pod_has_bad_driver(const struct mst_pod *pod)
+{
+    return any_container(pod, is_bad_driver);
 }
 
 uint64_t mst_pod_lineage(const struct mst_syms *syms, const struct mst_pod *pod)

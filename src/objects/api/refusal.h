@@ -17,6 +17,8 @@ bool mst_pod_has_crashed(const struct mst_syms *syms, const struct mst_pod *pod)
 bool mst_pod_has_start_error(const struct mst_pod *pod);
 /* Returns whether a container could not start because its command is missing or not executable. */
 bool mst_pod_has_bad_command(const struct mst_pod *pod);
+/* Returns whether a container could not start because its node's GPU driver or hook is broken. */
+bool mst_pod_has_bad_driver(const struct mst_pod *pod);
 
 /*
  * Returns a hash that a pod shares with its replacements. It covers the namespace and the name of

@@ -319,7 +319,7 @@ static void count_failure(struct mst_engine *engine, const struct mst_pod *pod,
             return;            /* The devices stay in doubt. */
         s->refusals.count = 0; /* The kubelet has admitted the pod. */
         if (!mst_pod_has_bad_command(pod))
-            verdict = mst_node_start_errors_add(&s->starts, &failure);
+            verdict = mst_node_start_errors_add(&s->starts, &failure, mst_pod_has_bad_driver(pod));
     }
     conclude(engine, pod, &failure, verdict);
 }

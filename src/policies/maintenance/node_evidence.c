@@ -68,12 +68,13 @@ struct mst_node_refusals mst_node_refusals_restore(const struct mst_node_failure
 /* ---- start errors ---- */
 
 struct mst_node_verdict mst_node_start_errors_add(struct mst_node_start_errors *e,
-                                                  const struct mst_node_failure *failure)
+                                                  const struct mst_node_failure *failure,
+                                                  bool blames_node)
 {
     if (!e->count)
         *e = (struct mst_node_start_errors){ .last = *failure };
     for (size_t i = 0; i < MST_COUNT(e->jobs); i++)
-        if (e->jobs[i] == failure->lineage)
+        if (e->jobs[i] == failure->lineage && !blames_node)
             return (struct mst_node_verdict){ 0 };
     const bool is_other_namespace = failure->ns != e->last.ns;
     e->jobs[e->count++ % MST_COUNT(e->jobs)] = failure->lineage;

@@ -2,7 +2,7 @@
  * node_evidence.h - weighs a node's refusals and start errors: is the node at fault, or the pods?
  *
  * Invariants: the refusals of a single job that runs nowhere else close a node only once.
- *             Start errors count once for each job, and close no node if all are of one namespace.
+ *             Start errors close no node if all are of one namespace.
  * Not here:   closing a node, and its trials (broken_nodes.c).
  */
 #ifndef MST_NODE_EVIDENCE_H
@@ -46,9 +46,10 @@ struct mst_node_verdict mst_node_refusals_add(const struct mst_engine *engine,
                                               struct mst_node_refusals *r,
                                               const struct mst_node_failure *failure,
                                               bool is_trial);
-/* Adds a start error, unless its job has counted already. */
+/* Adds a start error, unless its job has counted already and may itself be at fault. */
 struct mst_node_verdict mst_node_start_errors_add(struct mst_node_start_errors *e,
-                                                  const struct mst_node_failure *failure);
+                                                  const struct mst_node_failure *failure,
+                                                  bool blames_node);
 
 /* Returns the refusals that a stored closure implies. */
 struct mst_node_refusals mst_node_refusals_restore(const struct mst_node_failure *last,
