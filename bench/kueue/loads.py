@@ -11,7 +11,8 @@ from typing import NamedTuple
 GPU, NODE_GPUS = "nvidia.com/gpu", 8
 HOUR, DAY, WEEK = 3600, 86400, 7 * 86400
 UTILISATION = 0.8
-FIRST_DAYS = (4, 18, 32, 46)
+# The first days of each set of weeks. Each held-out week follows a tuning week; tune no rule on those.
+WEEK_SETS = {"tuning": [4, 18, 32, 46], "held-out": [11, 25, 39, 53]}
 CHECKED_DAYS = (33, 36, 43)
 CHECKED_GUARANTEES = {"team-2": 32, "team-3": 56, "team-6": 40}
 
