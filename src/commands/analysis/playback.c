@@ -6,9 +6,11 @@
 #include <math.h>
 
 #include "analysis/compactness.h"
+#include "analysis/owed.h"
 #include "base/sort.h"
 #include "cluster/movable.h"
 #include "config/queue_args.h"
+#include "share/report.h"
 #include "sim/apiserver.h"
 
 #define MS_PER_HOUR 3600e3
@@ -55,6 +57,7 @@ struct playback {
     uint32_t late_ended; /* jobs of the goal that have finished late, or exceed the nodes */
     int64_t gpus_running, gpus_waiting;
     struct mst_levels levels;
+    struct mst_owed *owed; /* NULL without queues */
 };
 
 static int64_t to_ms(int64_t ns)
@@ -194,6 +197,8 @@ static void enter(struct playback *p, struct active_job *job, job_state state)
     } else if (job->state != JOB_UNUSED) {
         job->waited_ns += now_ns - job->since_ns;
     }
+    if (p->owed && job->state == JOB_WAITING)
+        mst_owed_remove(p->owed, &p->trace->jobs.v[job->index]);
     count(p, job, -1);
     job->state = state;
     job->since_ns = now_ns;
@@ -346,6 +351,8 @@ static void submit(struct playback *p, uint32_t tag)
     }
     if (gang)
         mst_vec_push(&job->objects, group);
+    if (p->owed)
+        mst_owed_add(p->owed, submission.job, &object_of(p, job, job->pods - 1)->object.u.meta);
 }
 
 static void add_unfit(struct playback *p, uint32_t index, struct mst_str reason)
@@ -525,6 +532,8 @@ static void conclude(struct playback *p)
     const bool cut = p->run.end != MST_RUN_SETTLED;
     if (cut)
         extend(p);
+    if (p->owed)
+        mst_owed_pass(p->owed, out->end_ms);
     for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++)
         out->capacity[i] = use_of(p, i).of;
     out->unsubmitted = p->trace->jobs.n - p->next;
@@ -576,6 +585,15 @@ static void on_progress(void *ctx, const struct mst_run *run)
         p->run.options.until_ns = run->clock.now_ns - run->clock.start_ns + 1;
 }
 
+static void on_change(void *ctx, const struct mst_run *run)
+{
+    const struct playback *p = ctx;
+    if (!p->owed)
+        return;
+    mst_owed_pass(p->owed, to_ms(run->clock.now_ns - run->clock.start_ns));
+    mst_owed_measure(p->owed);
+}
+
 /* A run without compact placement is measured too, so that it can be compared. */
 static void choose_levels(struct playback *p)
 {
@@ -597,6 +615,7 @@ static void choose_levels(struct playback *p)
 
 static void playback_done(struct playback *p)
 {
+    mst_owed_free(p->owed);
     mst_levels_done(&p->levels);
     mst_run_done(&p->run);
     for (uint32_t i = 0; i < p->jobs.n; i++) {
@@ -619,6 +638,7 @@ mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_o
     config.behaviour.audit_waiting_jobs = config.behaviour.report_waits = false;
     run_options.config = &config;
     run_options.on_progress = on_progress;
+    run_options.on_change = on_change;
     run_options.ctx = &p;
     run_options.skips_repeats =
         run_options.config->upstream && !run_options.config->extenders.n && !run_options.log;
@@ -630,6 +650,8 @@ mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_o
     p.user_key = MST_SYM_NONE;
     if (queues.source != MST_TEAMS_OFF)
         p.user_key = mst_sym_of(p.run.server.syms, mst_user_label(&queues));
+    if (mst_share_is_on(p.run.engine))
+        p.owed = mst_owed_new(options->maker, p.run.engine, out);
     p.run.server.feed = (struct mst_feed){ next, step, notify, &p };
     p.due = (struct mst_heap){ .before = due_before, .ctx = &p };
     out->waits_ms = mst_calloc(p.trace->jobs.n, sizeof(*out->waits_ms));

@@ -158,6 +158,7 @@ static void put_run(struct mst_json_writer *w, const struct mst_trace *trace,
     put_real(w, "gpuHours", run->gpu_hours);
     put_real(w, "usefulGPUHours", mst_outcome_useful_hours(run));
     put_real(w, "lostGPUHours", run->lost_gpu_hours);
+    put_real(w, "owedGPUHours", run->owed_by_team ? run->owed_gpu_hours : NAN);
     if (run->compact_key.n) {
         put_text(w, "compactLevel", run->compact_key);
         put_real(w, "compactShare", mst_outcome_compact_share(run));

@@ -190,7 +190,7 @@ struct figure {
     struct mst_str value;
 };
 
-enum { FIGURES = 23 };
+enum { FIGURES = 24 };
 
 static struct mst_str number(struct mst_arena *arena, int64_t value, bool shown)
 {
@@ -243,6 +243,8 @@ static void figures_of(const struct mst_trace_report *report, uint32_t i, struct
                                 ? mst_arena_printf(arena, "%.1f (%.1f%%)", run->lost_gpu_hours,
                                                    100 * run->lost_gpu_hours / run->gpu_hours)
                                 : number(arena, 0, replayed) },
+        { "Owed GPU hours",
+          run->owed_by_team ? mst_arena_printf(arena, "%.1f", run->owed_gpu_hours) : MST_STR_NONE },
         { "End", mst_trace_time_text(arena, run->end_ms) },
     };
     memcpy(out, figures, sizeof(figures));
