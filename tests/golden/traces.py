@@ -53,6 +53,33 @@ class Traces(unittest.TestCase):
         self.assertEqual(got, code, err)
         return json.loads(out)["runs"]
 
+    def test_a_job_resumes_from_its_last_checkpoint(self):
+        """The job of five hours is evicted after 75 minutes, and again after 60 more."""
+        rows = HEAD + "0,5h,1,8,0,a\n4500,1h,1,8,9,b\n11700,1h,1,8,9,b\n"
+        flags = "--nodes", f"1:{GPU}=8", "--deletions=instant", "--checkpoint-interval=30m"
+        runs = self.runs(rows, *flags, *(f"--compare=checkpoint-interval={time}" for time in ("45m", "2h", "0s")))
+        self.assertEqual([run.get("checkpointIntervalSeconds") for run in runs], [1800, 2700, 7200, None])
+        for run, lost in zip(runs, (2, 6, 18, 18), strict=True):
+            self.assertAlmostEqual(run["lostGPUHours"], lost, places=1)
+            self.assertAlmostEqual(run["usefulGPUHours"], 56, places=1)
+            self.assertAlmostEqual(run["endSeconds"] / 3600, 7 + lost / 8, places=2)
+        self.assertIn("in 2 evictions, assuming a checkpoint every 30m", muster("--trace", "-", *flags, text=rows)[1])
+
+    def test_a_checkpoint_bounds_the_loss_of_an_expired_job(self):
+        queues = self.file([{"name": "a", "maxRuntime": "62m"}])
+        runs = self.runs(HEAD + "0,90m,1,6,0,a\n60,10m,1,6,0,a\n", "--nodes", f"1:{GPU}=8", "--queues", queues,
+                         "--checkpoint-interval=30m", "--compare=checkpoint-interval=40m")
+        self.assertEqual([round(run["lostGPUHours"], 1) for run in runs], [0.2, 1])
+
+    def test_a_bad_checkpoint_interval_is_refused(self):
+        for flags, message in ((["--checkpoint-interval=30m"], "needs --trace FILE"),
+                               (["--trace=-", "--checkpoint-interval=often"], "--checkpoint-interval: invalid value"),
+                               (["--trace=-", "--checkpoint-interval=-1h"], "--checkpoint-interval"),
+                               (["--trace=-", "--compare=checkpoint-interval=30ms"], "expected at least 1s")):
+            code, _, err = muster("--nodes", f"1:{GPU}=8", *flags, text=HEAD + "0,1h,1,8,0,a\n")
+            self.assertEqual(code, 2, flags)
+            self.assertIn(message, err)
+
     def test_skipped_retries_change_no_figure_of_profile_upstream(self):
         for seed in range(24):
             rng, now, rows = random.Random(seed), 0, HEAD

@@ -77,6 +77,7 @@ struct mst_outcome {
     bool movable;                        /* jobs were marked so */
     uint64_t evictions, moves, attempts; /* the first two count jobs; a move is no eviction */
     double lost_gpu_hours, gpu_hours;    /* the second includes the first */
+    int64_t checkpoint_ms;               /* the interval at which jobs saved their work; 0: never */
     double owed_gpu_hours;               /* see owed.h */
     double *owed_by_team;                /* by the trace's team; NULL without queues */
     struct mst_str compact_key; /* The next two are measured at this level, if there is one. */

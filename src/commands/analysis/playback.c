@@ -34,7 +34,7 @@ struct active_job {
     uint32_t pods, bound, gone;
     int64_t since_ns; /* when it began to wait or to run */
     int64_t waited_ns;
-    int64_t saved_ns;          /* the work that it has kept across moves */
+    int64_t saved_ns;          /* the work that it has kept across restarts */
     int64_t early_ns;          /* its work before the last submission, unless lost since */
     MST_VEC(uint32_t) objects; /* indices into `served`: the pods, then the group */
     struct mst_arena arena;
@@ -261,7 +261,8 @@ static loss_kind loss_of(const struct mst_served *pod)
 /*
  * A moved job loses its latest work. So does an expired one, but at most half of its turn, so that
  * it ends at last. Any other loses all, and runs for the whole time again. The attempts that
- * the history has lost are part of the run time, so no job repeats them.
+ * the history has lost are part of the run time, so no job repeats them. No job loses the work
+ * before its last checkpoint.
  */
 static void evict(struct playback *p, uint32_t tag, loss_kind kind)
 {
@@ -273,9 +274,11 @@ static void evict(struct playback *p, uint32_t tag, loss_kind kind)
     const int64_t earlier_ns = recorded->earlier_ms * MST_NS_PER_MS;
     const int64_t done_ns = job->saved_ns + ran_ns;
     const bool moved = kind == LOSS_MOVED;
-    const int64_t lost_ns = kind != LOSS_EVICTED
-                                ? MST_MIN(moved ? ran_ns : ran_ns / 2, p->options->move_cost_ns)
-                                : done_ns - MST_MIN(job->saved_ns, earlier_ns);
+    int64_t lost_ns = kind != LOSS_EVICTED
+                          ? MST_MIN(moved ? ran_ns : ran_ns / 2, p->options->move_cost_ns)
+                          : done_ns - MST_MIN(job->saved_ns, earlier_ns);
+    if (p->out->checkpoint_ms)
+        lost_ns = MST_MIN(lost_ns, to_ms(ran_ns) % p->out->checkpoint_ms * MST_NS_PER_MS);
     job->saved_ns = MST_MAX(done_ns - lost_ns, MST_MIN(done_ns, earlier_ns));
     p->out->lost_gpu_hours += gpu_hours(p, job, lost_ns);
     *(moved ? &p->out->moves : &p->out->evictions) += 1;
@@ -654,6 +657,7 @@ mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_o
         p.owed = mst_owed_new(options->maker, p.run.engine, out);
     p.run.server.feed = (struct mst_feed){ next, step, notify, &p };
     p.due = (struct mst_heap){ .before = due_before, .ctx = &p };
+    out->checkpoint_ms = to_ms(options->checkpoint_ns);
     out->waits_ms = mst_calloc(p.trace->jobs.n, sizeof(*out->waits_ms));
     for (uint32_t i = 0; i < p.trace->jobs.n; i++)
         out->waits_ms[i] = -1;

@@ -20,6 +20,7 @@ struct mst_playback_options {
     struct mst_job_maker *maker;
     struct mst_run_options run; /* without callbacks other than `send` */
     int64_t move_cost_ns;       /* the work that a moved job loses */
+    int64_t checkpoint_ns;      /* the interval at which jobs save their work; 0: never */
     const int64_t **ret_clock;  /* points to the virtual time during the run, then is NULL */
     /* Now and then; may be NULL. `so_far` has the counts of jobs, and the time as `end_ms`. */
     void (*on_progress)(void *ctx, const struct mst_outcome *so_far);

@@ -158,6 +158,8 @@ static void put_run(struct mst_json_writer *w, const struct mst_trace *trace,
     put_real(w, "gpuHours", run->gpu_hours);
     put_real(w, "usefulGPUHours", mst_outcome_useful_hours(run));
     put_real(w, "lostGPUHours", run->lost_gpu_hours);
+    if (run->checkpoint_ms)
+        put_real(w, "checkpointIntervalSeconds", (double)run->checkpoint_ms / 1e3);
     put_real(w, "owedGPUHours", run->owed_by_team ? run->owed_gpu_hours : NAN);
     if (run->compact_key.n) {
         put_text(w, "compactLevel", run->compact_key);

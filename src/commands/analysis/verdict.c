@@ -170,14 +170,18 @@ static void add_losses(struct mst_trace_view *view, const struct mst_outcome *ru
         LINE(view, MST_STYLE_PLAIN, "Lost work: none");
         return;
     }
+    const char *assumption = run->evictions ? ", assuming no checkpoints" : "";
+    if (run->checkpoint_ms)
+        assumption = mst_arena_printf(&view->arena, ", assuming a checkpoint every %s",
+                                      duration(view, run->checkpoint_ms))
+                         .p;
     const char *hours = "";
     if (run->lost_gpu_hours > 0)
         hours = mst_arena_printf(&view->arena, "%.1f GPU hours (%.1f%%) in ", run->lost_gpu_hours,
                                  100 * run->lost_gpu_hours / run->gpu_hours)
                     .p;
     LINE(view, MST_STYLE_BAD, "Lost work: %s%llu %s%s%s", hours, stops,
-         run->moves ? "interruption" : "eviction", mst_trace_plural(stops),
-         run->evictions ? ", assuming no checkpoints" : "");
+         run->moves ? "interruption" : "eviction", mst_trace_plural(stops), assumption);
 }
 
 void mst_verdict_add(struct mst_trace_view *view, const struct mst_trace_report *report)

@@ -15,7 +15,8 @@
 
 #define GANGS "GangScheduling"
 #define KEYS                                                                                       \
-    "nodes, config, profile, feature-gates, filename, queues, reclaim, movable, move-cost or seed"
+    "nodes, config, profile, feature-gates, filename, queues, reclaim, movable, move-cost, "       \
+    "checkpoint-interval or seed"
 
 /* A plugin's argument is kept as a value "[PLUGIN.]PATH=YAML" of this flag, which users lack. */
 static const struct mst_flag argument = { .name = "argument" };
@@ -34,8 +35,10 @@ static bool begins_with_argument(const char *text)
 /* The flag that `text` begins with, as "KEY=", or NULL. */
 static const struct mst_flag *flag_at(const struct mst_command *command, const char *text)
 {
-    static const char *const keys[] = { "nodes",  "config",  "profile", "feature-gates", "filename",
-                                        "queues", "reclaim", "movable", "move-cost",     "seed" };
+    static const char *const keys[] = {
+        "nodes",   "config",  "profile",   "feature-gates", "filename",           "queues",
+        "reclaim", "movable", "move-cost", "seed",          "checkpoint-interval"
+    };
     for (size_t k = 0; k < MST_COUNT(keys); k++) {
         const size_t n = strlen(keys[k]);
         if (strncmp(text, keys[k], n) != 0 || text[n] != '=')

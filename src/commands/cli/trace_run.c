@@ -25,7 +25,7 @@ struct variant {
     struct mst_setup setup;
     struct mst_extender_client *client;
     struct mst_job_maker maker;
-    int64_t move_cost_ns;
+    int64_t move_cost_ns, checkpoint_ns;
     bool borrows_snapshot;
 };
 
@@ -68,7 +68,7 @@ bool mst_trace_wanted(const struct mst_args *args)
            mst_args_has(args, "trace-column") || mst_args_has(args, "trace-format") ||
            mst_args_has(args, "movable") || mst_args_has(args, "move-cost") ||
            mst_args_has(args, "size-for") || mst_args_has(args, "all-jobs") ||
-           mst_args_has(args, "reruns");
+           mst_args_has(args, "reruns") || mst_args_has(args, "checkpoint-interval");
 }
 
 /* Each run of a comparison reads the manifests and the configuration anew. */
@@ -91,6 +91,8 @@ static int check_flags(const struct mst_args *args)
         return mst_usage_error(args->command,
                                "flags --movable and --move-cost: need --trace FILE; in "
                                "manifests, annotate pods with " MST_ANN_MOVABLE ": \"true\"");
+    if (!mst_args_has(args, "trace") && mst_args_has(args, "checkpoint-interval"))
+        return mst_usage_error(args->command, "flag --checkpoint-interval: needs --trace FILE");
     if (!mst_args_has(args, "trace"))
         return mst_usage_error(args->command,
                                "flags --compare, --size-for, --reruns, --all-jobs, --trace-column "
@@ -179,6 +181,19 @@ static int read_moves(struct variant *v)
     return MST_EXIT_OK;
 }
 
+static bool read_checkpoints(struct variant *v)
+{
+    if (!mst_args_duration(&v->args, "checkpoint-interval", &v->checkpoint_ns))
+        return false;
+    if (!v->checkpoint_ns || v->checkpoint_ns >= MST_NS_PER_S)
+        return true;
+    mst_usage_error(
+        v->args.command,
+        "flag --checkpoint-interval %s: expected at least 1s, as in 30m, or 0s for no checkpoints",
+        mst_args_text(&v->args, "checkpoint-interval", ""));
+    return false;
+}
+
 /* Moves need both the marks and the configuration in one run. */
 static void warn_of_no_moves(const struct replay *r)
 {
@@ -219,7 +234,7 @@ static int load(struct replay *r, struct variant *v)
     const bool ok =
         mst_job_maker_init(&v->maker, &r->trace, &v->setup.scenario, &v->setup.config, &diags);
     mst_diags_show(&diags);
-    return ok ? read_moves(v) : MST_EXIT_BAD_INPUT;
+    return ok && read_checkpoints(v) ? read_moves(v) : MST_EXIT_BAD_INPUT;
 }
 
 /* Before any run, so that a mistake in the last variant costs no time. */
@@ -291,6 +306,7 @@ static int run_variant(struct replay *r, struct variant *v, bool gives_up, struc
             .send_ctx = v->client,
         },
         .move_cost_ns = v->move_cost_ns,
+        .checkpoint_ns = v->checkpoint_ns,
         .ret_clock = &v->setup.now_ns,
         .on_progress = r->progress.terminal && !v->setup.logging ? on_progress : NULL,
         .ctx = r,

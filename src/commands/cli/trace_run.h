@@ -27,8 +27,9 @@
               "replay the trace again with other settings, side by side: nodes=N, nodes=+N,\n"     \
               "nodes=[+]COUNT:ITEM,..., config=FILE, profile=NAME, feature-gates=A=true,\n"        \
               "filename=FILE, queues=FILE, reclaim=MODE, movable=GPUS|all, move-cost=DURATION,\n"  \
-              "seed=N, or a plugin's argument, as in smallJobsFirst=256h or\n"                     \
-              "DefaultPreemption.searchBudget=0; may be given more than once" },                   \
+              "checkpoint-interval=DURATION, seed=N, or a plugin's argument, as in\n"              \
+              "smallJobsFirst=256h or DefaultPreemption.searchBudget=0; may be given more\n"       \
+              "than once" },                                                                       \
         { .name = "reruns",                                                                        \
           .arg = "N",                                                                              \
           .help = "repeat each compared run with N other tie-breaks, to tell a gain from chance\n" \
@@ -44,6 +45,10 @@
           .arg = "DURATION",                                                                       \
           .help = "the work that a job of the trace loses when it is moved or expires (default "   \
                   "10m)" },                                                                        \
+        { .name = "checkpoint-interval",                                                           \
+          .arg = "DURATION",                                                                       \
+          .help = "assume that the trace's jobs save their work at this interval, and resume\n"    \
+                  "from there after an eviction (default 0s: they start over)" },                  \
         MST_TRACE_NOTATION_FLAGS
 
 /* Whether one of these flags is given. */
