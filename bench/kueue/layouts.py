@@ -1,5 +1,6 @@
 """Turns the JSON lines of `run` into the rows that bench/tables writes into the manual."""
-from statistics import median
+from itertools import chain
+from statistics import mean, median
 from typing import Any
 
 Lines = list[dict[str, Any]]
@@ -7,6 +8,8 @@ Rows = list[list[str]]
 
 SIZES = {"all": "All jobs", "small": "1 to 4 GPUs", "medium": "5 to 8", "large": "Over 8"}
 WAIT_TITLES = [*SIZES.values(), "Longest"]
+TEAM_TITLES = ["Mean over teams", "Evictions", "Lost work, %", "Owed GPU hours"]
+SIDE_TITLES = {"model": "Kueue", "muster": "muster", "protect-covered": "muster, `protectCovered`"}
 
 
 def grouped(lines: Lines, key: str) -> dict[str, Lines]:
@@ -38,23 +41,44 @@ def lost_work(lines: Lines) -> str:
     return f"{100 * sum(line['lost_gpu_hours'] for line in lines) / sum(line['gpu_hours'] for line in lines):.1f}"
 
 
-def paired(left: list[str], right: list[str]) -> list[str]:
-    return [f"{a} / {b}" for a, b in zip(left, right, strict=True)]
+def owed(lines: Lines) -> str:
+    return f"{sum(line['owed_gpu_hours'] for line in lines):,.0f}"
+
+
+def team_figures(lines: Lines) -> list[str]:
+    """In the mean over teams, each team counts once for each week."""
+    team_wait = mean(hours for line in lines for hours in line["team_wait_h"].values())
+    return [f"{team_wait:.2f}", evictions(lines), lost_work(lines), owed(lines)]
+
+
+def paired(*sides: list[str]) -> list[str]:
+    return [" / ".join(cells) for cells in zip(*sides, strict=True)]
 
 
 def weeks(lines: Lines) -> Rows:
-    """Has columns for evictions only if there are any."""
-    evicts = any(line["evictions"] for line in lines)
     rows = [["Clusters", "Jobs", *WAIT_TITLES]]
-    if evicts:
-        rows[0] += ["Evictions", "Lost work, %"]
     for site, runs in (grouped(lines, "site") | {"**all**": lines}).items():
-        sides = grouped(runs, "scheduler")
-        kueue, muster = sides["model"], sides["muster"]
-        rows.append([site, f"{job_count(muster):,}", *paired(waits(kueue), waits(muster))])
-        if evicts:
-            rows[-1] += paired([evictions(kueue), lost_work(kueue)], [evictions(muster), lost_work(muster)])
+        sides = list(grouped(runs, "scheduler").values())
+        rows.append([site, f"{job_count(sides[0]):,}", *paired(*map(waits, sides))])
     return rows
+
+
+def by_side(title: str, groups: dict[str, Lines]) -> Rows:
+    return [[title, "Rules", "Jobs", *WAIT_TITLES, *TEAM_TITLES],
+            *([name, SIDE_TITLES[side], f"{job_count(runs):,}", *waits(runs), *team_figures(runs)]
+              for name, lines in groups.items() for side, runs in grouped(lines, "scheduler").items())]
+
+
+def sites(lines: Lines) -> Rows:
+    return by_side("Clusters", grouped(lines, "site"))
+
+
+def totals(*runs: Lines) -> Rows:
+    groups: dict[str, Lines] = {}
+    for line in chain(*runs):
+        saving = f", saving every {line['checkpoint_minutes']} min" if line["checkpoint_minutes"] else ""
+        groups.setdefault(line["set"] + saving, []).append(line)
+    return by_side("Weeks", groups)
 
 
 def stream(lines: Lines) -> Rows:
@@ -65,12 +89,12 @@ def stream(lines: Lines) -> Rows:
 
 
 def check(lines: Lines) -> Rows:
-    rows = [["Replay", "Jobs with the same wait", *WAIT_TITLES, "Evictions"]]
+    rows = [["Replay", "Jobs with the same wait", *WAIT_TITLES, "Evictions", "Owed GPU hours"]]
     for title, runs in [*sorted(grouped(lines, "load").items()), ("**all**", lines)]:
         sides = grouped(runs, "scheduler")
         real, model = sides["kueue"], sides["model"]
         rows.append([title, f"{sum(line['same_waits'] for line in model)} of {job_count(model)}",
-                     *paired([*waits(real), evictions(real)], [*waits(model), evictions(model)])])
+                     *paired(*([*waits(side), evictions(side), owed(side)] for side in (real, model)))])
     return rows
 
 

@@ -1,10 +1,10 @@
-"""The jobs and quotas that both sides get: weeks and days of public traces, and a stream that starves a gang."""
+"""The jobs and quotas that both sides get: weeks and days of public traces, and a few made-up cases."""
 import csv
 import gzip
 import math
 import sys
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
@@ -14,6 +14,7 @@ UTILISATION = 0.8
 # The first days of each set of weeks. Each held-out week follows a tuning week; tune no rule on those.
 WEEK_SETS = {"tuning": [4, 18, 32, 46], "held-out": [11, 25, 39, 53]}
 CHECKED_DAYS = (33, 36, 43)
+BUSY_DAY = 21
 CHECKED_GUARANTEES = {"team-2": 32, "team-3": 56, "team-6": 40}
 
 
@@ -37,13 +38,15 @@ class Load(NamedTuple):
     """The jobs are in order of submission. The guarantees, in GPUs by team, add up to the cluster."""
     jobs: list[Job]
     guarantees: dict[str, int]
+    checkpoint_interval: int = 0  # Jobs save their work after so many seconds of running; 0: never.
 
     @property
     def nodes(self) -> int:
         return sum(self.guarantees.values()) // NODE_GPUS
 
     def in_one_queue(self) -> "Load":
-        return Load([job._replace(team="all") for job in self.jobs], {"all": self.nodes * NODE_GPUS})
+        return self._replace(jobs=[job._replace(team="all") for job in self.jobs],
+                             guarantees={"all": self.nodes * NODE_GPUS})
 
     def muster_queues(self) -> list[dict[str, object]]:
         return [{"name": team, "namespaces": [team], "guarantee": {GPU: gpus}}
@@ -90,12 +93,12 @@ def window(jobs: list[Job], first_day: int, length: int, duration_max: int) -> l
             for job in jobs if begin <= job.submit < begin + length]
 
 
-def sized_for_a_week(jobs: list[Job]) -> Load:
+def sized_for(period: int, jobs: list[Job]) -> Load:
     """Gives each team whole nodes for its mean demand. The largest job's team gets more if that job needs them."""
     demand: Counter[str] = Counter()
     for job in jobs:
         demand[job.team] += job.gpus * job.duration
-    guarantees = {team: NODE_GPUS * max(1, round(demand[team] / WEEK / UTILISATION / NODE_GPUS))
+    guarantees = {team: NODE_GPUS * max(1, round(demand[team] / period / UTILISATION / NODE_GPUS))
                   for team in sorted(demand)}
     largest = max(jobs, key=lambda job: job.gpus)
     guarantees[largest.team] += max(0, largest.gpus - sum(guarantees.values()))
@@ -108,7 +111,7 @@ def weeks(data: Path, first_days: list[int]) -> Iterator[tuple[str, int, Load]]:
         history = read(data, site)
         for day in first_days:
             if jobs := window(history, day, WEEK, duration_max=DAY):
-                yield site, day, sized_for_a_week(jobs)
+                yield site, day, sized_for(WEEK, jobs)
 
 
 def checked_day(data: Path, day: int) -> Load:
@@ -116,6 +119,30 @@ def checked_day(data: Path, day: int) -> Load:
     if not jobs:
         sys.exit(f"bench/kueue: {data / ITP.path} has no jobs of clusters 2, 3 and 6 on day {day}")
     return Load(jobs, CHECKED_GUARANTEES)
+
+
+def busy_day(data: Path) -> Load:
+    """Of the tuning weeks' days with up to 250 jobs, this one has the most evictions in the model."""
+    jobs = window(read(data, "Philly"), BUSY_DAY, DAY, duration_max=8 * HOUR)
+    if not jobs:
+        sys.exit(f"bench/kueue: {data / PHILLY.path} has no jobs on day {BUSY_DAY}")
+    return sized_for(DAY, jobs)
+
+
+def blocked_claim(for_days: bool) -> Load:
+    """At hour 10, red claims a node. Each of blue's two borrowers shares one with an old job that is covered."""
+    own, covered, borrower = [3 * DAY] * 3 if for_days else [21 * HOUR // 2, 12 * HOUR, 3 * HOUR]
+    return Load([Job(0, own, 8, "red"),
+                 Job(1, covered, 4, "blue"), Job(2, 9 * HOUR, 4, "red"),
+                 Job(3, covered, 4, "blue"), Job(4, 9 * HOUR, 4, "red"),
+                 *[Job(19 * HOUR // 2, borrower, 4, "blue")] * 2,
+                 Job(10 * HOUR, HOUR, 8, "red")], {"red": 16, "blue": 8})
+
+
+CHECKED_CASES: dict[str, Callable[[Path], Load]] = {
+    "evictions": busy_day,
+    "short-claim": lambda _: blocked_claim(for_days=False),
+    "long-claim": lambda _: blocked_claim(for_days=True)}
 
 
 def stream() -> Load:

@@ -1,7 +1,7 @@
 """A model of Kueue's decisions, for histories that are too long to run against the real program.
 
 Modelled: one ClusterQueue per team in one cohort, borrowing without limit, `reclaimWithinCohort: Any`, and Topology
-Aware Scheduling down to hosts. Decisions and evictions take no time, and an evicted job starts over.
+Aware Scheduling down to hosts. Decisions and evictions take no time.
 Not here: priorities, fair sharing, flavors, and resources other than GPUs.
 Source: Kueue v0.17.0, pkg/scheduler and pkg/cache/queue. stepped.py checks BestEffortFIFO against that program.
 """
@@ -20,6 +20,7 @@ def shape_of(job: Job) -> Job:
 class Cohort:
     def __init__(self, load: Load, strict: bool) -> None:
         self.guarantees, self.strict = load.guarantees, strict
+        self.checkpoint_interval = load.checkpoint_interval
         self.now = 0
         self.free = [NODE_GPUS] * load.nodes
         self.used = dict.fromkeys(load.guarantees, 0)
@@ -82,7 +83,7 @@ class Cohort:
 
     def admit(self, outcome: Outcome, victims: list[Outcome]) -> None:
         for victim in victims:
-            victim.lost.append(self.now - victim.start)
+            victim.evict(self.now, self.checkpoint_interval)
             self.release(victim)
             self.enqueue(victim)
         self.waiting[outcome.job.team].remove(outcome)

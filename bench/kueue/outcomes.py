@@ -1,9 +1,11 @@
 """What became of each job in a replay, and the figures that all replays report."""
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
+from statistics import mean
 from typing import Any
 
-from loads import HOUR, Job
+from loads import HOUR, Job, Load
 
 Line = dict[str, Any]
 
@@ -13,16 +15,25 @@ class Outcome:
     job: Job
     number: int  # in order of submission
     start: int = 0  # of the latest attempt
-    lost: list[int] = field(default_factory=list)  # the seconds of each attempt that was evicted
+    evicted: list[tuple[int, int]] = field(default_factory=list)  # the start and end of each earlier attempt
+    lost: list[int] = field(default_factory=list)  # the seconds of work that each of those has lost
+    saved: int = 0  # the seconds of work that they have kept
+
+    def evict(self, now: int, checkpoint_interval: int = 0) -> None:
+        ran = now - self.start
+        lost = ran % checkpoint_interval if checkpoint_interval else ran
+        self.evicted.append((self.start, now))
+        self.lost.append(lost)
+        self.saved += ran - lost
 
     @property
     def end(self) -> int:
-        return self.start + self.job.duration
+        return self.start + self.job.duration - self.saved
 
     @property
     def wait(self) -> int:
         """All time in the queue, also after evictions, as `muster simulate` counts it."""
-        return self.start - self.job.submit - sum(self.lost)
+        return self.start - self.job.submit - sum(self.lost) - self.saved
 
 
 def next_event(running: Iterable[Outcome], future: Sequence[Outcome]) -> tuple[int, Outcome]:
@@ -51,8 +62,36 @@ def totals(groups: list[tuple[int, int, float]]) -> Line:
     return {"jobs": jobs, "total_wait_h": hours}
 
 
-def figures(outcomes: list[Outcome]) -> Line:
+def owed_gpus(unused: int, waiting: Counter[int]) -> int:
+    """`unused` is what is left of a guarantee, and `waiting` counts jobs by their GPUs."""
+    return min(max(0, unused), sum(gpus * count for gpus, count in waiting.items() if gpus <= unused))
+
+
+def owed_gpu_hours(team: list[Outcome], guarantee: int) -> float:
+    """The definition is that of `muster simulate`, in docs/traces.md."""
+    changes = []  # (time, GPUs of the job, change of the waiting jobs, change of the running jobs)
+    for outcome in team:
+        gpus = outcome.job.gpus
+        changes += [(outcome.job.submit, gpus, 1, 0), (outcome.start, gpus, -1, 1), (outcome.end, gpus, 0, -1)]
+        for start, end in outcome.evicted:
+            changes += [(start, gpus, -1, 1), (end, gpus, 1, -1)]
+    waiting: Counter[int] = Counter()
+    unused, last, total = guarantee, 0, 0
+    for time, gpus, more_waiting, more_running in sorted(changes):
+        total += owed_gpus(unused, waiting) * (time - last)
+        waiting[gpus] += more_waiting
+        unused -= gpus * more_running
+        last = time
+    return total / HOUR
+
+
+def figures(load: Load, outcomes: list[Outcome]) -> Line:
+    teams: dict[str, list[Outcome]] = {}
+    for outcome in outcomes:
+        teams.setdefault(outcome.job.team, []).append(outcome)
     return totals([(outcome.job.gpus, 1, outcome.wait) for outcome in outcomes]) | {
         "longest_wait_h": max(outcome.wait for outcome in outcomes) / HOUR,
+        "team_wait_h": {name: mean(outcome.wait for outcome in team) / HOUR for name, team in teams.items()},
+        "owed_gpu_hours": sum(owed_gpu_hours(team, load.guarantees[name]) for name, team in teams.items()),
         "evictions": sum(len(outcome.lost) for outcome in outcomes),
         "lost_gpu_hours": sum(sum(outcome.lost) * outcome.job.gpus for outcome in outcomes) / HOUR}

@@ -64,7 +64,7 @@ class Replay:
             return
         if name in self.running:
             self.waiting[name] = self.running.pop(name)
-            outcome.lost.append(self.now - outcome.start)
+            outcome.evict(self.now)
         conditions = workload["status"]["conditions"]
         for entry in conditions:
             if entry["type"] in ("QuotaReserved", "Admitted"):
@@ -130,8 +130,9 @@ def play_together(replays: dict[str, Replay]) -> Iterator[str]:
                 yield title
 
 
-def check(data: Path, days: list[int]) -> Iterator[Line]:
+def check(data: Path, days: list[int], cases: list[str]) -> Iterator[Line]:
     chosen = {f"day {day}": loads.checked_day(data, day) for day in days}
+    chosen |= {name: loads.CHECKED_CASES[name](data) for name in cases}
     addons = build_kueue()
     with workspace() as folder:
         replays = {title: Replay(Stack(folder / title.replace(" ", "-"), load, audited=False), addons)
@@ -139,5 +140,6 @@ def check(data: Path, days: list[int]) -> Iterator[Line]:
         for title in play_together(replays):
             real, modelled = replays[title].outcomes, model.replay(chosen[title])
             same = sum(a.wait == b.wait for a, b in zip(real, modelled, strict=True))
-            yield {"scheduler": "kueue", "load": title, **figures(real), "waits_s": [outcome.wait for outcome in real]}
-            yield {"scheduler": "model", "load": title, **figures(modelled), "same_waits": same}
+            yield {"scheduler": "kueue", "load": title, **figures(chosen[title], real),
+                   "waits_s": [outcome.wait for outcome in real]}
+            yield {"scheduler": "model", "load": title, **figures(chosen[title], modelled), "same_waits": same}

@@ -197,8 +197,10 @@ TABLES = {
     "time-limits": Table(time_limits, [f"waits DATA --loads 90 --draws 1 --peers --max-runtime {limit}"
                                        for limit in ("Never", "24h")]),
     "causes": Table(causes, ["causes", "causes --hungry --seeds 64"]),
-    "kueue-teams": Table(kueue.weeks, ["kueue/run weeks DATA"]),
-    "kueue-one-queue": Table(kueue.weeks, ["kueue/run weeks DATA --one-queue"]),
+    "kueue-totals": Table(kueue.totals, ["kueue/run weeks DATA", "kueue/run weeks DATA --checkpoint-minutes 30",
+                                         "kueue/run weeks DATA --set held-out"]),
+    "kueue-teams": Table(kueue.sites, ["kueue/run weeks DATA"]),
+    "kueue-one-queue": Table(kueue.weeks, ["kueue/run weeks DATA --one-queue --sides model muster"]),
     "kueue-stream": Table(kueue.stream, ["kueue/run stream"]),
     "kueue-check": Table(kueue.check, ["kueue/run check DATA"], simulated=False),
     "kueue-live": Table(kueue.live, ["kueue/run live"], simulated=False),

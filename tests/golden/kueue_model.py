@@ -30,6 +30,10 @@ def evicted(rows, **guarantees):
     return [outcome.number for outcome in model.replay(load(rows, **guarantees)) if outcome.lost]
 
 
+def both_sides(case):
+    return figures(case, model.replay(case)), simulated.simulate(Path(os.environ["MUSTER"]), case)
+
+
 class Admission(unittest.TestCase):
     def test_only_best_effort_lets_a_small_job_pass(self):
         rows = [(0, 100, 8, "a"), (1, 10, 16, "a"), (2, 200, 1, "a")]
@@ -72,19 +76,52 @@ class Reclaim(unittest.TestCase):
         rows = [(0, 99, 4, "a"), (0, 5, 4, "a"), (1, 99, 4, "a"), (2, 99, 1, "a"), (6, 9, 8, "b")]
         self.assertEqual(starts(rows, a=8, b=8), [0, 0, 1, 2, 99])
 
+    def test_a_claim_waits_while_borrowers_share_their_nodes_with_covered_jobs(self):
+        for for_days, hours in (False, 0.5), (True, 62):
+            case = loads.blocked_claim(for_days)
+            line = figures(case, model.replay(case))
+            self.assertEqual((line["longest_wait_h"], line["owed_gpu_hours"], line["evictions"]), (hours, 8 * hours, 0))
+
 
 class Figures(unittest.TestCase):
     def test_a_week_is_sized_by_demand_and_holds_its_largest_job(self):
         jobs = [Job(0, 7 * DAY, 32, "a"), Job(0, 1, 1, "b")]
-        self.assertEqual(loads.sized_for_a_week(jobs).guarantees, {"a": 40, "b": 8})
-        self.assertEqual(loads.sized_for_a_week([*jobs, Job(0, 1, 64, "b")]).guarantees, {"a": 40, "b": 24})
+        self.assertEqual(loads.sized_for(7 * DAY, jobs).guarantees, {"a": 40, "b": 8})
+        self.assertEqual(loads.sized_for(7 * DAY, [*jobs, Job(0, 1, 64, "b")]).guarantees, {"a": 40, "b": 24})
 
     def test_both_sides_count_alike_where_they_decide_alike(self):
         reclaim = load([(0, 9 * HOUR, 16, "a"), (2 * HOUR, 3 * HOUR, 8, "b"), (DAY, HOUR, 4, "b")], a=8, b=8)
-        for line in figures(model.replay(reclaim)), simulated.simulate(Path(os.environ["MUSTER"]), reclaim):
+        for line in both_sides(reclaim):
             self.assertEqual(line["jobs"], {"all": 3, "small": 1, "medium": 1, "large": 1})
             self.assertEqual([round(hours, 1) for hours in line["total_wait_h"].values()], [3, 0, 0, 3])
             self.assertEqual((line["evictions"], round(line["lost_gpu_hours"])), (1, 32))
+
+    def test_both_sides_owe_the_same(self):
+        """Until hour 4, no node has 4 free GPUs, and nobody borrows. Team a lacks 6 GPUs of its guarantee.
+
+        Its job of 8 is too large for that. One job of 4 is owed from hour 1, and two are owed 6 GPUs from hour 3."""
+        rows = [*((0, 4 * HOUR, 5, team) for team in "aab"), (0, HOUR, 8, "a"), (HOUR, HOUR, 4, "a"),
+                (3 * HOUR, HOUR, 4, "a")]
+        for line in both_sides(load(rows, a=16, b=8)):
+            self.assertAlmostEqual(line["owed_gpu_hours"], 2 * 4 + 6, places=2)
+            self.assertEqual({team: round(hours, 2) for team, hours in line["team_wait_h"].items()}, {"a": 1.6, "b": 0})
+
+    def test_both_sides_resume_from_a_checkpoint(self):
+        """The gang loses 15 of its 75 minutes and waits for an hour, so the last job waits from hour 3 to 4:15."""
+        case = load([(0, 3 * HOUR, 16, "a"), (4500, HOUR, 8, "b"), (3 * HOUR, HOUR, 16, "a")], a=8, b=8)
+        for line in both_sides(case._replace(checkpoint_interval=1800)):
+            self.assertAlmostEqual(line["lost_gpu_hours"], 4, places=1)
+            self.assertAlmostEqual(line["total_wait_h"]["large"], 2.25, places=1)
+
+    def test_totals_have_a_row_for_each_set_and_side(self):
+        case = loads.blocked_claim(for_days=True)
+        line = figures(case, model.replay(case)) | {"set": "tuning", "checkpoint_minutes": 0, "gpu_hours": 1}
+        sides = [line | {"scheduler": side} for side in simulated.SIDES]
+        _, *rows = layouts.totals(sides * 2, [sides[0] | {"checkpoint_minutes": 30}])
+        self.assertEqual([(*row[:2], row[-4], row[-1]) for row in rows], [
+            ("tuning", "Kueue", "7.75", "992"), ("tuning", "muster", "7.75", "992"),
+            ("tuning", "muster, `protectCovered`", "7.75", "992"),
+            ("tuning, saving every 30 min", "Kueue", "7.75", "496")])
 
     def test_tables_weight_replays_by_their_jobs(self):
         lines = [{"jobs": {"all": 1}, "total_wait_h": {"all": 8}}, {"jobs": {"all": 3}, "total_wait_h": {"all": 0}}]
