@@ -63,6 +63,8 @@ queues:
   list: []
   # Never, Guarantee or Share. Default: Guarantee; Never for Volcano, Share for KAI.
   reclaim: ""
+  # If true, reclaim spares the jobs that their own guarantee covers, so an owner may have to wait.
+  protectCovered: false
   # The resources that are shared. Default: those with a guarantee.
   resources: []
   # A duration such as 168h: teams that have used less go first.

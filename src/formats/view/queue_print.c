@@ -17,7 +17,7 @@ struct mst_queues_view mst_queues_view_of(struct mst_engine *engine,
         return (struct mst_queues_view){ 0 };
     const struct mst_queue_args args = mst_config_queues(config);
     return (struct mst_queues_view){ args.source, args.reclaim, mst_share_report(engine, arena),
-                                     mst_pools_warning(engine, arena) };
+                                     mst_pools_warning(engine, arena), args.protects_covered };
 }
 
 /* ---- the table ---- */
@@ -211,6 +211,8 @@ void mst_queues_print(const struct mst_queues_view *view, struct mst_queues_prin
     const uint32_t hidden = report->queues.n ? print_table(report, how, out) : 0;
     mst_buf_printf(out, "queues: source %s, reclaim %s", mst_team_source_name(view->source),
                    mst_reclaim_mode_name(view->reclaim));
+    if (view->protects_covered)
+        mst_buf_printf(out, ", protectCovered");
     if (hidden)
         mst_buf_printf(out, "; -o wide also shows the %u without jobs", hidden);
     mst_buf_char(out, '\n');
@@ -294,6 +296,8 @@ void mst_queues_json(const struct mst_queues_view *view, struct mst_json_writer 
     mst_jw_object_begin(w);
     mst_jw_put_nonempty(w, "source", mst_str_of(mst_team_source_name(view->source)));
     mst_jw_put_nonempty(w, "reclaim", mst_str_of(mst_reclaim_mode_name(view->reclaim)));
+    if (view->protects_covered)
+        mst_jw_put_bool(w, "protectCovered", true);
     mst_jw_put_nonempty(w, "error", report->error);
     mst_jw_put_nonempty(w, "warning", view->warning);
     mst_jw_put_object(w, "capacity");

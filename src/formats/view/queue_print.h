@@ -14,6 +14,7 @@ struct mst_queues_view {
     mst_reclaim_mode reclaim;
     struct mst_share_report report;
     struct mst_str warning;
+    bool protects_covered;
 };
 struct mst_queues_view mst_queues_view_of(struct mst_engine *engine,
                                           const struct mst_config *config, struct mst_arena *arena);

@@ -62,13 +62,18 @@ void mst_heads_set(struct mst_heads *heads, const struct mst_syms *syms, uint32_
     heads->pods.v[row] = meta ? read_kin(syms, meta) : (struct mst_kin){ 0 };
 }
 
+static bool is_in_gang(const struct mst_share_unit *u)
+{
+    return u->size > 1 || u->elastic || u->needs != MST_NO_UNIT;
+}
+
 /* `families` has the first dependent of each. The head takes its family out. */
 static void link_head(const struct mst_heads *heads, struct mst_unit_list *list,
                       struct mst_unit_member *m, struct mst_map *families)
 {
     const struct mst_kin own = mst_kin_of(heads, m->pod);
     struct mst_share_unit *u = &list->units.v[m->unit];
-    const bool in_gang = u->size > 1 || u->elastic || u->needs != MST_NO_UNIT;
+    const bool in_gang = is_in_gang(u);
     uint64_t first = MST_NO_UNIT;
     if (own.role == MST_KIN_DEPENDENT || (own.role == MST_KIN_RANK_ZERO && !in_gang))
         return;
@@ -77,6 +82,12 @@ static void link_head(const struct mst_heads *heads, struct mst_unit_list *list,
     m->dependent = (uint32_t)first;
     m->head = first != MST_NO_UNIT || own.role != MST_KIN_PLAIN;
     u->leads = m->head && !in_gang;
+    if (!u->leads)
+        return;
+    for (uint32_t i = m->dependent; i != MST_NO_UNIT; i = list->members.v[i].dependent) {
+        struct mst_share_unit *dependent = &list->units.v[list->members.v[i].unit];
+        dependent->follows = !is_in_gang(dependent);
+    }
 }
 
 void mst_heads_link(const struct mst_heads *heads, struct mst_unit_list *list)

@@ -4,6 +4,7 @@
 #ifndef MST_SHARE_RECLAIM_H
 #define MST_SHARE_RECLAIM_H
 
+#include "cluster/entity.h"
 #include "context/protocol.h"
 
 /* When time alone next gives a job rights, candidates or a part of a limit; INT64_MAX: never. */
@@ -15,5 +16,7 @@ void mst_time_limits_load(struct mst_engine *engine);
 void mst_rooms_load(struct mst_engine *engine);
 /* Returns the time limit of a pod in its team queue, or 0. */
 int64_t mst_pod_time_limit(struct mst_engine *engine, uint32_t pod);
+/* Returns whether protectCovered keeps the waiting job from this pod of a team that borrows. */
+bool mst_pod_is_shielded_from(struct mst_engine *engine, struct mst_ref job, uint32_t pod);
 
 #endif

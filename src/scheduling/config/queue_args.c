@@ -128,10 +128,10 @@ static void read_users(const struct reading *r, struct mst_queue_args *out)
 struct mst_queue_args mst_queue_args_read(const struct mst_args_reader *reader,
                                           const struct mst_value *args)
 {
-    static const char *const fields[] = { "source",           "reclaim",   "resources",
-                                          "usageHalfLife",    "poolLabel", "exemptNamespaces",
-                                          "exemptSchedulers", "countGPUs", "withinTeam",
-                                          "userLabel" };
+    static const char *const fields[] = { "source",           "reclaim",       "resources",
+                                          "usageHalfLife",    "poolLabel",     "exemptNamespaces",
+                                          "exemptSchedulers", "countGPUs",     "withinTeam",
+                                          "userLabel",        "protectCovered" };
     struct mst_queue_args out = { 0 };
     struct reading r = { mst_args_reading(reader),
                          args ? mst_value_get(args, "queues") : NULL,
@@ -145,6 +145,7 @@ struct mst_queue_args mst_queue_args_read(const struct mst_args_reader *reader,
         return out;
     out.source = read_source(&r);
     out.reclaim = read_reclaim(&r, out.source);
+    (void)mst_cfg_bool(&r.rd, r.queues, r.path, "protectCovered", &out.protects_covered);
     read_resources(&r, &out);
     read_users(&r, &out);
     out.exempt_namespaces = read_exempt(&r, "exemptNamespaces", true);
@@ -166,6 +167,8 @@ static void write_fields(const struct mst_queue_args *args, struct mst_json_writ
 {
     mst_jw_put_str(w, "source", mst_str_of(SOURCES[args->source]));
     mst_jw_put_str(w, "reclaim", mst_str_of(MODES[args->reclaim]));
+    if (args->protects_covered)
+        mst_jw_put_bool(w, "protectCovered", true);
     if (args->resource_count)
         mst_jw_put_strs(w, "resources", args->resources, args->resource_count);
     mst_cfg_put_duration(w, "usageHalfLife", args->half_life_ns);
@@ -201,6 +204,8 @@ void mst_queue_args_print(const struct mst_args_reader *r, const struct mst_valu
         return;
     mst_jw_put_object(w, "queues");
     write_fields(&given, w);
+    if (!given.protects_covered)
+        mst_jw_put_bool(w, "protectCovered", false);
     if (!given.gpus_by_name)
         mst_jw_put_str(w, "countGPUs", MST_STR("ByDevice"));
     if (!given.ignores_users)

@@ -15,6 +15,7 @@ struct mst_queue_args {
     mst_team_source source;
     mst_reclaim_mode reclaim;                  /* with the source's default applied */
     int64_t half_life_ns;                      /* usageHalfLife; 0: no history */
+    bool protects_covered;                     /* protectCovered */
     bool gpus_by_name;                         /* countGPUs: ByName */
     bool ignores_users;                        /* withinTeam: ByAge */
     struct mst_str user_label;                 /* empty: MST_LABEL_USER */

@@ -143,6 +143,7 @@ static void note_protection(struct sim *s, uint32_t cycle)
             c->protection = "it is non-preemptible";
         else if (c->rival)
             c->protection = protection_of(s, &b, &x, i);
+        s->counts[SIM_COUNT_SHIELDED] += w->queues.protects_covered && c->covered && !c->protection;
         s->counts[SIM_COUNT_PROTECTED] += c->young || c->protection;
     }
     mst_vec_push(&s->preemptions, x);
@@ -178,6 +179,10 @@ static void check_victim(struct sim *s, struct sim_preemption *x, int pod)
     if (c->protection)
         sim_fail(s, "p%d is evicted for p%d, although %s", pod, x->preemptor, c->protection);
     check_rest(s, x, pod);
+    if (s->world.queues.protects_covered && c->covered && needed &&
+        s->world.pods[pod].priority >= 0)
+        sim_fail(s, "p%d is evicted for p%d, although it is covered and protected", pod,
+                 x->preemptor);
     if (c->young && needed)
         sim_fail(s, "p%d is evicted for p%d before its minimum runtime", pod, x->preemptor);
 }

@@ -348,9 +348,13 @@ static void configure(struct sim *s, struct mst_buf *args)
     all->configured = sim_chance(w, 15) ? 1u << SIM_CPU : 0;
     all->recreates = sim_chance(w, 85);
     w->timers_s = SIM_DEMAND_HOLD_S + RUNTIME_MAX_S;
-    mst_buf_printf(args, "trustNonPreemptible: true, queues: {poolLabel: zone, reclaim: %s%s%s}, ",
+    /* A hash in place of a draw leaves each seed the rest of its world. */
+    all->protects_covered = mst_hash(&s->o.seed, sizeof(s->o.seed)) % 3 == 0;
+    mst_buf_printf(args,
+                   "trustNonPreemptible: true, queues: {poolLabel: zone, reclaim: %s%s%s%s}, ",
                    modes[all->reclaim], all->configured ? ", resources: [cpu]" : "",
-                   sim_chance(w, 20) ? ", usageHalfLife: 2m" : "");
+                   sim_chance(w, 20) ? ", usageHalfLife: 2m" : "",
+                   all->protects_covered ? ", protectCovered: true" : "");
 }
 
 static void design(struct sim *s, struct sim_extras *extras)

@@ -280,6 +280,7 @@ struct sim_queues {
     unsigned barred[SIM_CLUSTER]; /* A leaf may not use these zones, which have a bit each. */
     bool by_pool; /* All amounts are of the first zone, and a limit of 0 bars the second. */
     enum sim_reclaim reclaim;
+    bool protects_covered;
     unsigned contested, configured, shared; /* resources, a bit each */
     int64_t since_ns;
     struct mst_rng cap_rng; /* Caps have their own, so that they shift no other draw. */
