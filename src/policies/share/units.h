@@ -19,6 +19,12 @@
 #define MST_START_NOMINATED (INT64_MAX - 1)
 #define MST_START_PENDING INT64_MAX
 
+/* What an eviction destroys. */
+struct mst_toll {
+    int64_t start_ns; /* The work since then is lost; INT64_MAX: none is. */
+    double size;      /* see mst_unit_fraction */
+};
+
 struct mst_share_unit {
     int64_t start_ns;   /* of its oldest member */
     int64_t rank_ns;    /* the same, or the submission of a job that has started */
@@ -42,7 +48,8 @@ struct mst_share_unit {
     bool claims;    /* The unit has the rights of its job at each level. */
     uint8_t covered[MST_TEAM_DEPTH_MAX]; /* a bit for each mst_bound that the unit fits into */
     uint8_t grade;                       /* See preference.c for these four. */
-    uint32_t position, depth, first_equal;
+    uint32_t position, first_equal;
+    struct mst_toll toll;
     uint32_t lost; /* lending.c counts victims here. */
 };
 
@@ -97,6 +104,10 @@ static inline const int64_t *mst_unit_amounts(const struct mst_unit_source *sour
 /* Returns whether the unit has any amount of a shared counter. */
 bool mst_unit_requests_shared(const struct mst_unit_source *source,
                               const struct mst_unit_list *list, uint32_t unit);
+
+/* Returns the largest fraction of a shared counter's capacity that the unit has. */
+double mst_unit_fraction(const struct mst_unit_source *source, const struct mst_unit_list *list,
+                         uint32_t unit);
 
 struct mst_unit_trial {
     struct mst_unit_list *leaf;
