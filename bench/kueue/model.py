@@ -41,9 +41,9 @@ class Cohort:
             assert 0 <= self.free[node] <= NODE_GPUS
 
     def place(self, job: Job) -> list[int]:
-        """Returns the fullest nodes that hold the job, or none."""
+        """Returns the first of the nodes that have room for the fewest such pods, or none if the job does not fit."""
         needed = job.pod_gpus
-        fitting = sorted((free, node) for node, free in enumerate(self.free) if free >= needed)
+        fitting = sorted((free // needed, node) for node, free in enumerate(self.free) if free >= needed)
         if len(fitting) < job.pods:
             return []
         return [node for _, node in fitting[:job.pods]]
@@ -81,14 +81,15 @@ class Cohort:
         del self.running[outcome]
         self.by_end.remove(outcome)
 
-    def admit(self, outcome: Outcome, victims: list[Outcome]) -> None:
+    def admit(self, outcome: Outcome, victims: list[Outcome], nodes: list[int]) -> None:
+        """Without `nodes`, the job is placed once its victims are gone."""
         for victim in victims:
             victim.evict(self.now, self.checkpoint_interval)
             self.release(victim)
             self.enqueue(victim)
         self.waiting[outcome.job.team].remove(outcome)
         self.shapes[shape_of(outcome.job)] -= 1
-        self.running[outcome] = self.place(outcome.job)
+        self.running[outcome] = nodes or self.place(outcome.job)
         assert self.running[outcome]
         self.charge(outcome, 1)
         outcome.start = self.now
@@ -100,15 +101,21 @@ class Cohort:
         return {shape: victims for shape, victims in found.items() if victims is not None}
 
     def try_queues(self) -> bool:
-        """Each cycle tries the next job of every queue. Returns True after an eviction, which requeues all jobs."""
+        """Each cycle tries the next job of every queue. Returns True after an eviction, which requeues all jobs.
+
+        A cycle chooses all nodes before it admits any job. A job whose nodes are then taken joins the next cycle."""
         untried = {team: deque(queue) for team, queue in self.waiting.items()}
         admissible = self.admissible_shapes()
         while admissible and any(untried.values()):
             heads = [queue.popleft() for queue in untried.values() if queue]
+            chosen = {head: self.place(head.job) for head in heads if shape_of(head.job) in admissible}
             for head in sorted(heads, key=lambda head: (self.would_borrow(head.job), head.number)):
                 victims = admissible.get(shape_of(head.job))
-                if victims is not None:
-                    self.admit(head, victims)
+                nodes = chosen.get(head, [])
+                if any(self.free[node] < head.job.pod_gpus for node in nodes):
+                    untried[head.job.team].appendleft(head)
+                elif victims is not None:
+                    self.admit(head, victims, nodes)
                     if victims:
                         return True
                     admissible = self.admissible_shapes()

@@ -43,6 +43,15 @@ class Admission(unittest.TestCase):
     def test_pods_take_the_fullest_node(self):
         self.assertEqual(starts([(0, 5, 8, "a"), (1, 99, 4, "a"), (6, 99, 1, "a"), (7, 9, 8, "a")], a=16), [0, 1, 6, 7])
 
+    def test_nodes_with_room_for_equally_many_pods_are_equally_full(self):
+        cohort = model.Cohort(load([], a=24), strict=False)
+        cohort.free = [8, 7, 4]
+        self.assertEqual(cohort.place(Job(0, 0, 4, "a")), [1])
+
+    def test_a_job_whose_node_is_taken_competes_again_in_the_next_cycle(self):
+        rows = [(0, 50, 16, "c"), (1, 10, 8, "a"), (2, 10, 8, "a"), (3, 10, 8, "b")]
+        self.assertEqual(starts(rows, a=0, b=0, c=16), [0, 50, 50, 60])
+
     def test_free_quota_is_not_enough_without_a_node(self):
         self.assertEqual(starts([(0, 50, 5, "a"), (0, 99, 5, "a"), (1, 9, 4, "a")], a=16), [0, 0, 50])
 
