@@ -27,6 +27,14 @@ class Retries(Case):
         self.expect(run, gang=[HOUR + 7])
         assert 2 <= attempts(run, "gang") <= 20, attempts(run, "gang")
 
+    def test_the_self_check_allows_a_retry_for_each_timer(self):
+        gang = job("b/gang", 2, at=900, gpus=0)
+        gang["spec"]["template"]["spec"]["containers"][0]["ports"] = [{"containerPort": 80, "hostPort": 80}]
+        young = [pod(f"a/p-{i}", 1, at=20 * i) for i in range(40)]
+        run = Run(node("n0", gpus=40), young, gang, node("n1", at=HOUR), teams=[team("a", minRuntime="20m"), team("b")])
+        self.expect(run, gang=[HOUR])
+        assert attempts(run, "gang") > 30, attempts(run, "gang")
+
     def test_the_end_of_a_protection_wakes_a_job_under_the_parents_limit(self):
         """Once the gang may evict `low`, its reservation keeps nothing of the limit from team b."""
         teams = [team("p", limit=24), team("a", 24, parent="p", minRuntime="850s"), team("b", parent="p"),
