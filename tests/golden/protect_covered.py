@@ -74,6 +74,17 @@ class Minimum(Case):
         for running in job("blue/w", 2), tasks:
             self.expect(self.claim_n1(running), claim=[])
 
+    def test_a_launchers_only_pod_stays(self):
+        child = pod("blue/w", on="n1")
+        child["metadata"]["ownerReferences"] = [{"apiVersion": "v1", "kind": "Pod", "name": "base", "uid": "u"}]
+        self.expect(self.claim_n1(pod("blue/base", on="n0"), child), claim=[])
+
+    def test_a_head_stays_that_is_larger_than_its_workers(self):
+        gang = members("blue/w", 2, [0], on="n1") + members("blue/w", 2, [1, 2], gpus=4, on="n0")
+        for o, role in zip(gang, ("head", "worker", "worker"), strict=True):
+            o["metadata"]["labels"] |= {"ray.io/cluster": "w", "ray.io/node-type": role}
+        self.expect(self.claim_n1(gang), claim=[])
+
     def test_no_driver_goes_in_place_of_another_applications_executors(self):
         old = spark("first", "driver", "x"), [spark(f"w-{i}", "executor", "x", at=9) for i in range(2)]
         run = Run(nodes(4), *old, spark("second", "driver", "y", at=60), pod("red/claim", at=CLAIM),

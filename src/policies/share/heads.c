@@ -82,7 +82,7 @@ static void link_head(const struct mst_heads *heads, struct mst_unit_list *list,
     m->dependent = (uint32_t)first;
     m->head = first != MST_NO_UNIT || own.role != MST_KIN_PLAIN;
     u->leads = m->head && !in_gang;
-    if (!u->leads)
+    if (!u->leads || own.role != MST_KIN_HEAD) /* A plain owner may need each of its pods. */
         return;
     for (uint32_t i = m->dependent; i != MST_NO_UNIT; i = list->members.v[i].dependent) {
         struct mst_share_unit *dependent = &list->units.v[list->members.v[i].unit];

@@ -43,7 +43,7 @@ struct mst_share_unit {
     /* For the users of a list. */
     bool fits;      /* by the latest mst_units_try */
     bool leads;     /* It is a head (heads.h) whose dependents are other jobs. */
-    bool follows;   /* The unit is a standalone pod that depends on such a head. */
+    bool follows;   /* The unit is an executor or worker of such a head, outside any gang. */
     uint8_t rights; /* mst_rights, of a unit that waits */
     bool claims;    /* The unit has the rights of its job at each level. */
     uint8_t covered[MST_TEAM_DEPTH_MAX]; /* a bit for each mst_bound that the unit fits into */
