@@ -43,6 +43,13 @@ class OneStuckPod(Case):
                 evicted = {f"low{i}": [HOUR] for i in range(size)} | {f"low{size}": [HOUR + 330]}
                 self.expect(run, evicted, urgent=[HOUR + 360])
 
+    def test_the_second_victim_is_on_another_node_if_possible(self):
+        halves = [pod(f"a/low{i}", 4, on=f"n{i // 2}", at=9 - i, grace=30, **TOLERANT) for i in range(4)]
+        for teams, (place, second) in itertools.product(SETUPS, ((None, "low2"), ("n0", "low1"))):
+            claim = job("b/urgent", at=HOUR, rank="high", gpus=4, on=place, **TOLERANT)
+            run = Run(hanging("n0"), node("n1"), halves, claim, teams=teams)
+            self.expect(run, {"low0": [HOUR], second: [HOUR + 330]})
+
     def test_a_pod_that_is_already_overdue_attracts_no_job(self):
         for teams in SETUPS:
             run = Run(hanging("n0"), node("n1"), running(2), urgent(), teams=teams)

@@ -147,13 +147,26 @@ static bool follows_gang(const struct mst_cluster *c, uint32_t pod)
            !p->non_preemptible;
 }
 
+/*
+ * A node on which a victim hangs may be sick, so the job looks elsewhere first. Its pods keep their
+ * order, in the quarter of the values that lies above all users' priorities.
+ */
+static void doubt_node(const struct mst_cluster *c, struct mst_ref preemptor, struct mst_unit *unit)
+{
+    if (c->overdue.n && unit->rows[0] != MST_ROW_NONE &&
+        mst_victim_hangs_on(c, unit->rows[0], preemptor))
+        unit->priority = INT32_MAX / 4 * 3 + unit->priority / 4;
+}
+
 bool mst_unit_apply_rule(const struct mst_preempt *x, struct mst_ref preemptor,
                          struct mst_unit *unit)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     const struct mst_victim_rule *rule = mst_victim_rule_for(c, preemptor);
-    if (!rule)
+    if (!rule) {
+        doubt_node(c, preemptor, unit);
         return true;
+    }
     bool evictable = true, of_team = false;
     for (uint32_t i = 0; unit->n > 1 && i < unit->n && !of_team; i++)
         of_team = mst_pod_team(c, unit->pods[i]) != MST_ROW_NONE;
@@ -165,6 +178,7 @@ bool mst_unit_apply_rule(const struct mst_preempt *x, struct mst_ref preemptor,
         unit->priority = MST_MAX(unit->priority, importance);
         evictable = evictable && mst_may_evict(c, preemptor, unit->pods[i]);
     }
+    doubt_node(c, preemptor, unit);
     return evictable;
 }
 
@@ -207,6 +221,7 @@ static inline void find_pod(void *ctx, uint32_t pod)
     const struct mst_cluster *c = f->x->fw->view.cluster;
     uint32_t group = group_of(f->x, pod);
     f->lasting &= c->pods.v[pod].group == MST_ROW_NONE && c->pods.v[pod].start_time.set;
+    f->lasting &= !c->pods.v[pod].overdue; /* see doubt_node */
     bool low = mst_may_evict(c, f->preemptor, pod) &&
                !(c->apis.unreadable && mst_pod_group_unreadable(c, pod));
     /* A group that is no victim matters only if a member on an unknown node is an error. */
@@ -304,7 +319,7 @@ static void find(const struct mst_preempt *x, uint32_t row, struct mst_ref preem
                 find_on_row(&f, order[i]);
         }
     }
-    if (c->victim_rule)
+    if (c->victim_rule || c->overdue.n)
         apply_rule(&f);
     out->n = f.list.n;
     out->v = MST_NEW_N(x->arena, struct mst_unit, f.list.n);

@@ -56,6 +56,20 @@ static int64_t waits_since_s(const struct mst_cluster *c, struct mst_ref preempt
     return since_s;
 }
 
+static bool hangs_since(const struct mst_pod_row *p, int64_t since_s)
+{
+    return p->overdue && mst_pod_preempted(p) && p->disruption.last_transition.unix_s >= since_s;
+}
+
+bool mst_victim_hangs_on(const struct mst_cluster *c, uint32_t row, struct mst_ref preemptor)
+{
+    const struct mst_pod_row *pods = c->pods.v;
+    for (uint32_t i = c->nodes.first_pod[row]; i != MST_ROW_NONE; i = pods[i].node_next)
+        if (pods[i].overdue && hangs_since(&pods[i], waits_since_s(c, preemptor)))
+            return true;
+    return false;
+}
+
 /*
  * Returns whether the pod was evicted in place of a victim that is still overdue. If both hang,
  * as on broken storage, so would the next.
@@ -66,8 +80,7 @@ static bool is_second_choice(const struct mst_cluster *c, struct mst_ref preempt
     const int64_t since_s = waits_since_s(c, preemptor);
     MST_EACH_ITEM (row, c->overdue) {
         const struct mst_pod_row *first = &c->pods.v[*row];
-        if (first == victim || !mst_pod_preempted(first) ||
-            first->disruption.last_transition.unix_s < since_s)
+        if (first == victim || !hangs_since(first, since_s))
             continue;
         if (mst_termination_is_stuck(first->runtime.deleted_s,
                                      mst_clamped_ns(victim->disruption.last_transition.unix_s,
