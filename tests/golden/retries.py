@@ -27,6 +27,11 @@ class Retries(Case):
         self.expect(run, gang=[HOUR + 7])
         assert 2 <= attempts(run, "gang") <= 20, attempts(run, "gang")
 
+    def test_a_cluster_without_nodes(self):
+        run = Run(pod("single", 1), job("gang", 2, gpus=1), node("n0", at=HOUR))
+        self.expect(run, single=[HOUR], gang=[HOUR])
+        assert max(attempts(run, "single"), attempts(run, "gang")) <= 20
+
     def test_the_self_check_allows_a_retry_for_each_timer(self):
         gang = job("b/gang", 2, at=900, gpus=0)
         gang["spec"]["template"]["spec"]["containers"][0]["ports"] = [{"containerPort": 80, "hostPort": 80}]
