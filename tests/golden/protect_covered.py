@@ -50,6 +50,12 @@ class Promise(Case):
         run = Run(nodes(3), *jobs, pod("red/claim", on="n0", at=60), teams=TEAMS, queues=ON)
         self.expect(run, {"old": [777]}, claim=[777])
 
+    def test_a_protected_job_that_started_last_hides_no_borrower(self):
+        blue = pod("blue/late", on="n0", at=10), pod("blue/borrow", on="n1", at=20)
+        others = pod("red/first", on="n0", run=HOUR), pod("green/only", on="n2"), pod("red/claim", at=CLAIM)
+        self.expect(Run(nodes(3), *blue, *others, teams=[*TEAMS, team("green", weight=100)], queues=ON),
+                    {"borrow": [CLAIM]}, late=[HOUR])
+
     def test_a_teammate_of_higher_priority_still_evicts(self):
         run = Run(nodes(1), pod("blue/old"), pod("blue/urgent", at=60, rank="high"), teams=TEAMS, queues=ON)
         self.expect(run, {"old": [60]})
