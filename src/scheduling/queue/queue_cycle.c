@@ -198,10 +198,7 @@ void mst_queue_pod_failed(struct mst_queue *queue, uint32_t pod, uint64_t unsche
     *last_failed_like(queue, mst_q_row(queue, pod)) = pod;
     note_failure(queue, pod, unschedulable_slots, pending_slots, now_ns);
     mst_q_cause(queue, "ScheduleAttemptFailure");
-    /* Without any node no plugin rejects the pod, but only an event can help it all the same. */
-    const bool lacks_nodes =
-        !queue->o.cluster->nodes.count && queue->o.config->behaviour.park_groups;
-    if (unschedulable_slots == 0 && pending_slots == 0 && !lacks_nodes)
+    if (unschedulable_slots == 0 && pending_slots == 0)
         mst_q_requeue_as(queue, id, MST_REQUEUE_AFTER_BACKOFF, now_ns);
     else
         mst_q_enter_unschedulable(queue, id);

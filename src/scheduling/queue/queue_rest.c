@@ -21,6 +21,14 @@ bool mst_queue_rest(struct mst_queue *queue, uint32_t group)
     return true;
 }
 
+void mst_queue_rest_pod(struct mst_queue *queue, uint32_t pod)
+{
+    if (queue->pods.v[pod].e.store != MST_STORE_ERROR_BACKOFF)
+        return;
+    mst_q_leave(queue, mst_q_pod_id(pod));
+    mst_q_enter_unschedulable(queue, mst_q_pod_id(pod));
+}
+
 void mst_q_end_rest(struct mst_queue *queue, uint32_t id)
 {
     struct mst_entity *e = mst_q_entity(queue, id);
