@@ -1,15 +1,16 @@
 /*
- * retries.c - the policy that asserts that no job is rejected again and again while nothing changes.
+ * retries.c - asserts that no job is rejected again and again while nothing changes.
  *
- * Only builds with slow assertions have the policy. A change is any event about an object, or a timer of preemption. Errors
- * and extenders' answers can pass without one, so their retries are not counted.
+ * Only builds with slow assertions have the policy. A change is any event about an object, or a
+ * timer of preemption. Errors and extenders' answers can pass without one, so their retries are not
+ * counted.
  */
 #include "context/context.h"
 #include "cycle/attempt.h"
 #include "health/overdue.h"
 #include "share/reclaim.h"
 
-/* The first backoffs and the policies' timers need some attempts, and so does the periodic flush. */
+/* The first backoffs and the policies' timers need some attempts, as does the periodic flush. */
 enum { ATTEMPTS_MAX = 16, ATTEMPTS_PER_FLUSH = 2 };
 
 struct streak {

@@ -103,14 +103,14 @@ static void test_order_of_victims(struct mst_test *t)
     host_free(h);
 }
 
-static void test_the_largest_borrower_yields_first(struct mst_test *t)
+static void test_above_the_share_the_youngest_goes(struct mst_test *t)
 {
     struct host *h = start(4, QUEUE("a", 0, "") QUEUE("b", 4, "") QUEUE("c", 0, ""));
     add_many(h, 3, (struct pod){ .name = "a", .node = 1, .priority = 90 });
     add(h, (struct pod){ .name = "c", .node = 4 });
     add(h, (struct pod){ .name = "bx", .requests = "cpu: 3" }); /* it adds demand only */
     add(h, (struct pod){ .name = "b" });
-    t_evicts(t, h, "a3");
+    t_evicts(t, h, "c");
     host_free(h);
 }
 
@@ -645,7 +645,7 @@ MST_TEST_MAIN(
     T(test_who_may_reclaim), T(test_victims_learn_who_reclaimed),
     T(test_a_restarted_gang_belongs_to_its_new_queue), T(test_unshared_resources_give_no_right),
     T(test_system_pods_preempt_by_priority), T(test_order_of_victims),
-    T(test_the_largest_borrower_yields_first), T(test_a_borrower_spares_covered_units),
+    T(test_above_the_share_the_youngest_goes), T(test_a_borrower_spares_covered_units),
     T(test_one_teams_refusal_is_not_reused_for_another),
     T(test_a_disruption_budget_comes_before_the_order), T(test_only_entitled_members_evict),
     T(test_nothing_is_evicted_for_a_part), T(test_a_minimum_goes_with_its_surplus),

@@ -327,7 +327,7 @@ static bool any_pod_ends_or_fills(struct mst_engine *engine)
     return false;
 }
 
-/* Terminating pods or fillers may make room in a later pool, where no other job would have to go. */
+/* Terminating pods or fillers may make room in a later pool, where no other job has to go. */
 static void victims_found(struct mst_engine *engine, struct mst_ref entity,
                           struct mst_preemption *found)
 {
