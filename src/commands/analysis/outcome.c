@@ -75,7 +75,7 @@ void mst_waits_summarise(const struct mst_trace *trace, const int64_t *waits_ms,
         tallies_of(job, of);
         for (size_t k = 0; k < MST_COUNT(of); k++) {
             tallies[of[k]].waits.gpu_hours +=
-                mst_trace_job_cards(job) * (double)job->duration_ms / 3600e3;
+                mst_trace_job_cards(job) * (double)job->duration_ms / MST_MS_PER_HOUR;
             tallies[of[k]].waits.jobs++;
             tallies[of[k]].waits.started += waits_ms[i] >= 0;
         }

@@ -10,6 +10,8 @@
 #include "api/types.h"
 #include "trace/trace.h"
 
+#define MST_MS_PER_HOUR 3600e3
+
 enum {
     MST_TRACE_SIZES = 6,
     MST_OUTCOME_SLICES = 256,
@@ -79,7 +81,7 @@ struct mst_outcome {
     double lost_gpu_hours, gpu_hours;    /* the second includes the first */
     int64_t checkpoint_ms;               /* the interval at which jobs saved their work; 0: never */
     double owed_gpu_hours;               /* see owed.h */
-    double *owed_by_team;                /* by the trace's team; NULL without queues */
+    bool has_queues;                     /* Without queues, no debt is measured. */
     struct mst_str compact_key; /* The next two are measured at this level, if there is one. */
     double multi_node_gpu_hours, compact_gpu_hours;
     MST_LIST(struct mst_str) named_levels; /* These are the keys of compactLevels. */

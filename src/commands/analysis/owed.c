@@ -10,7 +10,6 @@
 #include "share/ledger.h"
 #include "share/pools.h"
 
-#define MS_PER_HOUR 3600e3
 #define JOB_COUNTER MST_COUNTERS_MAX /* stands for maxRunningJobs */
 
 /* Jobs are sorted by these, so that those that the queues treat alike are adjacent. */
@@ -31,11 +30,6 @@ struct tally {
     double owed;
 };
 
-struct debt {
-    uint32_t team; /* of the trace */
-    double gpus;
-};
-
 struct charge {
     struct tally *tally;
     int64_t amount;
@@ -51,7 +45,7 @@ struct mst_owed {
     /* of the last measurement */
     uint64_t round;
     const struct mst_ledger *ledger;
-    MST_VEC(struct debt) debts;
+    double gpus; /* owed to all teams */
     MST_VEC(struct charge) charges;
     struct mst_map tallies;
     struct mst_arena arena;
@@ -69,7 +63,6 @@ struct mst_owed *mst_owed_new(const struct mst_job_maker *maker, struct mst_engi
 {
     struct mst_owed *owed = mst_calloc(1, sizeof(*owed));
     *owed = (struct mst_owed){ .maker = maker, .engine = engine, .out = out };
-    out->owed_by_team = MST_NEW_N(&out->arena, double, maker->trace->teams.list.n);
     return owed;
 }
 
@@ -80,7 +73,6 @@ void mst_owed_free(struct mst_owed *owed)
     for (uint32_t i = 0; i < owed->waiters.n; i++)
         mst_free(owed->waiters.v[i]);
     mst_vec_done(&owed->waiters);
-    mst_vec_done(&owed->debts);
     mst_vec_done(&owed->charges);
     mst_map_done(&owed->tallies);
     mst_arena_done(&owed->arena);
@@ -251,7 +243,7 @@ static void count_claim(struct mst_owed *owed, const struct claim *claim, struct
     MST_EACH_ITEM (charge, owed->charges)
         charge->tally->owed += part * (double)charge->amount;
     w->uncounted -= part;
-    mst_vec_push(&owed->debts, (struct debt){ w->job->team, part * mst_trace_job_cards(w->job) });
+    owed->gpus += part * mst_trace_job_cards(w->job);
 }
 
 /* ---- measuring ---- */
@@ -325,7 +317,7 @@ static uint32_t count_waiter(struct mst_owed *owed, struct waiter *w, uint32_t d
 
 void mst_owed_measure(struct mst_owed *owed)
 {
-    owed->debts.n = 0;
+    owed->gpus = 0;
     if (!owed->waiters.n)
         return;
     mst_assert_slow(!mst_ledger_lags(owed->engine)); /* Catching up here could decide a tie. */
@@ -351,10 +343,7 @@ void mst_owed_pass(struct mst_owed *owed, int64_t to_ms)
 {
     if (to_ms <= owed->summed_ms)
         return;
-    const double hours = (double)(to_ms - owed->summed_ms) / MS_PER_HOUR;
-    MST_EACH_ITEM (debt, owed->debts) {
-        owed->out->owed_by_team[debt->team] += debt->gpus * hours;
-        owed->out->owed_gpu_hours += debt->gpus * hours;
-    }
+    const double hours = (double)(to_ms - owed->summed_ms) / MST_MS_PER_HOUR;
+    owed->out->owed_gpu_hours += owed->gpus * hours;
     owed->summed_ms = to_ms;
 }

@@ -13,7 +13,6 @@
 #include "share/report.h"
 #include "sim/apiserver.h"
 
-#define MS_PER_HOUR 3600e3
 #define TERMINATION_NS (60 * MST_NS_PER_S) /* A recorded run time includes the grace period. */
 
 typedef enum {
@@ -72,7 +71,7 @@ static int64_t gpus_of(const struct playback *p, const struct active_job *job)
 
 static double gpu_hours(const struct playback *p, const struct active_job *job, int64_t ns)
 {
-    return mst_trace_job_cards(&p->trace->jobs.v[job->index]) * (double)to_ms(ns) / MS_PER_HOUR;
+    return mst_trace_job_cards(&p->trace->jobs.v[job->index]) * (double)to_ms(ns) / MST_MS_PER_HOUR;
 }
 
 static struct mst_served *object_of(struct playback *p, const struct active_job *job, uint32_t i)
@@ -149,7 +148,7 @@ static double take_shares(const struct playback *p, double out[MST_TRACE_RESOURC
         const struct mst_use use = use_of(p, i);
         out[i] = share_of((double)use.used_time, (double)use.of_time);
     }
-    return (double)use_of(p, MST_TRACE_GPUS).of_time / MS_PER_HOUR;
+    return (double)use_of(p, MST_TRACE_GPUS).of_time / MST_MS_PER_HOUR;
 }
 
 /* Moves the outcome's end to now. Later events of the manifests and idle retries do not count. */
@@ -273,15 +272,21 @@ static void evict(struct playback *p, uint32_t tag, loss_kind kind)
     const struct mst_trace_job *recorded = &p->trace->jobs.v[job->index];
     const int64_t earlier_ns = recorded->earlier_ms * MST_NS_PER_MS;
     const int64_t done_ns = job->saved_ns + ran_ns;
-    const bool moved = kind == LOSS_MOVED;
-    int64_t lost_ns = kind != LOSS_EVICTED
-                          ? MST_MIN(moved ? ran_ns : ran_ns / 2, p->options->move_cost_ns)
-                          : done_ns - MST_MIN(job->saved_ns, earlier_ns);
+    int64_t lost_ns;
+    if (kind == LOSS_MOVED)
+        lost_ns = MST_MIN(ran_ns, p->options->move_cost_ns);
+    else if (kind == LOSS_EXPIRED)
+        lost_ns = MST_MIN(ran_ns / 2, p->options->move_cost_ns);
+    else
+        lost_ns = done_ns - MST_MIN(job->saved_ns, earlier_ns);
     if (p->out->checkpoint_ms)
         lost_ns = MST_MIN(lost_ns, to_ms(ran_ns) % p->out->checkpoint_ms * MST_NS_PER_MS);
     job->saved_ns = MST_MAX(done_ns - lost_ns, MST_MIN(done_ns, earlier_ns));
     p->out->lost_gpu_hours += gpu_hours(p, job, lost_ns);
-    *(moved ? &p->out->moves : &p->out->evictions) += 1;
+    if (kind == LOSS_MOVED)
+        p->out->moves++;
+    else
+        p->out->evictions++;
     const bool ended_by_eviction = earlier_ns && recorded->earlier_ms == recorded->duration_ms;
     if (ended_by_eviction && ran_ns && done_ns + TERMINATION_NS >= earlier_ns)
         count_finished(p, job);
@@ -653,7 +658,8 @@ mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_o
     p.user_key = MST_SYM_NONE;
     if (queues.source != MST_TEAMS_OFF)
         p.user_key = mst_sym_of(p.run.server.syms, mst_user_label(&queues));
-    if (mst_share_is_on(p.run.engine))
+    out->has_queues = mst_share_is_on(p.run.engine);
+    if (out->has_queues)
         p.owed = mst_owed_new(options->maker, p.run.engine, out);
     p.run.server.feed = (struct mst_feed){ next, step, notify, &p };
     p.due = (struct mst_heap){ .before = due_before, .ctx = &p };

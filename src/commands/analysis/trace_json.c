@@ -160,7 +160,7 @@ static void put_run(struct mst_json_writer *w, const struct mst_trace *trace,
     put_real(w, "lostGPUHours", run->lost_gpu_hours);
     if (run->checkpoint_ms)
         put_real(w, "checkpointIntervalSeconds", (double)run->checkpoint_ms / 1e3);
-    put_real(w, "owedGPUHours", run->owed_by_team ? run->owed_gpu_hours : NAN);
+    put_real(w, "owedGPUHours", run->has_queues ? run->owed_gpu_hours : NAN);
     if (run->compact_key.n) {
         put_text(w, "compactLevel", run->compact_key);
         put_real(w, "compactShare", mst_outcome_compact_share(run));

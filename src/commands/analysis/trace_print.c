@@ -244,7 +244,7 @@ static void figures_of(const struct mst_trace_report *report, uint32_t i, struct
                                                    100 * run->lost_gpu_hours / run->gpu_hours)
                                 : number(arena, 0, replayed) },
         { "Owed GPU hours",
-          run->owed_by_team ? mst_arena_printf(arena, "%.1f", run->owed_gpu_hours) : MST_STR_NONE },
+          run->has_queues ? mst_arena_printf(arena, "%.1f", run->owed_gpu_hours) : MST_STR_NONE },
         { "End", mst_trace_time_text(arena, run->end_ms) },
     };
     memcpy(out, figures, sizeof(figures));
