@@ -28,9 +28,9 @@ struct trouble {
     int64_t paused_ns;  /* The container last got going then. */
     int64_t delay_ns;   /* of its release, by its annotation; -1: it has none */
     int64_t excused_ns; /* the beginning of the excuse for crashes, or 0 */
-    bool looping;       /* Its last error was a crash. */
+    bool looping;       /* The pod's last error was a crash. */
     bool unstartable; /* The node could not start the pod, which CrashLoopBackOff does not show. */
-    bool excused;     /* It crashes, but may only miss a peer. */
+    bool excused;     /* The pod crashes, but may only miss a peer. */
     bool block_reported; /* of its release */
 };
 

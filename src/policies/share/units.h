@@ -76,6 +76,16 @@ struct mst_unit_list {
 };
 void mst_unit_list_done(struct mst_unit_list *list);
 
+/* Returns the member's unit, or for a head its job's minimum, which a large head need not be in. */
+static inline const struct mst_share_unit *mst_unit_at_stake(const struct mst_unit_list *list,
+                                                             const struct mst_unit_member *m)
+{
+    const struct mst_share_unit *unit = &list->units.v[m->unit];
+    while (m->head && unit->needs != MST_NO_UNIT)
+        unit = &list->units.v[unit->needs];
+    return unit;
+}
+
 struct mst_unit_source {
     const struct mst_cluster *cluster;
     const struct mst_ledger *ledger;
