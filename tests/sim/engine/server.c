@@ -173,11 +173,14 @@ static void note_attempt(struct sim *s, const struct mst_effect *e)
     for (uint32_t k = 0; k < MST_MAX(e->pods.n, 1u); k++) {
         if (e->pods.n && !mst_str_has_prefix(e->pods.v[k], "default/p"))
             continue; /* a placeholder */
-        s->attempted = sim_index(e->pods.n ? e->pods.v[k] : e->name);
-        s->attempts[s->attempted].step = s->steps;
-        s->attempts[s->attempted].preparing = true;
-        s->attempts[s->attempted].alone = !e->pods.n || is_basic(&s->world, s->attempted);
-        s->world.pods[s->attempted].nominated_outside = false;
+        const int pod = sim_index(e->pods.n ? e->pods.v[k] : e->name);
+        /* A terminating member does not give a foreign gang its priority. */
+        if (s->attempted == SIM_NONE || !s->world.pods[pod].deleting)
+            s->attempted = pod;
+        s->attempts[pod].step = s->steps;
+        s->attempts[pod].preparing = true;
+        s->attempts[pod].alone = !e->pods.n || is_basic(&s->world, pod);
+        s->world.pods[pod].nominated_outside = false;
     }
 }
 
