@@ -101,6 +101,13 @@ class Claims(Case):
         jobs = [job("b/old", 2, run=100), job("a/borrower", 2, at=10), job("b/large", 2, at=20), job("b/small", at=30)]
         self.expect(Run(nodes(2), jobs, teams=[team("a"), team("b")], until=200), small=[], borrower=[100])
 
+    def test_no_claim_passes_its_teammate_for_a_borrower_that_cannot_start(self):
+        """`big` is attempted after an hour, only to say that the reservation of `pair` is in its way."""
+        rows = [("c/short", 2, 0, 1), ("c/long", 3, 0, 5), ("b/own", 1, 0, 9),
+                ("b/pair", 2, 60, 2), ("b/one", 1, 120, 2), ("a/big", 3, 600, 2)]
+        jobs = [members(name, size, at=at, run=hours * HOUR, deadline=hours * HOUR) for name, size, at, hours in rows]
+        self.expect(Run(nodes(6), *jobs, teams=[team("a"), team("b", 16), team("c", 40)]), pair=[HOUR], one=[3 * HOUR])
+
 
 if __name__ == "__main__":
     main()

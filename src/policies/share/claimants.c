@@ -56,6 +56,8 @@ uint32_t mst_claimant_against(struct mst_share *s, uint32_t winner)
     const uint32_t own = s->jobs.v[winner].roster_team;
     if (own == MST_TEAM_ROOT || s->jobs.v[winner].nominated || tree->teams.v[own].min_runtime_ns)
         return MST_SLOT_NONE;
+    if (mst_backlog_only_reports(s->engine, mst_slot_entity(s, winner)))
+        return MST_SLOT_NONE;
     struct search x = { .share = s, .level = s->ledger.accounts[own].inner_level };
     if (rights_of(&x, winner) >= MST_RIGHTS_WITHIN_SHARE)
         return MST_SLOT_NONE;
