@@ -27,7 +27,9 @@ from random_timeline import FEATURES, SPAN_S, Timeline
 ALWAYS = ("queues", "moves", "time limits", "faults", "workloads", "services", "priorities")
 UNTIL_S, HANG_S, SAMPLE, LOOP = 6 * SPAN_S, 300, 12, 2000
 STEP = re.compile('"op":"(bind|delete|evict)","kind":"Pod"')
-PAST_FAILURES = (34,)  # A reservation that yields only within its department gave way to the plans of others.
+# In seed 34, a reservation that yields only within its department gave way to the plans of others.
+# In the other two, jobs that their department's guarantee covers were evicted like borrowers.
+PAST_FAILURES = (34, 37, 68)
 # A variation causes other attempts that fail, and those can change the order of events within one instant.
 # In seed 8, a replica with a claim reserves a round earlier.
 # Of the forms, a reservation and a start swap places in seeds 66 and 216, and seed 192 has other reservations.
