@@ -67,6 +67,12 @@ static void on_pod(void *ctx, uint32_t row, const struct mst_adapted_pod *to)
         p->foreign_queue = to->queue;
         mst_journal_pod(c, row);
     }
+    const mst_sym head_of = to->head_of.n ? mst_sym_of(c->syms, to->head_of) : MST_SYM_NONE;
+    if (p->head_of != head_of) {
+        p->head_of = head_of;
+        mst_journal_pod(c, row);
+        mst_cluster_rank_changed(c, row);
+    }
     if (engine->queue_pins)
         mst_queue_pins_review(engine, row);
     const bool moves = !mst_str_eq(from, to->group);

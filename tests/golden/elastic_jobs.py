@@ -7,7 +7,7 @@ from builders import document, make
 from dra_forms import claimed
 from timeline import HOUR, Case, Run, job, main, pod, team
 
-FORMS = ("flat", "master", "ray", "tasks")  # All but the first are trees.
+FORMS = ("flat", "master", "ray", "tasks")
 
 
 def node(name, **how):
@@ -99,7 +99,7 @@ class Turns(Case):
     def test_starts_go_before_spare_workers(self, form):
         assert self.freed(form, 2) == self.freed(form, 2, teams=[team("a")]) == [2, 2]
 
-    @each("flat", "task")  # The first worker of a Ray head does not count as spare in the order.
+    @each("flat", "task")  # A Ray worker's init container makes it differ from its head.
     def test_starts_go_first_with_a_minimum_of_one(self, form):
         assert self.freed(form, 1) == [1, 1]
 

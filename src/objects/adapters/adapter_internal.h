@@ -18,6 +18,8 @@
 #define MST_HOLD_FOR_NAME "waiting for Volcano's controller"
 /* The name sorts last, so these pods take no room before each other leaf has its domain. */
 #define MST_PART_OTHERS "~others"
+#define MST_PART_MASTERS "master"
+#define MST_PART_WORKERS "worker"
 #define MST_PART_NONE UINT32_MAX
 enum { MST_ALL_CHILDREN = -1, MST_GANG_REFS_MAX = 4 };
 /* Every group repeats the gang's name, so without these a small object could fill the memory. */
@@ -30,6 +32,12 @@ struct mst_followers {
     bool arrived;              /* all followers have had a node */
     bool precedes;             /* It is pending, and its followers exist only as placeholders. */
     int64_t alone_ns;          /* This is the time of the last mst_adapters_start_alone, or 0. */
+};
+
+enum { MST_NO_RANK = -1 };
+/* Only a JobSet's pods have a `role`, which is the number of Jobs before theirs, and a `job` in it. */
+struct mst_member_rank {
+    int32_t role, job, index;
 };
 
 struct mst_gang_member {
@@ -46,12 +54,14 @@ struct mst_gang_member {
     bool running, unschedulable; /* by its status; a nominated pod is not unschedulable */
     bool has_claims;             /* it names ResourceClaims or their templates */
     bool works;                  /* The pod has accelerators or claims. */
-    bool needs_zone;             /* See mst_pod_needs_zone. */
-    int64_t slice_hosts;         /* of the TPU slice that muster must find for it, or 0 */
-    bool had_hold;               /* It has carried a restart hold of its gang. */
-    bool initializer;            /* runs alone before the others are created */
+    bool ray_head;
+    bool needs_zone;     /* See mst_pod_needs_zone. */
+    int64_t slice_hosts; /* of the TPU slice that muster must find for it, or 0 */
+    bool had_hold;       /* It has carried a restart hold of its gang. */
+    bool initializer;    /* runs alone before the others are created */
     struct mst_condition *carried[MST_CARRIED_COUNT]; /* heap; NULL: not in its status */
     struct mst_owner_link workload;
+    struct mst_member_rank rank;
     struct mst_leader *leader;      /* heap; NULL: it has no followers */
     struct mst_followers followers; /* A leader in a tree has them in place of its gang. */
     uint32_t ref_count;
@@ -65,6 +75,7 @@ struct mst_gang_member {
     int64_t order;  /* see mst_adapted_pod */
     bool marked;    /* as non-preemptible, by a marker of its own */
     bool set_aside; /* it does not count, and is held for the reason in the layout's `aside` */
+    bool detached;  /* The head runs outside the gang (ray_heads.c). */
 
     const char *protection; /* see mst_adapters_protection */
 };
@@ -151,6 +162,7 @@ struct mst_layout {
     bool marks_minimum; /* Exactly its minimum is marked, so no other member needs protection. */
     bool never_preempts, needs_object;
     bool elastic;       /* The workload declares one job that can run with only some of its pods. */
+    bool awaits_master; /* No member may take the place of the missing one (ranks.c). */
     bool yields;        /* Another gang of its members applies. */
     bool needs_name;    /* its only member is to be annotated by Volcano's controller */
     mst_kind lacks;     /* it is held for want of an object of this kind */
@@ -221,6 +233,8 @@ bool mst_layout_before(struct mst_layout *l, int64_t at_ns);
 
 /* Adds a leaf, and makes its parent a composite. An empty or repeated name holds the gang. */
 uint32_t mst_layout_add(struct mst_layout *l, uint32_t parent, struct mst_str name, int64_t min);
+/* Finds or adds a leaf, whose name begins with that of its parent. A new one needs no pod. */
+uint32_t mst_layout_leaf(struct mst_layout *l, uint32_t parent, struct mst_str name);
 /* The part of this name, or MST_PART_NONE. */
 uint32_t mst_layout_find(const struct mst_layout *l, struct mst_str name);
 /* Puts each member into the leaf that its label or annotation `key` names. */

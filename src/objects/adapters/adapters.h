@@ -76,6 +76,8 @@ struct mst_adapted_pod {
     bool never_preempts, non_preemptible;
     int64_t order; /* within its group, the lowest is placed first */
     mst_sym queue; /* the team queue of a group object that it names, even if it is no gang */
+    struct mst_str
+        head_of; /* of a standalone pod: the root of the gang that cannot run without it */
 };
 
 /* Members that are declared but not created yet. */

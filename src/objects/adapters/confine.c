@@ -129,15 +129,6 @@ static bool is_unfinished_in(const struct mst_gang_member *m, uint32_t part)
     return m->part == part && !m->succeeded;
 }
 
-static uint32_t leaf_named(struct mst_layout *l, uint32_t part, struct mst_str name)
-{
-    if (part)
-        name =
-            mst_arena_printf(l->arena, "%.*s+%.*s", MST_ARG(l->parts.v[part].name), MST_ARG(name));
-    const uint32_t found = mst_layout_find(l, name);
-    return found != MST_PART_NONE ? found : mst_layout_add(l, part, name, 0);
-}
-
 /*
  * Shares out the group as it was `before` its leaves were added. Each leaf from `first` on has its
  * members, and its usual size as its minimum. The leaf `name` takes the rest, and is returned.
@@ -145,7 +136,7 @@ static uint32_t leaf_named(struct mst_layout *l, uint32_t part, struct mst_str n
 static uint32_t share_out(struct mst_layout *l, uint32_t part, struct mst_gang_part before,
                           uint32_t first, struct mst_str name)
 {
-    const uint32_t rest = leaf_named(l, part, name);
+    const uint32_t rest = mst_layout_leaf(l, part, name);
     int64_t *present = MST_NEW_N(l->arena, int64_t, l->parts.n);
     int64_t missing = before.min, left = missing, succeeded = 0;
     for (uint32_t i = 0; i < l->member_count; i++) {
@@ -217,7 +208,7 @@ static uint32_t leaf_of_workers(struct mst_foreign_gang *gang, struct mst_layout
         const bool has_roles = gang->owner && l->newest->workload.kind != MST_KIND_JOB;
         return has_roles && !workers && others <= 1 && before.min <= 1 ? MST_PART_NONE : part;
     }
-    const uint32_t leaf = leaf_named(l, part, MST_STR(MST_PART_OTHERS));
+    const uint32_t leaf = mst_layout_leaf(l, part, MST_STR(MST_PART_OTHERS));
     l->parts.v[leaf].min = gang->others;
     for (uint32_t i = 0; i < l->member_count; i++)
         if (is_unfinished_in(l->members[i], part) && !l->members[i]->works)
@@ -293,7 +284,7 @@ void mst_gang_confine_slices(const struct mst_adapters *a, struct mst_layout *l)
         struct mst_gang_member *m = l->members[i];
         if (!names[i].n)
             continue;
-        m->part = leaf_named(l, part, names[i]);
+        m->part = mst_layout_leaf(l, part, names[i]);
         l->parts.v[m->part].min = m->slice_hosts;
         l->parts.v[m->part].required = MST_STR(MST_LABEL_NODE_POOL);
     }

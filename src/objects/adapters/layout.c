@@ -140,6 +140,15 @@ uint32_t mst_layout_add(struct mst_layout *l, uint32_t parent, struct mst_str na
     return n;
 }
 
+uint32_t mst_layout_leaf(struct mst_layout *l, uint32_t parent, struct mst_str name)
+{
+    if (parent)
+        name = mst_arena_printf(l->arena, "%.*s+%.*s", MST_ARG(l->parts.v[parent].name),
+                                MST_ARG(name));
+    const uint32_t found = mst_layout_find(l, name);
+    return found != MST_PART_NONE ? found : mst_layout_add(l, parent, name, 0);
+}
+
 uint32_t mst_layout_find(const struct mst_layout *l, struct mst_str name)
 {
     uint64_t part;

@@ -3,7 +3,7 @@
  *
  * Cost: a pod without gang markers costs one pass over the keys of its labels and annotations.
  */
-#include "adapters/store_internal.h"
+#include "adapters/ranks.h"
 
 static bool starts_with(struct mst_str key, const char *prefix)
 {
@@ -106,6 +106,7 @@ static struct mst_gang_member *member_new(const struct mst_adapters *a, const st
         to->value = mst_append_text(&at, meta->annotations.v[i].value);
     }
     read_origin(a, meta, m);
+    m->rank = mst_member_rank_of(a->o.syms, m);
     return m;
 }
 
@@ -304,6 +305,8 @@ static struct mst_gang_member *add_pod(struct mst_adapters *a, uint32_t id,
     m->settings = settings;
     m->shared_device = mst_koordinator_device(a->o.syms, pod);
     m->has_claims = pod->spec.claims.n > 0;
+    m->ray_head = link.kind == MST_KIND_RAY_CLUSTER &&
+                  mst_str_is(mst_member_label(a->o.syms, m, "ray.io/node-type"), "head");
     mst_member_read_accelerators(a->o.syms, pod, m);
     take_state(a, m, pod);
     if (native)

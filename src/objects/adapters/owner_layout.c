@@ -9,8 +9,6 @@
 
 /* How far the watch of the owners may lag behind that of the pods. */
 #define OWNER_WAIT_NS (30 * MST_NS_PER_S)
-/* A Job's back-off delays a replacement by at most ten minutes. */
-#define MEMBERS_WAIT_NS (900 * MST_NS_PER_S)
 #define JOBSET_ATTEMPT "jobset.sigs.k8s.io/restart-attempt"
 #define NO_GANG "not scheduled as a gang: "
 
@@ -215,8 +213,8 @@ static bool is_master(const struct mst_layout *l, const struct mst_gang_member *
 static void require_masters(int64_t count, struct mst_layout *l)
 {
     const int64_t min = l->parts.v[0].min;
-    const uint32_t masters = mst_layout_add(l, 0, MST_STR("master"), count);
-    const uint32_t workers = mst_layout_add(l, 0, MST_STR("worker"), min - count);
+    const uint32_t masters = mst_layout_add(l, 0, MST_STR(MST_PART_MASTERS), count);
+    const uint32_t workers = mst_layout_add(l, 0, MST_STR(MST_PART_WORKERS), min - count);
     l->parts.v[0].min = MST_ALL_CHILDREN;
     for (uint32_t i = 0; i < l->member_count; i++)
         l->members[i]->part = is_master(l, l->members[i]) ? masters : workers;
@@ -262,7 +260,7 @@ bool mst_owner_gives_up(const struct mst_adapters *a, const struct mst_foreign_g
             return false;
         leaderless &= !mst_str_is(mst_member_label(l->syms, l->members[i], MST_LABEL_WORKER), "0");
     }
-    const int64_t wait_ns = leaderless ? OWNER_WAIT_NS : MEMBERS_WAIT_NS;
+    const int64_t wait_ns = leaderless ? OWNER_WAIT_NS : MST_MEMBERS_WAIT_NS;
     const int64_t created_s = MST_MIN(l->newest->meta.created.unix_s, l->now_ns / MST_NS_PER_S);
     const int64_t since_ns = MST_MAX(gang->short_since_ns, MST_MAX(created_s, 0) * MST_NS_PER_S);
     const bool has_quota = mst_apis_unreadable(&a->apis, MST_KIND_RESOURCE_QUOTA) ||

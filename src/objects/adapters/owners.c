@@ -13,6 +13,7 @@
 #include <ctype.h>
 
 #include "adapters/owners_internal.h"
+#include "adapters/ranks.h"
 #include "adapters/undeclared.h"
 #include "api/installation.h"
 #include "api/operator_labels.h"
@@ -96,6 +97,7 @@ void mst_owners_done(struct mst_adapters *a)
     mst_map_done(&a->owners);
     mst_map_done(&a->ordinary);
     mst_map_done(&a->serving);
+    mst_map_done(&a->ranked_jobs);
     mst_map_done(&a->outsiders);
     mst_undeclared_done(a);
 }
@@ -380,6 +382,7 @@ bool mst_adapters_pod_serves(const struct mst_adapters *a, uint32_t id)
 void mst_owner_object(struct mst_adapters *a, const struct mst_object *object, bool exists)
 {
     const struct mst_meta *meta = &object->u.meta;
+    mst_ranks_see_workload(a, object, exists);
     if (object->kind == MST_KIND_RAY_CLUSTER && meta->uid.n) {
         if (exists && !(meta->owners.n && mst_str_is(meta->owners.v->kind, "RayJob")))
             mst_map_set(&a->serving, meta->uid, 0);

@@ -7,6 +7,8 @@
 #include "adapters/followers.h"
 
 #define MST_LWS_REVISION MST_LWS_PREFIX "template-revision-hash"
+/* A Job's back-off delays a replacement by at most ten minutes. */
+#define MST_MEMBERS_WAIT_NS (900 * MST_NS_PER_S)
 
 struct mst_known_owner {
     mst_kind kind;

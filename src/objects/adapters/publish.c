@@ -223,9 +223,10 @@ static mst_sym queue_of(const struct mst_gang_member *m)
 void mst_publish_native(const struct mst_adapters *a, struct mst_gang_member *m)
 {
     m->protection = NULL;
-    const struct mst_adapted_pod pod = {
-        m->refs[0].gang->name, m->priority, m->never_preempts, false, 0, queue_of(m)
-    };
+    const struct mst_adapted_pod pod = { .group = m->refs[0].gang->name,
+                                         .priority = m->priority,
+                                         .never_preempts = m->never_preempts,
+                                         .queue = queue_of(m) };
     a->o.sink.pod(a->o.sink.ctx, m->id, &pod);
 }
 
@@ -243,6 +244,9 @@ static void publish_member(struct publishing *p, struct mst_gang_member *m)
                                    .non_preemptible = m->marked };
     if (m->set_aside) {
         pod.group = aside_name(p);
+    } else if (m->detached) {
+        pod.head_of = p->gang->root;
+        pod.non_preemptible = p->marked[0];
     } else if (!alone && p->gang->state == MST_GANG_ACTIVE) {
         pod = p->common;
         pod.non_preemptible = m->marked || (!p->l->marks_minimum && takes_marked(p, m));

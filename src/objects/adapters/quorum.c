@@ -46,7 +46,7 @@ static struct totals count_members(const struct mst_foreign_gang *gang, struct m
             part->succeeded += counts;
             part->initializers += m->initializer;
             totals.initializers += m->initializer;
-        } else if (mst_gang_owning(m) == gang) {
+        } else if (mst_gang_owning(m) == gang && !m->detached) {
             part->pods++;
             if (!mst_gang_member_counts(m))
                 continue;
@@ -147,7 +147,8 @@ void mst_gang_quorum(struct mst_adapters *a, struct mst_foreign_gang *gang, stru
     l->uses_bindings |= is_short;
     if (is_short && !mst_layout_before(l, gang->short_since_ns + GRACE_NS)) {
         a->needs |= MST_NEED_SUCCEEDED;
-        l->progress.waived = totals.bound || (gang->owner && mst_owner_gives_up(a, gang, l));
+        if (!l->awaits_master)
+            l->progress.waived = totals.bound || (gang->owner && mst_owner_gives_up(a, gang, l));
         for (uint32_t i = 0; i < l->parts.n && l->progress.waived; i++) {
             struct mst_gang_part *p = &l->parts.v[i];
             p->progress.waived = p->present < p->min;

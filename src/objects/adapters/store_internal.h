@@ -98,6 +98,10 @@ struct mst_foreign_gang {
     bool started_in_part;
     int64_t others; /* the most members without accelerators that it had beside its workers */
     struct mst_followers followers;
+    struct {
+        uint64_t workload;        /* whose ranks have exceeded the minimum, or 0 (ranks.c) */
+        int64_t awaited_until_ns; /* 0 while rank 0 has a pod */
+    } ranks;
     bool dormant; /* its workload is no gang: members come and go without a layout */
 
     mst_gang_state state;
@@ -130,9 +134,11 @@ struct mst_adapters {
     struct mst_map classes;                  /* name -> value << 1 | never preempts */
     struct mst_map default_classes;          /* It has those of them with globalDefault. */
     struct mst_map owners;                   /* namespace, kind and name -> known owner */
-    struct mst_map ordinary;  /* the same -> hash of the UID of one that is no gang */
-    struct mst_map outsiders; /* It maps a pod's id to the owner that has it as an outsider. */
-    struct mst_map pod_sets;  /* namespace, Kueue Workload and index -> admitted gang */
+    struct mst_map ordinary;     /* the same -> hash of the UID of one that is no gang */
+    struct mst_map outsiders;    /* It maps a pod's id to the owner that has it as an outsider. */
+    struct mst_map ranked_jobs;  /* ids of the workloads that run all their ranks at once */
+    struct mst_map ranked_gangs; /* key -> gang with `ranks.workload` */
+    struct mst_map pod_sets;     /* namespace, Kueue Workload and index -> admitted gang */
     MST_VEC(struct mst_foreign_gang *) dirty;
     uint64_t syncs;                  /* that have ended */
     struct mst_foreign_gang *recent; /* the last one looked up: siblings arrive together */
@@ -158,6 +164,9 @@ struct mst_foreign_gang *mst_gang_named(struct mst_adapters *a, mst_sym ns, stru
 void mst_gang_touch(struct mst_adapters *a, struct mst_foreign_gang *gang);
 void mst_gangs_touch_all(struct mst_adapters *a);
 void mst_gang_free(struct mst_adapters *a, struct mst_foreign_gang *gang);
+/* Returns whether a head has left the active gang, whose minimum is then its workers'. */
+bool mst_gang_detach_head(const struct mst_foreign_gang *gang, struct mst_layout *l);
+
 /* The gang to which the member belongs. */
 static inline const struct mst_foreign_gang *mst_gang_owning(const struct mst_gang_member *m)
 {

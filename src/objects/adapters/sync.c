@@ -3,7 +3,7 @@
  *
  * Source: spec/adapters.md 1.2, 1.4, 1.6, 4.
  */
-#include "adapters/store_internal.h"
+#include "adapters/ranks.h"
 #include "api/names.h"
 
 #define TOPOLOGY_PREFERRED "scheduling.muster/topology-preferred"
@@ -22,7 +22,7 @@ static void read_input(const struct mst_foreign_gang *gang, struct mst_layout *l
         struct mst_gang_member *m = l->members[i];
         m->part = 0;
         m->order = 0;
-        m->marked = m->set_aside = false;
+        m->marked = m->set_aside = m->detached = false;
         if (m->succeeded)
             continue;
         if (m->shared_device != MST_SYM_NONE && !m->bound)
@@ -202,6 +202,15 @@ static bool has_sibling_with_claims(const struct mst_layout *l)
     return false;
 }
 
+/* A master without accelerators would be the whole minimum, and every worker would be spare. */
+static bool all_do_the_work(const struct mst_layout *l)
+{
+    for (uint32_t i = 0; i < l->member_count; i++)
+        if (!l->members[i]->succeeded && l->members[i]->works != l->newest->works)
+            return false;
+    return true;
+}
+
 /* A minimum of 1 requires nothing of a placement, but makes the other members spare. */
 static bool is_gang_of_one(const struct mst_foreign_gang *gang, const struct mst_layout *l)
 {
@@ -209,7 +218,7 @@ static bool is_gang_of_one(const struct mst_foreign_gang *gang, const struct mst
     if (l->parts.v[0].min != 1 || !l->newest)
         return false;
     if (l->elastic)
-        return mst_gang_members_agree(l);
+        return mst_gang_members_agree(l) && all_do_the_work(l);
     /* The other systems generate such a group for every pod or Job. */
     const bool declared = adapter == &mst_adapter_labels || adapter == &mst_adapter_coscheduling ||
                           adapter == &mst_adapter_koordinator;
@@ -321,11 +330,15 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
     if (l.team_queues)
         set_queue(a, gang, l.queue);
     mst_gang_grant(a, gang, &l);
-    const struct census census = set_state(a, gang, state_of(gang, &l));
-    if (gang->state == MST_GANG_ACTIVE)
+    struct census census = set_state(a, gang, state_of(gang, &l));
+    if (gang->state == MST_GANG_ACTIVE) {
+        mst_ranks_lay_out(a, gang, &l);
+        if (!a->o.for_display)
+            census.owned -= mst_gang_detach_head(gang, &l);
         mst_gang_quorum(a, gang, &l);
-    else
+    } else {
         gang->short_since_ns = INT64_MAX;
+    }
     mst_phase_sync(a, gang, &l);
     mst_carrier_sync(a, gang, &l);
     mst_gang_publish(a, gang, &l, census.owned || !l.newest);

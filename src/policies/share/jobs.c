@@ -234,7 +234,7 @@ static void count_job(struct mst_share *s, const struct mst_share_job *job, uint
 {
     if (job->leaf == MST_TEAM_NONE)
         return;
-    s->ledger.accounts[job->leaf].running_jobs += job->running ? change : 0;
+    s->ledger.accounts[job->leaf].running_jobs += job->running && !job->head ? change : 0;
     s->ledger.accounts[job->leaf].pending_jobs += job->next ? change : 0;
 }
 
@@ -248,6 +248,7 @@ static void choose_leaf(struct mst_share *s, uint32_t slot, struct mst_share_job
         if (state == MST_CHARGE_NONE || state == MST_CHARGE_EXEMPT)
             continue;
         job->running |= state == MST_CHARGE_RUNNING;
+        job->head = s->engine->cluster.pods.v[pod].head_of != MST_SYM_NONE;
         speaker = speaker == MST_ROW_NONE ? pod : speaker;
         pending =
             mst_charge_is_pending(state) && !mst_pod_stands_in(&c->pods.v[pod]) ? pod : pending;

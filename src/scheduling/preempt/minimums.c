@@ -257,8 +257,85 @@ static mst_loss settle_linked(const struct mst_preempt *x, struct mst_units *vic
     return loss;
 }
 
+/* ---- standalone heads (adapters/ray_heads.c) ---- */
+
+/* Returns MST_ROW_NONE unless the pod is a head, and has a worker that would stay without it. */
+static uint32_t running_gang_of(const struct mst_cluster *c, uint32_t head)
+{
+    const uint32_t root = mst_head_gang(c, head);
+    if (root == MST_ROW_NONE || !(mst_whole_below_min(c, root) || c->victim_rule))
+        return MST_ROW_NONE;
+    MST_EACH_TREE_POD (pod, c, root)
+        if ((c->pods.v[pod].assigned || c->pods.v[pod].assumed) && !c->pods.v[pod].deleting)
+            return root;
+    return MST_ROW_NONE;
+}
+
+bool mst_head_may_go(const struct mst_preempt *x, struct mst_ref preemptor, uint32_t head)
+{
+    const struct mst_cluster *c = x->fw->view.cluster;
+    if (mst_ref_is_group(preemptor) && preemptor.row == mst_head_gang(c, head))
+        return false;
+    struct mst_minimum gang = { .group = running_gang_of(c, head),
+                                .goes_whole = true,
+                                .preemptor = preemptor,
+                                .arena = x->arena };
+    return gang.group == MST_ROW_NONE || !mst_minimum_protected(x, &gang);
+}
+
+static struct mst_unit with_gang(const struct mst_preempt *x, struct mst_unit head, uint32_t root)
+{
+    const struct mst_unit gang = mst_unit_of_group(x, root);
+    struct mst_unit both = head;
+    both.group = root;
+    both.upstream_rank = gang.upstream_rank;
+    both.n = gang.n + 1;
+    both.pods = MST_NEW_N(x->arena, uint32_t, both.n);
+    both.rows = MST_NEW_N(x->arena, uint32_t, both.n);
+    memcpy(both.pods, gang.pods, gang.n * sizeof(*gang.pods));
+    memcpy(both.rows, gang.rows, gang.n * sizeof(*gang.rows));
+    both.pods[gang.n] = head.pods[0];
+    both.rows[gang.n] = head.rows[0];
+    return both;
+}
+
+/* Makes one unit of the head and its gang, in place of the victims that are parts of that. */
+static void add_gang(const struct mst_preempt *x, struct mst_units *victims, uint32_t head,
+                     uint32_t root)
+{
+    const struct mst_units before = *victims;
+    victims->v = MST_NEW_N(x->arena, struct mst_unit, before.n);
+    victims->v[0] = with_gang(x, before.v[head], root);
+    victims->n = 1;
+    for (uint32_t i = 0; i < before.n; i++)
+        if (i != head && !includes(x->fw->view.cluster, victims->v, &before.v[i]))
+            victims->v[victims->n++] = before.v[i];
+}
+
+/* Returns whether a head has taken its gang along. A gang has at most one standalone head. */
+static bool settle_heads(const struct mst_preempt *x, struct mst_units *victims)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < victims->n; i++) {
+        const struct mst_unit *unit = &victims->v[i];
+        if (unit->rank != MST_UNIT_COMPOSITE || unit->group != MST_ROW_NONE)
+            continue;
+        const uint32_t root = running_gang_of(x->fw->view.cluster, unit->pods[0]);
+        if (root == MST_ROW_NONE)
+            continue;
+        add_gang(x, victims, i, root);
+        any = true;
+        i = 0; /* The other units have moved. */
+    }
+    if (any)
+        mst_units_sort(x, MST_AS_MUSTER, victims->v, victims->n);
+    return any;
+}
+
 mst_loss mst_units_settle(const struct mst_preempt *x, struct mst_units *victims)
 {
-    const mst_loss loss = mst_units_linked(victims) ? settle_linked(x, victims) : MST_LOSS_NONE;
+    mst_loss loss = mst_units_linked(victims) ? settle_linked(x, victims) : MST_LOSS_NONE;
+    if (settle_heads(x, victims) && loss == MST_LOSS_NONE)
+        loss = MST_LOSS_MINIMUM;
     return !x->rule || mst_units_permitted(x, victims->v, victims->n) ? loss : MST_LOSS_GUARANTEE;
 }

@@ -163,6 +163,8 @@ struct mst_minimum *mst_minimum_lost(const struct mst_unit *unit);
 const struct mst_unit *mst_minimum_whole(const struct mst_preempt *x, struct mst_minimum *m);
 /* It would go whole, but has a pod that the preemptor may not evict. */
 bool mst_minimum_protected(const struct mst_preempt *x, struct mst_minimum *m);
+/* Whether the preemptor may also evict the gang that goes with this standalone head. */
+bool mst_head_may_go(const struct mst_preempt *x, struct mst_ref preemptor, uint32_t head);
 
 typedef enum {
     MST_LOSS_NONE,

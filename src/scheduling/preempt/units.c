@@ -114,6 +114,8 @@ static inline struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod,
         if (!c->groups.v[unit.group].adapted)
             unit.rank = MST_UNIT_COMPOSITE;
     }
+    if (c->pods.v[pod].head_of != MST_SYM_NONE) /* Its job would not survive. */
+        unit.rank = MST_UNIT_COMPOSITE;
     collect_pods(x, pod, &unit);
     for (uint32_t i = 0; i < unit.n; i++) {
         int64_t start_ns = mst_start_ns(x, unit.pods[i]);
@@ -232,6 +234,10 @@ static inline void find_pod(void *ctx, uint32_t pod)
         return;
     struct mst_unit unit = unit_of(f->x, pod, group);
     note_unknown(f, &unit);
+    if (low && c->pods.v[pod].head_of != MST_SYM_NONE) {
+        f->lasting = false;
+        low = mst_head_may_go(f->x, f->preemptor, pod);
+    }
     if (low)
         mst_vec_push(&f->list, unit);
 }

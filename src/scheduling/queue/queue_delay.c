@@ -104,9 +104,12 @@ int64_t mst_q_pod_delay(const struct mst_queue *queue, uint32_t pod)
 }
 
 /* The first executors of a running driver are not spare, although the minimum may not need them. */
-static bool runs_equal_member(const struct mst_cluster *c, const struct mst_pod_row *p)
+static bool runs_equal_member(const struct mst_cluster *c, uint32_t root,
+                              const struct mst_pod_row *p)
 {
-    MST_EACH_TREE_POD (other, c, p->group)
+    /* An adapter gives rank 0 a group of its own. */
+    const uint32_t top = c->groups.v[root].adapted ? root : p->group;
+    MST_EACH_TREE_POD (other, c, top)
         if (c->pods.v[other].usage == p->usage && mst_member_is_live(c, other))
             return true;
     return false;
@@ -127,7 +130,7 @@ static bool is_spare(const struct mst_queue *queue, uint32_t root, uint32_t pod)
         if (!g->composite && g->member_count && g->scheduled_count < g->min_count)
             return false;
     }
-    return runs_equal_member(c, p);
+    return runs_equal_member(c, root, p);
 }
 
 /* Returns whether the key has changed. One old pod must not keep independent ones ahead. */

@@ -87,5 +87,7 @@ uint64_t mst_job_id(const struct mst_cluster *c, uint32_t pod)
         return mst_job_id_named(c->groups.v[root].ns, c->groups.v[root].name);
     const struct mst_pod_row *p =
         &c->pods.v[c->pods.v[pod].stand_in ? c->pods.v[pod].stand_in - 1 : pod];
+    if (p->head_of != MST_SYM_NONE)
+        return mst_job_id_named(p->ns, mst_sym_str(c->syms, p->head_of));
     return p->job_id ? p->job_id : mst_job_id_named(p->ns, p->uid.n ? p->uid : p->name);
 }

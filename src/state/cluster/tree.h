@@ -26,6 +26,17 @@ static inline uint32_t mst_cluster_group_as(const struct mst_cluster *c, bool co
     return composite ? mst_cluster_composite(c, ns, name) : mst_cluster_group(c, ns, name);
 }
 
+/* The root of the gang that a standalone head has left, or MST_ROW_NONE. */
+static inline uint32_t mst_head_gang(const struct mst_cluster *c, uint32_t pod)
+{
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    if (p->head_of == MST_SYM_NONE)
+        return MST_ROW_NONE;
+    const struct mst_str name = mst_sym_str(c->syms, p->head_of);
+    const uint32_t tree = mst_cluster_composite(c, p->ns, name);
+    return tree != MST_ROW_NONE ? tree : mst_cluster_group(c, p->ns, name);
+}
+
 /* True for a CompositePodGroup and for a PodGroup with a parent. */
 static inline bool mst_in_tree(const struct mst_group_row *group)
 {

@@ -1,0 +1,243 @@
+/*
+ * ranks.c - makes rank 0 a master of an elastic job, because the other ranks meet there.
+ *
+ * Owns:   which workloads run all their ranks at once, and which gangs depend on that.
+ * Source: spec/adapters.md 1.9.
+ */
+#include "adapters/ranks.h"
+
+#include "adapters/owners_internal.h"
+#include "api/operator_labels.h"
+
+#define REPLICA_INDEX "training.kubeflow.org/replica-index"
+#define REPLICA_TYPE "training.kubeflow.org/replica-type"
+#define GLOBAL_INDEX "jobset.sigs.k8s.io/job-global-index"
+enum { INDEX_BITS = 20 }; /* An Indexed Job has at most 100,000 pods at once. */
+
+/* ---- workloads ---- */
+
+static uint64_t workload_id(mst_kind kind, mst_sym ns, struct mst_str name)
+{
+    return mst_hash_mix(mst_hash(name.p, name.n), (uint64_t)kind << 32 | ns) | 1;
+}
+
+static int64_t number_at(const struct mst_value *from, const char *path, int64_t absent)
+{
+    const struct mst_value *value = mst_value_at(from, path);
+    int64_t n;
+    return value && mst_value_int(value, &n) ? n : absent;
+}
+
+static bool has_waves(const struct mst_value *job)
+{
+    return number_at(job, "spec.completions", 0) > number_at(job, "spec.parallelism", 1);
+}
+
+/* A Job with waves, or one that outlives an index, has independent tasks. */
+static bool runs_ranks(const struct mst_object *workload)
+{
+    const struct mst_value *source = workload->source;
+    if (workload->kind == MST_KIND_JOB)
+        return number_at(source, "spec.parallelism", 1) > 1 && !has_waves(source) &&
+               !number_at(source, "status.succeeded", 0) &&
+               !mst_value_text(source, "status.failedIndexes").n;
+    const struct mst_value *roles = mst_value_at(source, "spec.replicatedJobs");
+    if (!roles || roles->type != MST_ARRAY)
+        return false;
+    MST_EACH_ELEMENT (role, roles)
+        if (has_waves(mst_value_at(role, "template")))
+            return false;
+    return true;
+}
+
+void mst_ranks_see_workload(struct mst_adapters *a, const struct mst_object *workload, bool exists)
+{
+    if (workload->kind != MST_KIND_JOB && workload->kind != MST_KIND_JOB_SET)
+        return;
+    const struct mst_meta *meta = &workload->u.meta;
+    const uint64_t id = workload_id(workload->kind, meta->namespace_, meta->name);
+    const bool ranked = exists && runs_ranks(workload);
+    if (ranked == mst_map_has(&a->ranked_jobs, MST_KEY(id)))
+        return;
+    if (ranked)
+        mst_map_set(&a->ranked_jobs, MST_KEY(id), 0);
+    else
+        mst_map_delete(&a->ranked_jobs, MST_KEY(id));
+    const struct mst_map_entry *e;
+    for (uint32_t i = 0; mst_map_next(&a->ranked_gangs, &i, &e);) {
+        struct mst_foreign_gang *gang = (struct mst_foreign_gang *)(uintptr_t)e->value;
+        if (gang->ranks.workload == id)
+            mst_gang_touch(a, gang);
+    }
+}
+
+/* ---- members ---- */
+
+static int32_t index_label(const struct mst_syms *syms, const struct mst_gang_member *m,
+                           const char *key, int32_t absent)
+{
+    const struct mst_str text = mst_member_label(syms, m, key);
+    int64_t n;
+    if (!text.n || !mst_str_int64(text, &n) || n < 0 || n >= 1 << INDEX_BITS)
+        return absent;
+    return (int32_t)n;
+}
+
+struct mst_member_rank mst_member_rank_of(const struct mst_syms *syms,
+                                          const struct mst_gang_member *m)
+{
+    const mst_kind kind = m->workload.kind;
+    struct mst_member_rank rank = { .index = MST_NO_RANK };
+    if (kind == MST_KIND_JOB || kind == MST_KIND_JOB_SET)
+        rank.index = index_label(syms, m, MST_LABEL_JOB_INDEX, MST_NO_RANK);
+    if (kind == MST_KIND_JOB_SET) {
+        rank.job = index_label(syms, m, MST_LABEL_JOBSET_INDEX, 0);
+        rank.role = MST_MAX(index_label(syms, m, GLOBAL_INDEX, 0) - rank.job, 0);
+    }
+    if (kind == MST_KIND_PYTORCH_JOB &&
+        mst_str_is(mst_member_label(syms, m, REPLICA_TYPE), "worker"))
+        rank.index = index_label(syms, m, REPLICA_INDEX, MST_NO_RANK);
+    return rank;
+}
+
+static int64_t order_of(struct mst_member_rank rank)
+{
+    return ((int64_t)rank.role << INDEX_BITS | rank.job) << INDEX_BITS | rank.index;
+}
+
+static bool has_rank(const struct mst_gang_member *m)
+{
+    return m->rank.index != MST_NO_RANK && !m->succeeded;
+}
+
+/* Returns NULL unless all members with a rank belong to one workload. */
+static const struct mst_gang_member *lowest_rank(const struct mst_layout *l)
+{
+    const struct mst_gang_member *lowest = NULL;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        const struct mst_gang_member *m = l->members[i];
+        if (!has_rank(m))
+            continue;
+        if (lowest && !mst_str_eq(m->workload.name, lowest->workload.name))
+            return NULL;
+        if (!lowest || order_of(m->rank) < order_of(lowest->rank))
+            lowest = m;
+    }
+    return lowest;
+}
+
+/* The Jobs of a role share their template's labels, and thus a gang that a label alone names. */
+static struct mst_member_rank rank_zero(const struct mst_foreign_gang *gang,
+                                        const struct mst_layout *l,
+                                        const struct mst_gang_member *lowest)
+{
+    struct mst_member_rank zero = { .role = lowest->rank.role, .job = lowest->rank.job };
+    const char *label = mst_adapter_list[gang->adapter]->label;
+    if (zero.job && label && mst_str_eq(mst_member_label(l->syms, lowest, label), gang->name))
+        zero.job = 0;
+    return zero;
+}
+
+/* ---- the layout ---- */
+
+struct census {
+    bool has_spare, has_zero, has_success;
+    int64_t masters; /* of a PyTorchJob, if they share the leaf of its workers */
+};
+
+static bool is_master_by_role(const struct mst_gang_member *m)
+{
+    return m->workload.kind == MST_KIND_PYTORCH_JOB && m->rank.index == MST_NO_RANK;
+}
+
+static struct census count_leaf(const struct mst_layout *l, const struct mst_gang_member *lowest,
+                                struct mst_member_rank zero)
+{
+    const int64_t min = l->parts.v[lowest->part].min;
+    struct census census = { 0 };
+    int64_t present = 0;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        const struct mst_gang_member *m = l->members[i];
+        if (m->succeeded)
+            census.has_success |= m->rank.index != MST_NO_RANK && m->rank.role >= zero.role &&
+                                  m->owner == lowest->owner;
+        if (m->succeeded || m->part != lowest->part)
+            continue;
+        present += mst_gang_member_counts(m);
+        census.masters += is_master_by_role(m) && mst_gang_member_counts(m);
+        if (!has_rank(m))
+            continue;
+        const int64_t pods_up_to_it = (int64_t)(m->rank.job - zero.job + 1) * (m->rank.index + 1);
+        census.has_spare |= pods_up_to_it > min;
+        census.has_zero |= order_of(m->rank) == order_of(zero) && mst_gang_member_counts(m);
+    }
+    census.has_spare |= present > min;
+    return census;
+}
+
+/* Rank 0 may be gone for good, without a trace in any object. */
+static bool awaits_zero(struct mst_foreign_gang *gang, struct mst_layout *l)
+{
+    if (!gang->ranks.awaited_until_ns)
+        gang->ranks.awaited_until_ns = l->now_ns + MST_MEMBERS_WAIT_NS;
+    if (mst_layout_before(l, gang->ranks.awaited_until_ns))
+        return true;
+    MST_NOTE(l, "scheduled without rank 0, which has had no pod for %d s",
+             (int)(MST_MEMBERS_WAIT_NS / MST_NS_PER_S));
+    return false;
+}
+
+/* Rank 0 stays below its leaf if that has a topology, which the job's other masters need not meet. */
+static void make_master(const struct mst_foreign_gang *gang, struct mst_layout *l, uint32_t leaf,
+                        int64_t count, int64_t zero)
+{
+    const struct mst_gang_part before = l->parts.v[leaf];
+    uint32_t masters = MST_PART_NONE, workers = leaf;
+    if (gang->owner && leaf && !before.required.n && !before.preferred.n)
+        masters = mst_layout_find(l, MST_STR(MST_PART_MASTERS));
+    if (masters == MST_PART_NONE) {
+        masters = mst_layout_leaf(l, leaf, MST_STR(MST_PART_MASTERS));
+        workers = mst_layout_leaf(l, leaf, MST_STR(MST_PART_WORKERS));
+    }
+    l->parts.v[masters].min += count;
+    l->parts.v[workers].min = before.min - count;
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        struct mst_gang_member *m = l->members[i];
+        if (m->part != leaf)
+            continue;
+        const bool is_zero = has_rank(m) && order_of(m->rank) == zero;
+        m->part = is_zero || is_master_by_role(m) ? masters : workers;
+    }
+}
+
+void mst_ranks_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, struct mst_layout *l)
+{
+    /* The inferred gang of a Job or JobSet needs all its pods. */
+    if ((gang->owner && gang->owner->kind != MST_KIND_PYTORCH_JOB) || l->expected.n)
+        return;
+    const struct mst_gang_member *lowest = lowest_rank(l);
+    if (!lowest || l->parts.v[lowest->part].composite) {
+        gang->ranks.awaited_until_ns = 0;
+        return;
+    }
+    const struct mst_member_rank zero = rank_zero(gang, l, lowest);
+    const struct census census = count_leaf(l, lowest, zero);
+    const uint64_t id = workload_id(lowest->workload.kind, l->ns, lowest->workload.name);
+    /* The tree stays while evicted spare members await their replacements. */
+    if (!census.has_spare && gang->ranks.workload != id)
+        return;
+    gang->ranks.workload = id;
+    mst_map_set(&a->ranked_gangs, gang->key, (uintptr_t)gang);
+    if (lowest->workload.kind != MST_KIND_PYTORCH_JOB && !mst_map_has(&a->ranked_jobs, MST_KEY(id)))
+        return;
+    for (uint32_t i = 0; i < l->member_count; i++)
+        if (has_rank(l->members[i]))
+            l->members[i]->order = order_of(l->members[i]->rank);
+    if (census.has_zero)
+        gang->ranks.awaited_until_ns = 0;
+    if (a->o.no_trees || census.has_success || census.masters >= l->parts.v[lowest->part].min)
+        return;
+    l->awaits_master = !census.has_zero && awaits_zero(gang, l);
+    if (census.has_zero || l->awaits_master)
+        make_master(gang, l, lowest->part, census.masters + 1, order_of(zero));
+}

@@ -1,0 +1,126 @@
+"""Rank 0 belongs to an elastic job's minimum: it starts first, goes last, and its place is held."""
+
+import json
+import re
+
+from builders import make
+from elastic_jobs import each, elastic, node, nodes
+from timeline import GANG, HOUR, Case, Run, job, job_set, main, pod, team
+
+FORMS = ("job", "jobset", "jobs", "trainjob", "pytorch")
+RACK = {"scheduling.muster/topology-key": "model"}
+
+
+def indexed(size, least, notes=None, **how):
+    o = job("j", size, notes=notes, **how)
+    o["metadata"]["annotations"] = {}
+    o["spec"] |= {"completionMode": "Indexed", "backoffLimitPerIndex": 9}
+    o["spec"]["template"]["metadata"]["labels"] = {GANG + "name": "j", GANG + "min-available": str(least)}
+    return o
+
+
+def train_job(model):
+    model["spec"]["template"]["spec"]["containers"][0]["name"] = "node"
+    step = {"labels": {"trainer.kubeflow.org/trainjob-ancestor-step": "trainer"}}
+    roles = [{"name": "node", "template": {"metadata": step, "spec": model["spec"]}}]
+    spec = {"mlPolicy": {"numNodes": 4, "torch": {}}, "template": {"spec": {"replicatedJobs": roles}}}
+    version = "trainer.kubeflow.org/v1alpha1"
+    return [make("ClusterTrainingRuntime", "r", version, spec=spec),
+            make("TrainJob", "j", version, spec={"runtimeRef": {"name": "r"}})]
+
+
+def training(form, least=2, notes=None):
+    """The job has four ranks, and each takes a node."""
+    if form == "pytorch":
+        o = elastic("flat", "j", least, 4)
+        o["metadata"]["annotations"] |= notes or {}
+        return o
+    if form == "jobs":
+        o = job_set(indexed(2, least, notes))
+        o["spec"]["replicatedJobs"][0]["replicas"] = 2
+        return o
+    o = indexed(4, least, notes)
+    return o if form == "job" else {"jobset": job_set, "trainjob": train_job}[form](o)
+
+
+def ranks(run, op):
+    """Maps each time to the ranks that are bound or deleted then. A PyTorchJob's master is -1."""
+    found = {}
+    for e in map(json.loads, run.text.splitlines()):
+        if e.get("op") == op and "/j-" in e["object"]:
+            numbers = [int(n) for n in re.findall(r"-(\d)(?=-|$)", e["object"])]
+            rank = -1 if "master" in e["object"] else 2 * sum(numbers[:-1]) + numbers[-1]
+            found.setdefault(int(float(e["at"][:-1])), set()).add(rank)
+    return found
+
+
+def claims(**how):
+    return [pod("owner/long", at=HOUR, run=4 * HOUR, **how), pod("owner/short", at=2 * HOUR, run=HOUR, **how)]
+
+
+class Returns(Case):
+    @each(*FORMS)
+    def test_the_lowest_ranks_return_although_others_have_waited_longer(self, form):
+        for notes in None, RACK:
+            for rank, teams in (None, [team("owner", 16)]), ("high", []):
+                run = Run(nodes(3), training(form, notes=notes), claims(rank=rank), teams=teams)
+                assert ranks(run, "bind") == {0: {0, 1, 2}, 3 * HOUR + 30: {0, 1}, 5 * HOUR + 30: {2}}, ranks(run, "bind")
+                assert 0 not in ranks(run, "delete")[HOUR]
+
+    @each(*FORMS)
+    def test_waiting_ranks_do_not_start_before_rank_zero_has_a_pod_again(self, form):
+        late = [node(f"m{i}", at=HOUR + 5) for i in range(3)]
+        starts = ranks(Run(nodes(2), late, training(form), pod("urgent", at=HOUR, rank="high")), "bind")
+        assert 0 in starts[min(t for t in starts if t)], starts
+
+    def test_a_pytorch_job_with_a_master_also_needs_its_first_worker(self):
+        run = Run(nodes(3), elastic("master", "j", 2, 4), claims(rank="high"))
+        assert ranks(run, "bind")[3 * HOUR + 30] == {-1, 0}
+
+    def test_the_topology_still_leaves_out_a_master_without_gpus(self):
+        o = elastic("master", "j", 2, 4)
+        o["metadata"]["annotations"] |= RACK
+        master = o["spec"]["pytorchReplicaSpecs"]["Master"]["template"]["spec"]
+        master |= {"nodeSelector": {"model": "C"}, "containers": [{"name": "pytorch", "image": "i"}]}
+        assert Run(node("c", gpus=0), nodes(2), node("m"), o).nodes["j"] == ["c", "n0", "n1"]
+
+
+class Losses(Case):
+    @each(*FORMS)
+    def test_rank_zero_goes_last(self, form):
+        run = Run(nodes(4), training(form, 1), job("urgent", 3, at=HOUR, rank="high"))
+        assert ranks(run, "delete") == {HOUR: {1, 2, 3}}
+
+    @each(*FORMS)
+    def test_no_rank_stays_if_the_node_of_rank_zero_is_needed(self, form):
+        run = Run(nodes(4), training(form), pod("urgent", at=HOUR, rank="high", on="n0"))
+        assert ranks(run, "delete") == {HOUR: {0, 1, 2, 3}}
+
+    @each(*FORMS)
+    def test_a_lost_rank_zero_gets_the_next_node(self, form):
+        cluster = node("n0", delete=HOUR), node("n1"), node("n2"), node("n3", at=HOUR + 2)
+        run = Run(*cluster, training(form), pod("other", at=60))
+        assert list(ranks(run, "bind").values()) == [{0, 1, 2}, {0}] and not run.starts["other"], ranks(run, "bind")
+
+
+class Sweeps(Case):
+    def test_the_other_tasks_start_once_index_zero_has_succeeded(self):
+        self.expect(Run(nodes(2), indexed(6, 2, run=100)), j=[0, 100, 200])
+
+    def test_a_job_with_waves_has_no_master(self):
+        o = indexed(4, 1)
+        o["spec"]["completions"] = 8
+        assert ranks(Run(nodes(4), o, pod("urgent", at=HOUR, rank="high", on="n0")), "delete") == {HOUR: {0}}
+
+    def test_disruption_mode_single_keeps_the_other_tasks(self):
+        o = indexed(4, 1, {"scheduling.muster/disruption-mode": "single"})
+        assert ranks(Run(nodes(4), o, pod("urgent", at=HOUR, rank="high", on="n0")), "delete") == {HOUR: {0}}
+
+    def test_the_wait_for_a_pod_of_rank_zero_ends(self):
+        dump = Run(node("c", gpus=0), indexed(4, 2)).snapshot(1)
+        kept = [o for o in dump if o["kind"] != "PriorityClass" and not o["metadata"]["name"].startswith("j-0-")]
+        assert ranks(Run(nodes(2), kept), "bind") == {900: {1, 2}}
+
+
+if __name__ == "__main__":
+    main()

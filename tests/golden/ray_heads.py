@@ -1,0 +1,129 @@
+"""A Ray head without accelerators starts with its workers, and outlives their eviction."""
+
+import json
+from collections import Counter
+
+from builders import GPU
+from elastic_jobs import each, elastic, node, nodes
+from timeline import GANG, HOUR, Case, Run, job, main, pod, team
+
+FORMS = ("fixed", "autoscaling", "rack", "labels")
+
+
+def without_gpus(template):
+    del template["spec"]["containers"][0]["resources"]["limits"][GPU]
+
+
+def ray(form="fixed", least=2, most=2, at=0, on=None):
+    """`least` and `most` count the workers, and `on` is the head's node."""
+    o = elastic("ray", "a/ray", least + 1, most + 1, at)
+    o["spec"]["enableInTreeAutoscaling"] = form == "autoscaling"
+    head = o["spec"]["headGroupSpec"]["template"]
+    without_gpus(head)
+    head["spec"] |= {"nodeSelector": {"kubernetes.io/hostname": on}} if on else {}
+    if form == "rack":
+        o["metadata"]["annotations"]["scheduling.muster/topology-key"] = "model"
+    if form == "labels":
+        for template in head, o["spec"]["workerGroupSpecs"][0]["template"]:
+            template["metadata"]["labels"] = {GANG + "name": "ray", GANG + "min-available": str(least + 1)}
+    return o
+
+
+def steps(run):
+    effects = [e for e in map(json.loads, run.text.splitlines()) if e.get("op") in ("bind", "delete")]
+    return Counter((int(float(e["at"][:-1])), e["op"], "head" if "head" in e["object"] else "worker")
+                   for e in effects if "/ray-" in e["object"])
+
+
+START = {(0, "bind", "head"): 1, (0, "bind", "worker"): 2}
+PAUSE = START | {(HOUR, "delete", "worker"): 2, (2 * HOUR + 30, "bind", "worker"): 2}
+END = START | {(HOUR, "delete", "worker"): 2, (HOUR, "delete", "head"): 1}
+
+
+class Evictions(Case):
+    def check(self, expected, *parts, own=None, **claim):
+        for rank, teams in (None, [team("owner", 16), own or team("a")]), ("high", []):
+            run = Run(*parts, pod("owner/claim", at=HOUR, rank=rank, **claim), teams=teams)
+            assert steps(run) == expected and "Broken" not in run.text, (rank, steps(run))
+
+    @each(*FORMS)
+    def test_the_workers_leave_and_return_together(self, form):
+        self.check(PAUSE, nodes(2), ray(form), run=HOUR)
+
+    @each("n0", "n1")
+    def test_a_whole_node_is_taken_where_the_head_is_not(self, on):
+        self.check(PAUSE, nodes(2), ray(on=on), run=HOUR, cpu=64)
+
+    @each(*FORMS)
+    def test_all_go_if_the_heads_room_is_needed(self, form):
+        self.check(END, nodes(2), ray(form, on="n0"), cpu=64, on="n0")
+
+    def test_the_workers_do_not_stay_without_their_head(self):
+        run = Run(node("c", gpus=0), nodes(2), ray(on="c"), pod("urgent", 0, 64, at=HOUR, rank="high", on="c"))
+        assert steps(run) == END
+
+    def test_an_older_pod_goes_rather_than_the_head(self):
+        cluster = node("c0", gpus=0), node("c1", gpus=0), nodes(2)
+        urgent = pod("urgent", 0, 64, at=HOUR, rank="high", nodeSelector={"model": "C"})
+        self.expect(Run(*cluster, pod("plain", 0, on="c1"), ray(at=60, on="c0"), urgent), {"plain": [HOUR]})
+
+    def test_a_guarantee_for_the_workers_protects_the_head(self):
+        claim = pod("owner/claim", cpu=64, at=HOUR, on="n2")
+        parts = nodes(3), pod("brief", run=60, on="n2"), ray(at=1, on="n2"), claim
+        self.expect(Run(*parts, teams=[team("a", 16), team("owner", 8)]), ray=[1], claim=[])
+
+    def test_head_and_workers_are_one_running_job(self):
+        self.check(PAUSE, nodes(2), ray(), own=team("a", maxRunningJobs=1), run=HOUR)
+        row = next(line for line in Run(nodes(2), ray(), teams=[team("a")]).at(9).splitlines() if line[:2] == "a ")
+        assert row.split()[7] == "1", row
+
+    def test_disruption_mode_all_takes_the_head_too(self):
+        o = ray()
+        o["metadata"]["annotations"]["scheduling.muster/disruption-mode"] = "all"
+        self.check(END, nodes(2), o)
+
+    def test_a_head_with_gpus_goes_with_its_workers(self):
+        self.check(END, nodes(3), elastic("ray", "a/ray", 3, 3))
+
+    def test_a_new_leader_leaves_the_head_alone(self):
+        run = Run(nodes(2), ray(), pod("urgent", at=HOUR, rank="high"))
+        for at in HOUR + 10, HOUR + 600:
+            dump = [o for o in run.snapshot(at) if o["kind"] != "PriorityClass"]
+            assert steps(Run(dump, node("m", at=100))) == {(100, "bind", "worker"): 2}
+            run = Run(nodes(2), ray(), pod("urgent", at=HOUR, rank="high"))
+
+
+class Starts(Case):
+    @each(*FORMS)
+    def test_no_worker_starts_before_the_head_can(self, form):
+        self.expect(Run(nodes(2), node("c", gpus=0, at=HOUR), ray(form, on="c")), ray=[HOUR])
+
+    def test_that_holds_without_a_minimum_of_workers(self):
+        self.expect(Run(nodes(2), node("c", gpus=0, at=HOUR), ray("autoscaling", 0, on="c")), ray=[HOUR])
+
+    def stream(self):
+        return [pod(f"small-{i}", 4, at=900 * i, run=1800) for i in range(40)]
+
+    def test_the_first_worker_reserves_a_node(self):
+        self.expect(Run(nodes(1), self.stream(), ray("autoscaling", 0, 1, at=1000)), ray=[1000, 2700])
+
+    def test_so_does_that_of_a_volcano_job_whose_master_has_no_gpus(self):
+        o = elastic("tasks", "j", 1, 2, 1000)
+        without_gpus(o["spec"]["tasks"][0]["template"])
+        for task in o["spec"]["tasks"]:
+            del task["minAvailable"]
+        self.expect(Run(nodes(1), self.stream(), o), j=[1000, 2700])
+
+    def test_the_only_worker_is_not_evicted_before_a_younger_job(self):
+        parts = ray("autoscaling", 0, 1), job("young", at=60), pod("urgent", at=HOUR, rank="high")
+        self.expect(Run(nodes(2), *parts), {"young": [HOUR]})
+
+    def test_a_worker_gets_its_whole_time_limit_beside_an_old_head(self):
+        cluster = node("c", gpus=0), node("n", at=2 * HOUR)
+        parts = ray("autoscaling", 0, 1), pod("a/next", at=2 * HOUR + 60)
+        run = Run(*cluster, *parts, teams=[team("a", maxRuntime="1h")], until=4 * HOUR)
+        self.expect(run, {"ray": [3 * HOUR]}, ray=[0, 2 * HOUR])
+
+
+if __name__ == "__main__":
+    main()
