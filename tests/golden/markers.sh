@@ -98,6 +98,15 @@ torch default-scheduler
 finds 'is a gang only because muster infers one'
 torch muster
 quiet
+# A RayJob's submitter is no member of its gang.
+ray_job() {
+    object ray.io/v1 RayJob "annotations: {scheduling.muster/gang: 'true'}" "spec: {$2 rayClusterSpec: {headGroupSpec: {template: $(template '' "$1")},
+      workerGroupSpecs: [{groupName: g, replicas: 1, template: $(template '' "$1")}]}}" >in.yaml
+}
+ray_job muster ''
+quiet
+ray_job default-scheduler "submitterPodTemplate: $(template '' muster),"
+finds 'is a gang only because muster infers one'
 
 # The pods of a cluster share one finding.
 for name in a b; do

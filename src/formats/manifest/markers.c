@@ -394,12 +394,16 @@ static void check_workload(struct check *c, const struct mst_plan *plan)
                             .needs_queue = c->scenario->queue_kind != MST_KIND_UNKNOWN };
     for (uint32_t i = 0; i < plan->sets.n; i++) {
         const struct mst_pod_set *set = &plan->sets.v[i];
-        all.scheduler = mst_admission_scheduler(&c->scenario->admission, c->scenario->syms,
-                                                c->subject.ns, set->pod);
+        const struct mst_str scheduler =
+            mst_admission_scheduler(&c->scenario->admission, c->scenario->syms, c->subject.ns,
+                                    set->pod);
+        /* A helper outside the gang, such as a RayJob's submitter, may use the default. */
+        if (is_default(all.scheduler))
+            all.scheduler = scheduler;
         all.gang |= declares_gang(set);
         if (!i || set->template != set[-1].template)
             check_pod_view(c, &(struct pod_view){
-                                  .scheduler = all.scheduler,
+                                  .scheduler = scheduler,
                                   .has_name = find_in(set->pod, GANG "name") != NULL,
                                   .has_minimum = find_in(set->pod, GANG "min-available") != NULL });
     }
@@ -416,7 +420,7 @@ static void check_workload(struct check *c, const struct mst_plan *plan)
             TEXT(c, "the annotation " MST_ANN_GANG " is ignored, since its pods name %.*s",
                  MST_ARG(in.scheduler)),
             mst_foreign_gang_advice(plan->kind->name, &in, c->arena));
-    if (inferred && mst_inference_largest(&in) > 1 && is_default(all.scheduler) && !c->configured &&
+    if (inferred && mst_inference_largest(&in) > 1 && is_default(in.scheduler) && !c->configured &&
         !c->subject.advisory && !declares_gang(&plan->sets.v[0]))
         advise(c,
                MST_STR("is a gang only because muster infers one, but it names the default "
