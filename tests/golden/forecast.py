@@ -258,6 +258,15 @@ class Rules(unittest.TestCase):
         )
         assert f"evicted  at {date(-11 * MINUTE)}: Preempted by pod ops/urgent-0" in c.explain("lab/train")
 
+    def test_a_job_that_ignores_evictions_stays_in_the_forecast(self):
+        train = job("lab/train", 2 * HOUR, size=2, deadline=HOUR)[0] | {"status": {}}
+        rule = {"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget", "status": "True"}]}
+        train["spec"] |= {"completionMode": "Indexed", "backoffLimitPerIndex": 8, "podFailurePolicy": {"rules": [rule]}}
+        others = job("ops/urgent", 0, on=[0, 1], deadline=HOUR), job("lab/next", MINUTE, priority=-1)
+        for age, minutes in (5, 120), (5 * MINUTE, 120), (HOUR, 60):
+            c = Cluster(nodes(2), *others, [train], eviction("lab/train-0-xxxxx", age))
+            self.assertEqual(dict(c.waits())["next"], minutes)
+
     def test_failure_by_eviction_is_reported(self):
         train = job("lab/train", 2 * HOUR, backoff=0)[0]
         train["status"] = {"failed": 1, "conditions": [

@@ -8,6 +8,8 @@
 
 /* A controller that is later than this has another reason than its back-off. */
 enum { LATE_S = 60 };
+/* Ignored failures lengthen the back-off up to this, but no status counts them. */
+enum { BACKOFF_MAX_S = 600 };
 
 struct census {
     uint32_t present;
@@ -36,19 +38,28 @@ static int64_t deadline_of(const struct mst_plan *plan, int64_t now_s)
 static int64_t backoff_of(const struct mst_scenario *scenario, const struct mst_plan *plan,
                           struct census census)
 {
-    uint32_t failures = (uint32_t)number_at(plan, "status.failed");
-    if (!failures || number_at(plan, "status.succeeded") || plan->sets.n != 1 || !plan->sets.v->job)
+    if (number_at(plan, "status.succeeded") || plan->sets.n != 1 || !plan->sets.v->job)
         return 0;
-    const uint32_t size = mst_set_size(plan->sets.v);
+    const struct mst_pod_set *set = plan->sets.v;
+    const uint32_t size = mst_set_size(set);
     if (census.present >= size)
         return 0;
-    if (plan->sets.v->backoff_limit_per_index.set)
-        failures = (failures - 1) / size + 1;
     const struct mst_failure_event *eviction =
         mst_evidence_eviction(&scenario->evidence, plan, census.lost_s);
+    /* The input may lack pods that the status counts. */
+    const bool lacks_pods = number_at(plan, "status.active") < size;
+    const bool ignored = set->on_disruption == MST_FAILURE_IGNORE && lacks_pods && eviction;
+    uint32_t failures = (uint32_t)number_at(plan, "status.failed");
+    if (ignored)
+        failures = MST_MAX(failures, size - census.present);
+    if (!failures)
+        return 0;
+    if (set->backoff_limit_per_index.set)
+        failures = (failures - 1) / size + 1;
     const int64_t lost_s = MST_MIN(eviction ? eviction->at_s : census.lost_s, scenario->start_s);
     const int64_t due_s = lost_s + mst_job_backoff_ns(failures) / MST_NS_PER_S;
-    return due_s + LATE_S < scenario->start_s ? 0 : MST_MAX(due_s, scenario->start_s + 1);
+    const int64_t latest_s = ignored ? lost_s + BACKOFF_MAX_S : due_s;
+    return latest_s + LATE_S < scenario->start_s ? 0 : MST_MAX(due_s, scenario->start_s + 1);
 }
 
 const struct mst_job_timers *mst_job_timers_start(struct mst_apiserver *server,
