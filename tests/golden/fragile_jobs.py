@@ -55,6 +55,7 @@ class Survival(Case):
     def test_the_advice_returns_in_seconds_and_a_rule_alone_in_minutes(self):
         (found,) = warnings(borrower(8))
         fields = {key: int(v) if v.isdigit() else v for key, v in re.findall(r"(\w+): (\w+)", found["remedy"])}
+        self.assertEqual(fields["backoffLimitPerIndex"], 6 + 8)
         self.assertIn("ignores DisruptionTarget", found["remedy"])
         advised = borrower(8, rules=[IGNORE], **fields)
         self.assertEqual(warnings(advised), [])
@@ -72,6 +73,29 @@ class Survival(Case):
         self.assertEqual(warnings(borrower(4) | {"status": {"failed": 2}}), [])
         (found,) = warnings(borrower(4) | {"status": {"failed": 3}})
         self.assertIn("4 pods may count as failed, and its backoffLimit allows 3 more", found["message"])
+
+
+class JobSets(Case):
+    def test_the_last_restart(self):
+        strict = borrower(4, backoffLimit=0, rules=[IGNORE | {"action": "FailJob"}])
+        always = {"action": "RestartJobSetAndIgnoreMaxRestarts"}
+        evicted = always | {"onJobFailureReasons": ["PodFailurePolicy"]}
+        for o, rules, limit, used, text in (
+            (strict, [evicted], 3, 2, None), (strict, [evicted], 3, 3, "used up its maxRestarts of 3"),
+            (strict, [], 3, 3, "used up"), (strict, [always], 3, 3, None), (borrower(4), [], 3, 3, None),
+            (strict, [evicted], 0, 0, "maxRestarts is 0, 3 pods may count"), (strict, [], 0, 0, None),
+            (strict, [evicted, {"action": "FailJobSet"}], 3, 0, "fails it on BackoffLimitExceeded"),
+            (strict, [{"action": "FailJobSet"}], 3, 0, None), (borrower(4, backoffLimit=0), [], 0, 0, "4 pods"),
+        ):
+            with self.subTest(rules=rules, limit=limit, used=used):
+                made = job_set(o) | {"status": {"restarts": 9, "restartsCountTowardsMax": used}}
+                made["metadata"]["annotations"]["scheduling.muster/gang"] = "true"
+                made["spec"]["failurePolicy"] = {"maxRestarts": limit, "rules": rules}
+                found = warnings(made)
+                self.assertEqual(len(found), bool(text))
+                if text:
+                    self.assertRegex(found[0]["message"], f"can end the JobSet: .*{text}")
+                    self.assertIn("maxRestarts: 10", found[0]["remedy"])
 
 
 class Evictable(Case):

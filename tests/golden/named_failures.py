@@ -320,6 +320,32 @@ class BackoffLimit(Case):
         with cluster([*items, high]) as flag:
             self.assertIn("Job lab/fit: one eviction can end the Job", muster("doctor", "-A", flag, code=0).stdout)
 
+    def test_the_last_retry_of_an_index(self):
+        for used, warned in ("5", False), ("6", True), ("many", False):
+            items = [node(), node("n2"), job(backoffLimitPerIndex=6, maxFailedIndexes=0), rank(0), rank(1, "n2")]
+            items[-1]["metadata"]["annotations"]["batch.kubernetes.io/job-index-failure-count"] = used
+            with cluster(items) as flag:
+                live = muster("doctor", "-A", "-o", "json", flag, code=0).stdout
+            for answer in live, self.ask(items, "doctor", code=0):
+                self.assertEqual("index 1 has used up its backoffLimitPerIndex of 6" in answer, warned)
+                self.assertEqual("recreate the job" in answer, warned)
+
+    def test_the_last_restart_of_a_running_job_set(self):
+        child, pods = job(backoffLimit=0), [rank(0), rank(1, "n2")]
+        parent = stored("jobset.x-k8s.io/v1alpha2", "JobSet", "set", status={"restartsCountTowardsMax": 2}, spec={
+            "failurePolicy": {"maxRestarts": 2},
+            "replicatedJobs": [{"name": "w", "template": {"spec": child["spec"]}}]})
+        parent["metadata"]["annotations"] = child["metadata"].pop("annotations")
+        child["metadata"] |= {"name": "set-w-0", "ownerReferences": [{
+            "apiVersion": parent["apiVersion"], "kind": "JobSet", "name": "set", "uid": parent["metadata"]["uid"],
+            "controller": True}]}
+        for one in pods:
+            one["metadata"]["ownerReferences"][0]["name"] = "set-w-0"
+            labels = {"jobset-name": "set", "jobset-uid": parent["metadata"]["uid"], "replicatedjob-name": "w"}
+            one["metadata"]["labels"] |= {f"jobset.sigs.k8s.io/{key}": value for key, value in labels.items()}
+        found = self.findings([node(), node("n2"), parent, child, *pods], code=0)
+        self.assertIn("used up its maxRestarts of 2", found["backoff-limit"])
+
     def test_the_guides_job_at_any_size(self):
         manifest = re.search(r"# job.yaml\n(.*?)```", GUIDE.read_text(), re.S)[1].replace(": 4\n", ": 64\n")
         self.assertFalse(self.warns(manifest))

@@ -7,9 +7,9 @@
 #include "api/refusal.h"
 #include "base/time_text.h"
 #include "codec/doc.h"
-#include "controllers/failure_rules.h"
 #include "diagnosis/queues_internal.h"
 #include "diagnosis/refused.h"
+#include "diagnosis/survival.h"
 #include "manifest/job_names.h"
 #include "manifest/stalls.h"
 
@@ -175,7 +175,8 @@ static void check_failed(struct mst_diagnosis *d, uint32_t workload)
     if (evicted.n && (!f || f->end.disrupted) && mst_str_is(reason, "BackoffLimitExceeded")) {
         hold->short_cause = TEXT(d, "%s, after an eviction", hold->short_cause.p);
         hold->cause = TEXT(d, "%s; it was evicted %s", hold->cause.p, evicted.p);
-        hold->advice = TEXT(d, "%s; " MST_ADVICE_SURVIVE, hold->advice.p);
+        hold->advice = TEXT(d, "%s; %s", hold->advice.p,
+                            mst_survival_job_advice(mst_survival_retries(plan), &d->arena).p);
         return;
     }
     if (!f)

@@ -1,16 +1,17 @@
 /*
- * doctor_evictions.c - the Jobs that one eviction can end for good, as one finding.
+ * doctor_evictions.c - the Jobs and JobSets that one eviction can end for good, as one finding.
  *
  * A gang is always checked, because one lost node fails all its ranks. Any other Job is checked if
  * the scheduler's settings allow its eviction, whether or not its team borrows at present.
  *
- * Not here: Jobs of an owner such as a JobSet, which decides itself whether to restart them.
+ * Not here: Jobs of another owner, which decides itself whether to restart them.
  */
 #include "api/unmodelled.h"
 #include "base/sort.h"
 #include "codec/doc.h"
 #include "context/context.h"
 #include "controllers/failure_rules.h"
+#include "diagnosis/survival.h"
 #include "inspect/doctor_internal.h"
 #include "manifest/workloads.h"
 #include "share/ledger.h"
@@ -96,33 +97,135 @@ static mst_failure_action action_on(const struct mst_pod_set *set, int64_t code,
                                   (struct mst_pod_exit){ .code = code, .disrupted = disrupted });
 }
 
-/* Returns why one eviction can end the Job, or NULL. */
-static const char *why_it_ends(struct doctor *d, const struct mst_plan *plan, bool gang)
+static bool is_job_set(const struct mst_plan *plan)
 {
-    const struct mst_pod_set *set = plan->sets.v;
-    if (is_final(set->on_disruption)) /* The Job asks to end. */
-        return NULL;
-    const mst_failure_action stopped = action_on(set, EXIT_SIGTERM, true);
-    const mst_failure_action killed = action_on(set, EXIT_SIGKILL, true);
-    if (is_final(stopped) || is_final(killed))
-        return "its podFailurePolicy fails it on the exit code of an evicted pod";
+    return plan->sets.n && plan->sets.v->replicated_job.p;
+}
 
-    long long failures = MST_MIN(set->parallelism, set->total);
-    if (stopped == MST_FAILURE_IGNORE || killed == MST_FAILURE_IGNORE) {
-        const bool peers_count = gang && action_on(set, EXIT_ERROR, false) != MST_FAILURE_IGNORE;
-        failures = peers_count ? failures - 1 : 0;
-    }
+/* One Job of a workload. */
+struct job {
+    const struct mst_plan *plan;
+    const struct mst_pod_set *set;
+    struct mst_index_failures worst;
+    bool gang;
+};
+
+/* A way in which one eviction can fail a Job. */
+struct risk {
+    const char *why; /* NULL: there is none */
+    struct mst_job_end end;
+    bool worn; /* The cause is retries that have been used. */
+};
+
+static struct mst_job_end end_by_index(const struct job *job)
+{
+    return job->set->failed_indexes_max ? mst_end_failed_indexes : mst_end_max_failed_indexes;
+}
+
+static struct risk risk_of_policy(struct doctor *d, const struct job *job)
+{
+    const struct mst_pod_set *set = job->set;
+    const int64_t code = is_final(action_on(set, EXIT_SIGTERM, true)) ? EXIT_SIGTERM : EXIT_SIGKILL;
+    const mst_failure_action action = action_on(set, code, true);
+    if (!is_final(action))
+        return (struct risk){ 0 };
+    struct risk risk = { .why = "its podFailurePolicy fails it on the exit code of an evicted pod",
+                         .end = end_by_index(job) };
+    if (is_final(set->on_disruption))
+        risk.why = "an evicted pod fails its Job";
+    const struct mst_pod_exit end = { MST_STR(""), code, .disrupted = true };
+    if (action == MST_FAILURE_FATAL)
+        risk.end = mst_end_by_policy(set->failure_rules, end, set->prefix, &d->out->arena);
+    return risk;
+}
+
+/* A peer can fail before the evicted pod has ended, so it counts whatever that pod's rule says. */
+static long long counted_pods(const struct job *job)
+{
+    const struct mst_pod_set *set = job->set;
+    const long long size = MST_MIN(set->parallelism, set->total);
+    if (action_on(set, EXIT_SIGTERM, true) == MST_FAILURE_COUNT &&
+        action_on(set, EXIT_SIGKILL, true) == MST_FAILURE_COUNT)
+        return size;
+    if (!job->gang || action_on(set, EXIT_ERROR, false) == MST_FAILURE_IGNORE)
+        return 0;
+    return job->plan->sets.n > 1 ? size : size - 1; /* The evicted pod may be another Job's. */
+}
+
+static struct risk risk_of_limits(struct doctor *d, const struct job *job)
+{
+    const struct mst_pod_set *set = job->set;
+    const struct mst_opt_int per_index = set->backoff_limit_per_index;
+    const long long failures = counted_pods(job);
     if (failures <= 0)
-        return NULL;
-    if (set->backoff_limit_per_index.set && !set->backoff_limit_per_index.value)
-        return "its backoffLimitPerIndex is 0";
-    const int64_t used = MST_MAX(mst_value_int_at(plan->source, "status.failed", 0), (int64_t)0);
-    const long long left = set->backoff_limit - used;
+        return (struct risk){ 0 };
+    if (per_index.set && !per_index.value)
+        return (struct risk){ "its backoffLimitPerIndex is 0", .end = end_by_index(job) };
+    if (per_index.set && job->worst.failures >= per_index.value) {
+        const struct mst_str why = TEXT(d, "index %u has used up its backoffLimitPerIndex of %lld",
+                                        job->worst.index, (long long)per_index.value);
+        return (struct risk){ why.p, end_by_index(job), .worn = true };
+    }
+    const long long left = (long long)set->backoff_limit - set->failures_used;
     if (left < 0 || failures <= left) /* Below zero, the Job has failed already. */
-        return NULL;
-    return TEXT(d, "%lld pod%s may count as failed, and its backoffLimit allows %lld%s", failures,
-                mst_plural((uint32_t)failures), left, used ? " more" : "")
-        .p;
+        return (struct risk){ 0 };
+    const struct mst_str why =
+        TEXT(d, "%lld pod%s may count as failed, and its backoffLimit allows %lld%s", failures,
+             mst_plural((uint32_t)failures), left, set->failures_used ? " more" : "");
+    return (struct risk){ why.p, .end = mst_end_backoff_limit };
+}
+
+static struct mst_restart_rule rule_for(const struct job *job, struct risk risk)
+{
+    return mst_restart_rule_at(job->plan, mst_restart_rule_find(job->plan, job->set, risk.end));
+}
+
+/* Returns no risk if a JobSet would restart the Job. */
+static struct risk after_restarts(struct doctor *d, const struct job *job, struct risk risk)
+{
+    const struct mst_plan *plan = job->plan;
+    if (!risk.why || !is_job_set(plan))
+        return risk;
+    const struct mst_restart_rule rule = rule_for(job, risk);
+    if (rule.fatal) {
+        risk.why = TEXT(d, "its failurePolicy fails it on %s, and %s", risk.end.reason, risk.why).p;
+    } else if (rule.uncounted || plan->restarts_used < plan->restarts_max) {
+        risk.why = NULL;
+    } else if (plan->restarts_max) {
+        risk.why = TEXT(d, "it has used up its maxRestarts of %u", plan->restarts_max).p;
+        risk.worn = true;
+    } else {
+        risk.why = TEXT(d, "its maxRestarts is 0, %s", risk.why).p;
+    }
+    return risk;
+}
+
+static bool asks_to_end(const struct job *job, struct risk by_policy)
+{
+    if (!is_final(job->set->on_disruption))
+        return false;
+    const struct mst_restart_rule rule =
+        by_policy.why ? rule_for(job, by_policy) : (struct mst_restart_rule){ 0 };
+    return rule.fatal || (!rule.uncounted && !job->plan->restarts_max);
+}
+
+/* Returns how one eviction can end the workload. */
+static struct risk why_it_ends(struct doctor *d, uint32_t workload, bool gang)
+{
+    const struct mst_reconciler *r = d->run->server.reconciler;
+    const struct mst_plan *plan = mst_reconciler_status(r, workload).plan;
+    struct risk risk = { 0 };
+    for (uint32_t i = 0; i < plan->sets.n && !risk.why; i++) {
+        const struct job job = { plan, &plan->sets.v[i], mst_reconciler_worst_index(r, workload, i),
+                                 gang };
+        const struct risk by_policy = risk_of_policy(d, &job);
+        if (asks_to_end(&job, by_policy))
+            continue;
+        risk = after_restarts(d, &job, by_policy);
+        if (!risk.why)
+            risk = after_restarts(d, &job, risk_of_limits(d, &job));
+    }
+    return risk;
 }
 
 /* ---- the finding ---- */
@@ -130,7 +233,8 @@ static const char *why_it_ends(struct doctor *d, const struct mst_plan *plan, bo
 struct fragile_job {
     struct subject *subject;
     struct mst_str label;
-    const char *why;
+    const struct mst_plan *plan;
+    struct risk risk;
 };
 
 static int by_label(const void *a, const void *b, void *ctx)
@@ -140,13 +244,34 @@ static int by_label(const void *a, const void *b, void *ctx)
     return mst_str_cmp(x->label, y->label);
 }
 
+/* The advised retries suffice for the largest of the jobs. */
+static struct mst_str remedy_for(struct doctor *d, const struct fragile_job *jobs, uint32_t count)
+{
+    struct mst_arena *arena = &d->out->arena;
+    uint32_t retries = 0, restarts = 0;
+    bool worn = false;
+    for (uint32_t i = 0; i < count; i++) {
+        worn |= jobs[i].risk.worn;
+        if (is_job_set(jobs[i].plan))
+            restarts = MST_MAX(restarts, mst_survival_retries(jobs[i].plan));
+        else
+            retries = MST_MAX(retries, mst_survival_retries(jobs[i].plan));
+    }
+    return TEXT(d, "%s%s%s%s",
+                worn ? "to renew its retries, recreate the job after a checkpoint; " : "",
+                retries ? mst_survival_job_advice(retries, arena).p : "",
+                retries && restarts ? "; " : "",
+                restarts ? mst_survival_job_set_advice(restarts, arena).p : "");
+}
+
 static void report_jobs(struct doctor *d, const struct fragile_job *jobs, uint32_t count)
 {
     struct mst_finding f = { MST_FINDING_WARNING, "backoff-limit",
-                             .remedy = MST_STR(MST_ADVICE_SURVIVE) };
+                             .remedy = remedy_for(d, jobs, count) };
     if (count == 1) {
         f.object = jobs->label;
-        f.message = TEXT(d, "one eviction can end the Job: %s", jobs->why);
+        f.message = TEXT(d, "one eviction can end the %s: %s",
+                         is_job_set(jobs->plan) ? jobs->plan->kind->name : "Job", jobs->risk.why);
         if (mst_ref_is_group(jobs->subject->ref))
             report(d, jobs->subject, f);
         else
@@ -156,7 +281,7 @@ static void report_jobs(struct doctor *d, const struct fragile_job *jobs, uint32
     MST_AUTO(mst_buf) list = { 0 };
     const uint32_t shown = d->options->lists_all ? count : MST_MIN(count, (uint32_t)JOBS_SHOWN);
     for (uint32_t i = 0; i < shown; i++)
-        mst_buf_printf(&list, "%s%s (%s)", i ? "; " : "", jobs[i].label.p, jobs[i].why);
+        mst_buf_printf(&list, "%s%s (%s)", i ? "; " : "", jobs[i].label.p, jobs[i].risk.why);
     if (shown < count)
         mst_buf_printf(&list, "; and %u more, which -o wide lists", count - shown);
     f.message = TEXT(d, "one eviction can end each of %u Jobs: %.*s", count, MST_ARG(list));
@@ -184,13 +309,14 @@ void mst_doctor_check_evictions(struct doctor *d)
             continue;
         judged[owner - 1] = true;
         const struct mst_plan *plan = mst_reconciler_status(server->reconciler, owner - 1).plan;
-        if (plan->finished || !is_plain_job(plan))
+        if (plan->finished || !(is_plain_job(plan) || is_job_set(plan)))
             continue;
-        const char *why = why_it_ends(d, plan, gang);
-        if (why)
+        const struct risk risk = why_it_ends(d, owner - 1, gang);
+        if (risk.why)
             jobs[count++] =
                 (struct fragile_job){ subject_of(d, pod),
-                                      mst_workload_label(server->syms, plan, &d->out->arena), why };
+                                      mst_workload_label(server->syms, plan, &d->out->arena), plan,
+                                      risk };
     }
     if (!count)
         return;

@@ -31,7 +31,7 @@ static bool note_workload(const struct mst_syms *syms, const struct mst_workload
     MST_AUTO(mst_arena) arena = { 0 };
     const struct mst_plan *plan = status->plan;
     const struct mst_str label = mst_workload_label(syms, plan, &arena);
-    if (status->failed_indexes)
+    if (status->failed_indexes && !status->failure.p)
         add_line(out, label,
                  mst_arena_printf(&arena, "failed: %u of its indexes exceeded backoffLimitPerIndex",
                                   status->failed_indexes));

@@ -126,7 +126,7 @@ void mst_apiserver_refill_workload_at(struct mst_apiserver *server, uint32_t wor
     schedule(server, REFILL, workload, at_ns);
 }
 
-/* A Job has FailureTarget at once. It and its relatives are Failed once no pod terminates. */
+/* A Job has an interim condition at once, and the final one when no pod terminates. */
 static void on_report(void *ctx, uint32_t workload, struct mst_str failed_indexes)
 {
     struct mst_apiserver *server = ctx;
@@ -138,7 +138,7 @@ static void on_report(void *ctx, uint32_t workload, struct mst_str failed_indexe
     const bool new_indexes =
         kind == MST_KIND_JOB && failed_indexes.n &&
         !mst_str_eq(failed_indexes, mst_value_text(owner->object.source, "status.failedIndexes"));
-    if (!new_indexes && !status.failed)
+    if (!new_indexes && !status.failed && !status.succeeded)
         return;
     struct mst_doc *doc = mst_doc_of(&server->arena, owner->object.source);
     if (new_indexes)
@@ -148,6 +148,12 @@ static void on_report(void *ctx, uint32_t workload, struct mst_str failed_indexe
         mst_apiserver_set_condition(server, doc, "FailureTarget", "True", NULL);
     if (status.failed && !status.terminating)
         mst_apiserver_set_condition(server, doc, "Failed", "True", NULL);
+    if (status.succeeded)
+        mst_apiserver_set_condition(server, doc,
+                                    kind == MST_KIND_JOB ? "SuccessCriteriaMet" : "Completed",
+                                    "True", NULL);
+    if (status.succeeded && kind == MST_KIND_JOB && !status.terminating)
+        mst_apiserver_set_condition(server, doc, "Complete", "True", NULL);
     mst_apiserver_rewrite(server, owner, doc);
 }
 

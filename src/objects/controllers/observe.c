@@ -109,6 +109,8 @@ static uint32_t find_slot(const struct mst_reconciler *r, struct mst_set_state *
     case MST_PODS_INDEXED:
         text = mst_label_text(r->api.syms, &pod->meta, MST_JOB_INDEX);
         if (!text.n)
+            text = mst_meta_annotation(&pod->meta, MST_JOB_INDEX);
+        if (!text.n)
             return mst_slot_first_free(state);
         break;
     case MST_PODS_ORDINAL:
@@ -156,6 +158,10 @@ static struct mst_pod_place adopt(struct mst_reconciler *r, const struct mst_pod
     if (slot == UINT32_MAX || mst_slot_at(state, slot)->state != MST_SLOT_FREE)
         return place;
     place.slot = slot;
+    const struct mst_str count = mst_meta_annotation(&pod->meta, MST_JOB_INDEX_FAILURES);
+    int64_t failures;
+    if (count.n && mst_str_int64(count, &failures) && failures > 0 && failures <= INT32_MAX)
+        state->slots.v[slot].failures = (uint32_t)failures;
     r->workloads[state->workload].status.adopted++;
     const mst_sym revision =
         mst_labels_get(pod->meta.labels, mst_sym_of(r->api.syms, MST_STR("pod-template-hash")));
@@ -212,6 +218,18 @@ static const char *limit_text(const struct mst_reconciler *r, const struct mst_p
                     "ignore DisruptionTarget";
 }
 
+static void fail_by_policy(const struct mst_reconciler *r, struct mst_set_state *state,
+                           const struct mst_meta *pod, struct mst_pod_exit end)
+{
+    const struct mst_str ns = mst_sym_str(r->api.syms, pod->namespace_);
+    const struct mst_str name =
+        mst_arena_printf(r->api.arena, "%.*s/%.*s", MST_ARG(ns), MST_ARG(pod->name));
+    state->failure = NULL; /* The Job controller checks the policy before the limits. */
+    mst_set_fail(state, mst_end_by_policy(state->set->failure_rules, end, name, r->api.arena),
+                 end.disrupted ? "failed: its podFailurePolicy ends it on a disruption"
+                               : "failed: its podFailurePolicy ends it on a pod's exit code");
+}
+
 static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
                           const struct mst_pod *pod, int64_t now_ns)
 {
@@ -219,7 +237,9 @@ static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
     const struct mst_pod_set *set = state->set;
     struct mst_slot *slot = &state->slots.v[place.slot];
     const bool disrupted = is_disrupted(pod) || lost_its_node(r, pod);
-    const mst_failure_action action = disrupted ? set->on_disruption : slot->on_exit;
+    const struct mst_pod_exit end =
+        disrupted ? (struct mst_pod_exit){ .disrupted = true } : slot->exit;
+    const mst_failure_action action = mst_failure_action_for(set->failure_rules, end);
     struct mst_workload_state *workload = &r->workloads[state->workload];
     if (set->backoff_limit_per_index.set)
         slot->not_before_ns = now_ns + mst_job_backoff_ns(slot->failures + 1);
@@ -229,17 +249,18 @@ static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
         return;
     slot->failures++;
     if (action == MST_FAILURE_FATAL) {
-        workload->job_failure = disrupted
-                                    ? "failed: its podFailurePolicy ends it on a disruption"
-                                    : "failed: its podFailurePolicy ends it on a pod's exit code";
+        fail_by_policy(r, state, &pod->meta, end);
     } else if (++state->failures > set->backoff_limit) {
-        workload->job_failure = limit_text(r, set, pod, disrupted);
+        mst_set_fail(state, mst_end_backoff_limit, limit_text(r, set, pod, disrupted));
     } else if (set->backoff_limit_per_index.set &&
                (slot->failures > set->backoff_limit_per_index.value ||
                 action == MST_FAILURE_INDEX)) {
         slot->failed = true;
         mst_slot_move(state, place.slot, MST_SLOT_DONE);
         workload->status.failed_indexes++;
+        if (++state->failed_indexes > set->failed_indexes_max)
+            mst_set_fail(state, mst_end_max_failed_indexes,
+                         "failed: more of its indexes failed than maxFailedIndexes allows");
     }
 }
 
@@ -257,13 +278,14 @@ void mst_reconciler_crash(struct mst_reconciler *r, uint32_t id, struct mst_str 
         return;
     const struct mst_pod_set *set = state->set;
     struct mst_workload_state *workload = &r->workloads[state->workload];
-    if (!restarts && set->failure_rules)
-        state->slots.v[r->pods.v[id].slot].on_exit = mst_failure_action_for(
-            set->failure_rules, (struct mst_pod_exit){ .container = container, .code = exit_code });
+    if (!restarts)
+        state->slots.v[r->pods.v[id].slot].exit =
+            (struct mst_pod_exit){ .container = container, .code = exit_code };
     if (restarts && set->restarts_on_crash)
         restart_sets(workload, set);
     if (restarts && set->job && !set->failure && ++state->container_restarts >= set->backoff_limit)
-        workload->job_failure = "failed: its containers restarted as often as backoffLimit allows";
+        mst_set_fail(state, mst_end_backoff_limit,
+                     "failed: its containers restarted as often as backoffLimit allows");
     mst_reconciler_enqueue(r, state->workload);
 }
 
@@ -276,7 +298,10 @@ static void count_terminating(struct mst_reconciler *r, struct mst_pod_place *pl
     place->terminating = terminating;
     mst_assert(terminating || workload->status.terminating);
     workload->status.terminating += terminating ? 1 : UINT32_MAX;
-    if (!workload->status.terminating && (workload->restarting || workload->status.failed))
+    place->state->terminating += terminating ? 1 : UINT32_MAX;
+    const bool awaited =
+        workload->restarting || workload->status.failed || workload->status.succeeded;
+    if ((awaited && !workload->status.terminating) || place->state->restarting)
         mst_reconciler_enqueue(r, place->state->workload);
 }
 
@@ -290,6 +315,7 @@ static void lose(struct mst_reconciler *r, struct mst_pod_place place, const str
     if (slot->deleted || !place.state->current)
         return;
     slot->not_before_ns = now_ns;
+    mst_endings_note_loss(workload, place.state, now_ns);
     if (from != MST_SLOT_TERMINATING)
         restart_sets(workload, set);
     if (set->job && slot->state == MST_SLOT_FREE)
@@ -328,7 +354,7 @@ void mst_reconciler_pod(struct mst_reconciler *r, uint32_t id, const struct mst_
     if (from == MST_SLOT_FREE) {
         slot->pod = id;
         slot->deleted = false;
-        slot->on_exit = MST_FAILURE_COUNT;
+        slot->exit = (struct mst_pod_exit){ 0 };
     } else if (to == MST_SLOT_FREE || to == MST_SLOT_TERMINATING) {
         lose(r, place, pod, from, now_ns);
     }
@@ -340,8 +366,11 @@ void mst_reconciler_pod(struct mst_reconciler *r, uint32_t id, const struct mst_
     }
     if (to == MST_SLOT_DONE || to == MST_SLOT_FREE)
         r->pods.v[id].slot = UINT32_MAX;
-    /* A binding matters only while pods wait for others. */
-    const bool waits = r->workloads[place.state->workload].status.withheld ||
+    struct mst_workload_state *workload = &r->workloads[place.state->workload];
+    if (to == MST_SLOT_RUNNING)
+        mst_endings_note_start(workload);
+    /* A binding matters only while pods wait for others, or a RayJob for its head. */
+    const bool waits = workload->status.withheld || workload->head_due_ns ||
                        from == MST_SLOT_FREE || (exclusive.n && !place.slot);
     if (to != MST_SLOT_PENDING && (to != MST_SLOT_RUNNING || waits))
         mst_reconciler_enqueue(r, place.state->workload);
@@ -356,6 +385,18 @@ uint32_t mst_reconciler_owner(const struct mst_reconciler *r, uint32_t pod)
 const struct mst_pod_set *mst_reconciler_set(const struct mst_reconciler *r, uint32_t pod)
 {
     return pod < r->pods.n && r->pods.v[pod].state ? r->pods.v[pod].state->set : NULL;
+}
+
+struct mst_index_failures mst_reconciler_worst_index(const struct mst_reconciler *r,
+                                                     uint32_t workload, uint32_t set)
+{
+    mst_assert(workload < r->workload_count && set < r->workloads[workload].sets.n);
+    const struct mst_set_state *state = r->workloads[workload].sets.v[set];
+    struct mst_index_failures worst = { 0 };
+    for (uint32_t i = 0; i < state->slots.n; i++)
+        if (state->slots.v[i].state != MST_SLOT_DONE && state->slots.v[i].failures > worst.failures)
+            worst = (struct mst_index_failures){ i, state->slots.v[i].failures };
+    return worst;
 }
 
 void mst_reconciler_node(struct mst_reconciler *r, const struct mst_node *node, bool removed,

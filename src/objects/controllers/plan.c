@@ -147,6 +147,25 @@ bool mst_plan_either(struct mst_planner *p, const struct mst_value *v, const cha
     return mst_str_is(text, other);
 }
 
+struct mst_str mst_plan_choice(struct mst_planner *p, const struct mst_value *v, const char *path,
+                               const char *words)
+{
+    const struct mst_str text = mst_plan_text(p, v, path);
+    if (text.n && mst_word_in(text, words))
+        return text;
+    MST_AUTO(mst_buf) message = { 0 };
+    if (text.n)
+        mst_buf_printf(&message, "Unsupported value: \"%.*s\"", MST_ARG(text));
+    else
+        mst_buf_text(&message, "Required value");
+    mst_buf_text(&message, ": supported values: \"");
+    for (; *words; words++)
+        mst_buf_str(&message, *words == ' ' ? MST_STR("\", \"") : (struct mst_str){ words, 1 });
+    mst_buf_char(&message, '"');
+    mst_plan_fail(p, v, *path ? path : NULL, mst_buf_span(&message));
+    return text;
+}
+
 struct mst_str mst_plan_annotation(const struct mst_value *object, const char *key)
 {
     return mst_value_text(mst_value_get(mst_value_at(object, "metadata.annotations"), key), "");

@@ -84,6 +84,36 @@ typedef enum {
     MST_FAILURE_FATAL
 } mst_failure_action;
 
+struct mst_index_range {
+    uint32_t first, last;
+};
+
+/* A Job is complete once `count` of these indexes have succeeded. */
+struct mst_success_rule {
+    MST_LIST(struct mst_index_range) indexes;
+    uint32_t count;
+};
+
+/* A rule of a JobSet's failurePolicy. An empty list matches every failed Job. */
+struct mst_restart_rule {
+    const struct mst_value *reasons, *targets; /* arrays of strings */
+    MST_LIST(const void *) patterns;           /* for the Job's message; an invalid one is NULL */
+    bool fatal;                                /* The JobSet fails. */
+    bool uncounted;                            /* maxRestarts does not apply. */
+    bool only_job;                             /* The other Jobs keep running. */
+};
+
+/* What a running RayJob does after it has lost its head, which is set 0. */
+typedef enum {
+    MST_HEAD_IRRELEVANT, /* any other workload */
+    MST_HEAD_RESUBMITS,
+    MST_HEAD_FAILS_ON_RETURN,
+    MST_HEAD_FAILS_AT_ONCE,
+    MST_HEAD_TIMES_OUT,
+} mst_head_loss;
+
+#define MST_KEPT_FOREVER UINT32_MAX
+
 /* A Workload or ReplicaSet, a native PodGroup, and the PodGroup of another scheduler. */
 enum { MST_SET_PARENT, MST_SET_GROUP, MST_SET_FOREIGN_GROUP, MST_SET_OBJECTS };
 
@@ -125,14 +155,20 @@ struct mst_pod_set {
     uint32_t restart_first, restart_count;
     bool restarts_on_crash; /* so they do when a container restarts */
     bool ends_others;       /* when its pod succeeds, the pods of the other sets are deleted */
+    uint32_t kept_s;        /* how long the set outlives the failure of its workload */
     /* Jobs: a lost pod is a failure. */
     bool job;
     bool work_queue; /* no completions: the first success ends pod creation */
     uint32_t backoff_limit;
-    const char *failure; /* the message when that limit is exceeded; NULL: a Job's */
+    uint32_t failures_used; /* according to the status */
+    const char *failure;    /* the message when that limit is exceeded; NULL: a Job's */
     struct mst_opt_int backoff_limit_per_index;
+    uint32_t failed_indexes_max;
     mst_failure_action on_disruption;
     const struct mst_value *failure_rules; /* of its podFailurePolicy; may be NULL */
+    MST_LIST(struct mst_success_rule) success_rules;
+    struct mst_str replicated_job; /* absent outside a JobSet */
+    bool success_target;           /* of the JobSet's successPolicy */
 };
 
 struct mst_plan {
@@ -148,6 +184,11 @@ struct mst_plan {
     bool suspended;
     bool finished; /* according to its status */
     uint32_t restarts_max;
+    uint32_t restarts_used; /* according to its status */
+    MST_LIST(struct mst_restart_rule) restart_rules;
+    uint32_t successes_needed; /* So many complete targets end a JobSet early; 0: none do. */
+    mst_head_loss head_loss;
+    bool submitted; /* A RayJob runs, according to its status. */
 };
 
 /* A TrainingRuntime or ClusterTrainingRuntime. */

@@ -11,6 +11,7 @@
 
 #define MST_JOB_NAME_LABEL "batch.kubernetes.io/job-name"
 #define MST_JOB_INDEX "batch.kubernetes.io/job-completion-index"
+#define MST_JOB_INDEX_FAILURES "batch.kubernetes.io/job-index-failure-count"
 #define MST_JOBSET_PREFIX "jobset.sigs.k8s.io/"
 #define MST_KUBEFLOW_PREFIX "training.kubeflow.org/"
 #define MST_VOLCANO_PREFIX "volcano.sh/"
@@ -75,6 +76,9 @@ struct mst_str mst_plan_text(struct mst_planner *p, const struct mst_value *v, c
 /* A field with two legal values: whether it is `other` and not the default, `usual`. */
 bool mst_plan_either(struct mst_planner *p, const struct mst_value *v, const char *path,
                      const char *usual, const char *other);
+/* Returns a required string, which must be one of the `words`. `path` may be "". */
+struct mst_str mst_plan_choice(struct mst_planner *p, const struct mst_value *v, const char *path,
+                               const char *words);
 /* The annotation of a manifest or template, or an absent span. */
 struct mst_str mst_plan_annotation(const struct mst_value *object, const char *key);
 /* The same for a label. */
@@ -232,6 +236,14 @@ struct mst_job_set {
 };
 /* Adds the pods of a JobSet, which must be the first of the plan, with their claims and gangs. */
 void mst_plan_add_job_set(struct mst_planner *p, const struct mst_job_set *set);
+
+/* ---- policies that end a workload (plan_endings.c), read after its sets are added ---- */
+
+void mst_plan_job_success(struct mst_planner *p, const struct mst_value *spec,
+                          struct mst_pod_set *set);
+void mst_plan_job_set_endings(struct mst_planner *p, const struct mst_value *spec);
+/* Call this before the submitter is added. */
+void mst_plan_ray_job_endings(struct mst_planner *p, struct mst_str mode);
 
 /* The planners of workload_kinds.c. */
 typedef void mst_planner_fn(struct mst_planner *p);

@@ -44,6 +44,10 @@ static void read_failure_policy(struct mst_planner *p, const struct mst_value *s
     set->backoff_limit_per_index = (struct mst_opt_int){ per_index, per_index != UINT32_MAX };
     set->backoff_limit = mst_plan_count(p, spec, "backoffLimit",
                                         per_index != UINT32_MAX ? INT32_MAX : BACKOFF_LIMIT);
+    set->failed_indexes_max = mst_plan_count(p, spec, "maxFailedIndexes", UINT32_MAX);
+    if (set->failed_indexes_max != UINT32_MAX && per_index == UINT32_MAX)
+        mst_plan_fail(p, spec, "maxFailedIndexes",
+                      MST_STR("Invalid value: add backoffLimitPerIndex, or remove this field"));
     set->await_removal =
         mst_plan_either(p, spec, "podReplacementPolicy", "TerminatingOrFailed", "Failed") || rules;
     set->failure_rules = rules;
@@ -81,6 +85,8 @@ struct mst_draft *mst_plan_add_job(struct mst_planner *p, const struct mst_job *
         mst_plan_as_job(p, draft, &job->id);
     read_completions(p, job, spec, &draft->set);
     read_failure_policy(p, spec, &draft->set);
+    draft->set.failures_used = mst_plan_count(p, job->manifest, "status.failed", 0);
+    mst_plan_job_success(p, spec, &draft->set);
     if (mst_plan_text(p, template, "spec.restartPolicy").n)
         (void)mst_plan_either(p, template, "spec.restartPolicy", "OnFailure", "Never");
     else if (job->in_job_set)

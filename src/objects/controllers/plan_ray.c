@@ -352,10 +352,9 @@ static void add_submitter(struct mst_planner *p)
 void mst_plan_ray_job(struct mst_planner *p)
 {
     const struct mst_str mode = mst_plan_text(p, p->spec, "submissionMode");
-    if (mode.n && !mst_word_in(mode, "K8sJobMode HTTPMode InteractiveMode SidecarMode"))
-        mst_plan_fail(p, mst_value_get(p->spec, "submissionMode"), NULL,
-                      MST_STR("Unsupported value: supported values: \"K8sJobMode\", \"HTTPMode\", "
-                              "\"InteractiveMode\", \"SidecarMode\""));
+    if (mode.n)
+        (void)mst_plan_choice(p, p->spec, "submissionMode",
+                              "K8sJobMode HTTPMode InteractiveMode SidecarMode");
     p->plan->suspended = mst_plan_flag(p, p->spec, "suspend");
     p->plan->finished |=
         mst_word_in(mst_plan_text(p, p->plan->source, "status.jobDeploymentStatus"),
@@ -367,6 +366,7 @@ void mst_plan_ray_job(struct mst_planner *p)
         if (mst_str_is(mode, "SidecarMode"))
             mst_plan_inject(p, p->drafts.v[0], "spec.containers", SUBMITTER);
         ray_gang(p, &cluster);
+        mst_plan_ray_job_endings(p, mode);
     }
     if (!mode.n || mst_str_is(mode, "K8sJobMode"))
         add_submitter(p);

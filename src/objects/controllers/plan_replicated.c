@@ -274,6 +274,7 @@ static void add_replicated_job(struct mst_planner *p, struct job_set *js,
         place_job(p, js, &job, draft);
         mount_shared_claims(p, js, draft);
         draft->set.after = after;
+        draft->set.replicated_job = role;
     }
 }
 
@@ -318,7 +319,6 @@ void mst_plan_add_job_set(struct mst_planner *p, const struct mst_job_set *set)
     js.entries = mst_plan_require(p, js.spec, "replicatedJobs", MST_ARRAY);
     js.staged = js.in_order =
         mst_plan_either(p, js.spec, "startupPolicy.startupPolicyOrder", "AnyOrder", "InOrder");
-    p->plan->restarts_max = mst_plan_count(p, js.spec, "failurePolicy.maxRestarts", 0);
     if (mst_value_at(p->spec, "scheduling.replicatedJobs"))
         mst_plan_warn(p, mst_value_at(p->spec, "scheduling.replicatedJobs"), "is not simulated");
     add_shared_claims(p, &js);
@@ -329,6 +329,7 @@ void mst_plan_add_job_set(struct mst_planner *p, const struct mst_job_set *set)
             job_set_gang(p, &js, entry, first);
         }
     }
+    mst_plan_job_set_endings(p, js.spec);
     mst_plan_owner(p, &set->id, set->manifest);
     mst_map_done(&js.group_jobs);
     mst_map_done(&js.group_planned);

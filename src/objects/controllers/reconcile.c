@@ -67,21 +67,6 @@ struct mst_workload_status mst_reconciler_status(const struct mst_reconciler *r,
 
 /* ---- plans ---- */
 
-/* Forgets successes and failures; the next sync deletes the pods. */
-static void start_over(struct mst_set_state *state)
-{
-    for (uint32_t i = 0; i < state->slots.n; i++) {
-        if (state->slots.v[i].state == MST_SLOT_DONE)
-            mst_slot_move(state, i, MST_SLOT_FREE);
-        state->slots.v[i].failures = 0;
-        state->slots.v[i].failed = false;
-        state->slots.v[i].not_before_ns = 0;
-    }
-    state->failures = state->failure_streak = state->container_restarts = 0;
-    state->not_before_ns = 0;
-    state->recreate = true;
-}
-
 static struct mst_set_state *state_for(struct mst_reconciler *r, uint32_t workload,
                                        const struct mst_pod_set *set)
 {
@@ -93,6 +78,7 @@ static struct mst_set_state *state_for(struct mst_reconciler *r, uint32_t worklo
     struct mst_set_state *state = mst_calloc(1, sizeof(*state));
     state->set = set;
     state->workload = workload;
+    state->failures = set->failures_used;
     mst_map_set(&r->set_ids, set->key, r->sets.n);
     mst_vec_push(&r->sets, state);
     if (set->identity == MST_PODS_PER_NODE)
@@ -113,20 +99,24 @@ void mst_reconciler_workload(struct mst_reconciler *r, uint32_t workload,
         w->sets.v[i]->current = false;
         mst_vec_push(&w->retired, w->sets.v[i]);
         if (!plan) {
-            start_over(w->sets.v[i]);
+            mst_set_start_over(w, w->sets.v[i]);
             w->sets.v[i]->group = MST_STR_NONE;
         }
     }
     w->sets.n = 0;
+    if (!plan || plan->suspended) {
+        w->submitted = false;
+        w->head_due_ns = 0;
+    }
     if (!plan) {
         w->status = (struct mst_workload_status){ .terminating = w->status.terminating };
-        w->job_failure = NULL;
         w->ended = w->restarting = false;
         w->restarts = 0;
         return;
     }
     w->status.plan = plan;
     w->status.settled = settled;
+    w->submitted |= plan->submitted && settled;
     for (uint32_t i = 0; i < plan->sets.n; i++) {
         const struct mst_pod_set *set = &plan->sets.v[i];
         struct mst_set_state *state = state_for(r, workload, set);
@@ -288,10 +278,12 @@ static bool is_due(struct sync *s, const struct mst_set_state *state, const stru
     return due_ns <= s->now_ns;
 }
 
-static uint32_t wanted_pods(const struct mst_set_state *state)
+uint32_t mst_set_wanted_pods(const struct mst_set_state *state)
 {
     const struct mst_pod_set *set = state->set;
     const uint32_t done = state->counts[MST_SLOT_DONE];
+    if (state->succeeded)
+        return 0;
     if (set->work_queue && done)
         return active(state);
     return MST_MIN(set->parallelism, set->total - MST_MIN(done, set->total));
@@ -303,7 +295,7 @@ static void scale(struct sync *s, struct mst_set_state *state)
     const uint32_t end = set->identity == MST_PODS_ANONYMOUS ? UINT32_MAX : set->total;
     for (uint32_t i = state->slots.n; i > end; i--)
         delete_pod(s, state, i - 1);
-    const uint32_t wanted = wanted_pods(state);
+    const uint32_t wanted = mst_set_wanted_pods(state);
     /* A stored update may surge by up to 100 %; a written version asks for its own replicas. */
     const bool surges = state->rolling && s->workload->status.plan->head.meta.resource_version.n;
     scale_down(s, state, surges ? 2 * wanted : wanted);
@@ -417,7 +409,8 @@ static bool is_met(const struct mst_workload_state *w, struct mst_dependency on)
     mst_assert(on.first + on.count <= w->sets.n);
     for (uint32_t k = on.count; k > 0; k--) { /* the last is ready last */
         const struct mst_set_state *other = w->sets.v[on.first + k - 1];
-        if (wanted_pods(other) > (on.complete ? 0 : other->counts[MST_SLOT_RUNNING] + on.spare))
+        if (mst_set_wanted_pods(other) >
+            (on.complete ? 0 : other->counts[MST_SLOT_RUNNING] + on.spare))
             return false;
     }
     return true;
@@ -440,16 +433,27 @@ static bool create_shared_claims(const struct sync *s)
     return true;
 }
 
+/* The cluster of a RayJob outlives the job's failure, and still replaces its pods. */
+static bool outlives_failure(struct sync *s, const struct mst_pod_set *set)
+{
+    const int64_t until_ns = mst_set_kept_until(s->workload, set);
+    if (!s->workload->status.failed || until_ns <= s->now_ns)
+        return false;
+    s->wake_ns = MST_MIN(s->wake_ns, until_ns);
+    return true;
+}
+
 static void sync_set(struct sync *s, struct mst_set_state *state)
 {
     const struct mst_workload_status *status = &s->workload->status;
     const struct mst_pod_set *set = state->set;
-    if (state->recreate || s->workload->ended || (status->plan->suspended && !status->settled)) {
+    const bool stopped = status->failure.p && !outlives_failure(s, set);
+    const bool ended = s->workload->ended || state->succeeded || (stopped && status->failed);
+    if (state->recreate || ended || (status->plan->suspended && !status->settled)) {
         scale_down(s, state, 0);
         state->recreate = state->started = false;
     }
-    if (status->failure.p || status->plan->finished || s->workload->ended ||
-        status->plan->head.meta.deleted.set)
+    if (stopped || ended || status->plan->finished || status->plan->head.meta.deleted.set)
         return;
     if (state->changed && !status->settled && state == s->workload->sets.v[0] &&
         !create_shared_claims(s))
@@ -466,30 +470,17 @@ static void sync_set(struct sync *s, struct mst_set_state *state)
     if (status->plan->suspended)
         return;
     state->started = state->started || dependencies_met(s->workload, set);
-    state->started &= !s->workload->restarting;
+    state->restarting &= state->terminating > 0;
+    const bool restarting = s->workload->restarting || state->restarting;
+    state->started &= !restarting;
     if (set->job && set->exclusive.n)
         delete_strays(s, state);
     if (set->identity == MST_PODS_PER_NODE)
         cover_nodes(s, state);
-    else if (status->settled && !s->workload->restarting)
+    else if (status->settled && !restarting)
         replace_lost(s, state);
     else if (!status->settled)
         scale(s, state);
-}
-
-/* A JobSet restarts when its Job is Failed, which that is only once no pod terminates. */
-static void fail_or_restart(const struct sync *s)
-{
-    struct mst_workload_state *w = s->workload;
-    w->restarting = w->restarts++ < w->status.plan->restarts_max;
-    w->status.failed = !w->restarting;
-    if (w->status.failed)
-        w->status.failure = mst_str_of(w->job_failure);
-    w->job_failure = NULL;
-    for (uint32_t i = 0; i < w->sets.n; i++) {
-        start_over(w->sets.v[i]);
-        scale_down(s, w->sets.v[i], 0);
-    }
 }
 
 static void report(const struct sync *s, uint32_t id)
@@ -501,7 +492,7 @@ static void report(const struct sync *s, uint32_t id)
         for (uint32_t i = 0; i < job->slots.n; i++)
             if (job->slots.v[i].failed)
                 mst_buf_printf(&indexes, "%s%u", indexes.n ? "," : "", i);
-        w->status.failed |= indexes.n && !wanted_pods(job);
+        w->status.failed |= job->failed_indexes && !mst_set_wanted_pods(job);
     }
     s->r->driver.report(s->r->driver.ctx, id, mst_buf_span(&indexes));
 }
@@ -519,12 +510,16 @@ void mst_reconciler_sync(struct mst_reconciler *r, int64_t now_ns)
     w->status.over_quota = false;
     if (w->retired.n)
         collect_garbage(&s);
-    if (w->job_failure)
-        fail_or_restart(&s);
+    mst_endings_apply(w, now_ns, r->api.arena);
+    if (w->head_due_ns)
+        s.wake_ns = w->head_due_ns;
+    if (w->restarting)
+        for (uint32_t i = 0; i < w->sets.n; i++)
+            scale_down(&s, w->sets.v[i], 0);
     w->restarting &= w->status.terminating > 0;
     for (uint32_t i = 0; i < w->sets.n; i++)
         sync_set(&s, w->sets.v[i]);
-    if (w->status.failed || w->status.failed_indexes)
+    if (w->status.failed || w->status.succeeded || w->status.failed_indexes)
         report(&s, id);
     if (s.wake_ns != INT64_MAX && s.wake_ns != w->wake_ns)
         r->driver.enqueue_at(r->driver.ctx, id, s.wake_ns);

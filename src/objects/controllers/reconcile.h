@@ -30,7 +30,7 @@ struct mst_reconciler_driver {
     bool (*name_taken)(void *ctx, mst_sym ns, struct mst_str name);
     /* Requests a call of mst_reconciler_enqueue at that time. */
     void (*enqueue_at)(void *ctx, uint32_t workload, int64_t at_ns);
-    /* Writes the status of a workload that has failed, or whose indexes have. */
+    /* Writes the status of a workload that has ended, or has failed indexes. */
     void (*report)(void *ctx, uint32_t workload, struct mst_str failed_indexes);
 };
 
@@ -81,9 +81,17 @@ struct mst_workload_status {
     uint32_t failed_indexes; /* over backoffLimitPerIndex */
     uint32_t terminating;    /* pods that are deleted, but have not ended */
     bool failed;             /* it has given up, or has ended with failed indexes */
+    bool succeeded;          /* by its successPolicy */
 };
 /* The state of a workload as of its last sync. */
 struct mst_workload_status mst_reconciler_status(const struct mst_reconciler *r, uint32_t workload);
+
+struct mst_index_failures {
+    uint32_t index, failures;
+};
+/* Returns the unfinished index of a set of the plan that has used the most retries. */
+struct mst_index_failures mst_reconciler_worst_index(const struct mst_reconciler *r,
+                                                     uint32_t workload, uint32_t set);
 
 /* Returns how long a Job creates no pod after so many failures in a row, at least one. */
 int64_t mst_job_backoff_ns(uint32_t failures);

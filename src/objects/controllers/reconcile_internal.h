@@ -1,10 +1,11 @@
 /*
- * reconcile_internal.h - the state that observe.c records and reconcile.c acts on.
+ * reconcile_internal.h - the state that observe.c records, and endings.c and reconcile.c act on.
  */
 #ifndef MST_RECONCILE_INTERNAL_H
 #define MST_RECONCILE_INTERNAL_H
 
 #include "base/map.h"
+#include "controllers/failure_rules.h"
 #include "controllers/reconcile.h"
 
 typedef enum {
@@ -21,11 +22,11 @@ struct mst_slot {
     mst_slot_state state;
     uint32_t pod;
     uint32_t failures;
-    mst_sym node, domain;       /* with exclusive topology: where the pod is, and what it selects */
-    bool lost;                  /* it has lost a pod */
-    bool deleted;               /* the controller deleted the current pod, which is no failure */
-    bool failed;                /* a completion index that is given up */
-    mst_failure_action on_exit; /* for the exit code of the current pod */
+    mst_sym node, domain;     /* with exclusive topology: where the pod is, and what it selects */
+    bool lost;                /* it has lost a pod */
+    bool deleted;             /* the controller deleted the current pod, which is no failure */
+    bool failed;              /* a completion index that is given up */
+    struct mst_pod_exit exit; /* of the current pod */
     int64_t not_before_ns;
 };
 
@@ -37,6 +38,9 @@ struct mst_set_state {
     uint32_t first_free;              /* no lower slot is free */
     uint32_t failures, failure_streak, container_restarts;
     uint32_t successes; /* of the pods that it has seen running */
+    uint32_t failed_indexes, terminating;
+    const char *failure;    /* why the Job has failed, until the next sync; else NULL */
+    struct mst_job_end end; /* the same, as its condition has it */
     uint64_t serial;
     int64_t not_before_ns;
     struct mst_str group; /* of the adopted pods; absent: none was adopted */
@@ -47,20 +51,24 @@ struct mst_set_state {
     bool changed;     /* the plan is new since the last sync */
     bool started;     /* its dependencies were met */
     bool recreate;    /* all pods must be deleted */
+    bool restarting;  /* without the other sets, until none of its pods terminates */
+    bool succeeded;   /* by its successPolicy */
 };
 
 typedef MST_VEC(struct mst_set_state *) mst_set_states;
 
 struct mst_workload_state {
     struct mst_workload_status status;
-    mst_set_states sets;     /* parallel to the plan's */
-    mst_set_states retired;  /* of earlier plans, until the next sync */
-    const char *job_failure; /* until the next sync */
-    uint32_t restarts;
+    mst_set_states sets;    /* parallel to the plan's */
+    mst_set_states retired; /* of earlier plans, until the next sync */
+    uint32_t restarts;      /* those that count, since the simulation began */
+    int64_t failed_ns;
+    bool submitted;      /* A RayJob's cluster has been ready. */
+    int64_t head_due_ns; /* when that RayJob stops waiting for a new head; 0: it does not wait */
     int64_t wake_ns;
     bool queued;
     bool restarting; /* after a Job's failure, until no pod terminates */
-    bool ended;      /* see mst_pod_set.ends_others */
+    bool ended;      /* by mst_pod_set.ends_others or a successPolicy */
 };
 
 struct mst_pod_place {
@@ -102,5 +110,22 @@ struct mst_slot *mst_slot_at(struct mst_set_state *state, uint32_t index);
 void mst_slot_move(struct mst_set_state *state, uint32_t index, mst_slot_state to);
 /* The lowest free slot. Amortised O(1). */
 uint32_t mst_slot_first_free(struct mst_set_state *state);
+/* The pods that should be pending or running now. */
+uint32_t mst_set_wanted_pods(const struct mst_set_state *state);
+
+/* ---- endings.c ---- */
+
+/* Forgets successes and failures; the next sync deletes the pods. */
+void mst_set_start_over(struct mst_workload_state *w, struct mst_set_state *state);
+/* Records the failure of a set's Job for the next sync, unless it has failed already. */
+void mst_set_fail(struct mst_set_state *state, struct mst_job_end end, const char *text);
+/* Returns until when a set of a failed workload keeps its pods; INT64_MAX: for ever. */
+int64_t mst_set_kept_until(const struct mst_workload_state *w, const struct mst_pod_set *set);
+/* Record that a pod has got a node, or that a set has lost a pod. Only a RayJob reacts. */
+void mst_endings_note_start(struct mst_workload_state *w);
+void mst_endings_note_loss(struct mst_workload_state *w, const struct mst_set_state *state,
+                           int64_t now_ns);
+/* Ends or restarts the workload or its Jobs. Sets `recreate` where pods must be deleted. */
+void mst_endings_apply(struct mst_workload_state *w, int64_t now_ns, struct mst_arena *arena);
 
 #endif

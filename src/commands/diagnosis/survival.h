@@ -1,0 +1,14 @@
+/*
+ * survival.h - the advice that lets a Job or a JobSet survive evictions.
+ */
+#ifndef MST_DIAGNOSIS_SURVIVAL_H
+#define MST_DIAGNOSIS_SURVIVAL_H
+
+#include "controllers/plan.h"
+
+/* Returns the retries to recommend. An upgrade drains each pod's node, which fails its peers. */
+uint32_t mst_survival_retries(const struct mst_plan *plan);
+struct mst_str mst_survival_job_advice(uint32_t retries, struct mst_arena *arena);
+struct mst_str mst_survival_job_set_advice(uint32_t retries, struct mst_arena *arena);
+
+#endif
