@@ -6,6 +6,7 @@ import re
 from builders import make
 from elastic_jobs import each, elastic, node, nodes
 from timeline import GANG, HOUR, Case, Run, job, job_set, main, pod, team
+from timeline_dumps import ask, dump
 
 FORMS = ("job", "jobset", "jobs", "trainjob", "pytorch")
 RACK = {"scheduling.muster/topology-key": "model"}
@@ -101,6 +102,13 @@ class Losses(Case):
         cluster = node("n0", delete=HOUR), node("n1"), node("n2"), node("n3", at=HOUR + 2)
         run = Run(*cluster, training(form), pod("other", at=60))
         assert list(ranks(run, "bind").values()) == [{0, 1, 2}, {0}] and not run.starts["other"], ranks(run, "bind")
+
+
+class Remedies(Case):
+    def test_a_lower_minimum_counts_rank_zero(self):
+        for least in 2, 3:
+            text = ask(dump(Run(nodes(least - 1), training("job", least)), 60), "explain", "job/j")
+            assert f"lower min-available from {least} to {least - 1}" in text, text
 
 
 class Sweeps(Case):

@@ -6,6 +6,7 @@ from collections import Counter
 from builders import GPU
 from elastic_jobs import each, elastic, node, nodes
 from timeline import GANG, HOUR, Case, Run, job, main, pod, team
+from timeline_dumps import ask, dump
 
 FORMS = ("fixed", "autoscaling", "rack", "labels")
 
@@ -85,12 +86,15 @@ class Evictions(Case):
     def test_a_head_with_gpus_goes_with_its_workers(self):
         self.check(END, nodes(3), elastic("ray", "a/ray", 3, 3))
 
+    def test_a_remedy_counts_the_head_in_the_stated_minimum(self):
+        run = Run(nodes(3), ray("labels", 3, 3), pod("urgent", at=HOUR, rank="high"))
+        assert "min-available = 3" in ask(dump(run, 2 * HOUR), "explain", "raycluster/ray", "-n", "a", "-o", "wide")
+
     def test_a_new_leader_leaves_the_head_alone(self):
-        run = Run(nodes(2), ray(), pod("urgent", at=HOUR, rank="high"))
         for at in HOUR + 10, HOUR + 600:
-            dump = [o for o in run.snapshot(at) if o["kind"] != "PriorityClass"]
-            assert steps(Run(dump, node("m", at=100))) == {(100, "bind", "worker"): 2}
             run = Run(nodes(2), ray(), pod("urgent", at=HOUR, rank="high"))
+            found = [o for o in run.snapshot(at) if o["kind"] != "PriorityClass"]
+            assert steps(Run(found, node("m", at=100))) == {(100, "bind", "worker"): 2}
 
 
 class Starts(Case):

@@ -137,14 +137,31 @@ static struct mst_minimum ray_minimum(struct mst_advisor *a, const struct worklo
     return (struct mst_minimum){ 0 };
 }
 
-static struct mst_minimum workload_minimum(struct mst_advisor *a, const struct workload *w,
-                                           uint32_t group)
+/* An adapter spreads one minimum over the roles, and over a head that has left the gang. */
+static int64_t whole_minimum(const struct mst_cluster *c, uint32_t group)
 {
-    const struct mst_cluster *c = a->cluster;
-    const uint32_t top = c->groups.v[group].adapted ? mst_group_root(c, group) : group;
-    int64_t declared = 0; /* an adapter spreads one minimum over the roles */
-    for (uint32_t g = top; g != MST_ROW_NONE; g = mst_tree_next(c, top, g))
-        declared += c->groups.v[g].composite ? 0 : c->groups.v[g].declared_min_count;
+    if (!c->groups.v[group].adapted)
+        return c->groups.v[group].declared_min_count;
+    const uint32_t root = mst_group_root(c, group);
+    int64_t sum = 0;
+    for (uint32_t g = root; g != MST_ROW_NONE; g = mst_tree_next(c, root, g))
+        sum += c->groups.v[g].composite ? 0 : c->groups.v[g].declared_min_count;
+    for (uint32_t pod = 0; pod < c->pods.n; pod++)
+        sum += c->pods.v[pod].live && mst_head_gang(c, pod) == root;
+    return sum;
+}
+
+/* Returns whether minMember alone gives the minimum of a foreign group. */
+static bool has_one_minimum(const struct mst_group_row *g, const struct mst_value *spec)
+{
+    return !mst_in_tree(g) ||
+           !(mst_value_at(spec, "minTaskMember") || mst_value_at(spec, "subGroupPolicy") ||
+             mst_value_at(spec, "subGroups"));
+}
+
+static struct mst_minimum workload_minimum(struct mst_advisor *a, const struct workload *w,
+                                           int64_t declared)
+{
     static const struct {
         const char *path;
         bool elastic, patched;
@@ -171,12 +188,12 @@ static struct mst_minimum workload_minimum(struct mst_advisor *a, const struct w
 struct mst_minimum mst_advisor_minimum(struct mst_advisor *a, uint32_t group)
 {
     const struct mst_group_row *g = &a->cluster->groups.v[group];
-    struct mst_minimum m = { .value = g->declared_min_count };
+    struct mst_minimum m = { .value = whole_minimum(a->cluster, group) };
     const struct mst_object *own = mst_own_group(a, group, &m.object);
     const char *path = g->adapted ? "spec.minMember" : "spec.schedulingPolicy.gang.minCount";
     int64_t value;
     if (own && (!g->adapted || (count_at(own->u.foreign.spec, "minMember", &value) &&
-                                value == m.value && !mst_in_tree(g)))) {
+                                value == m.value && has_one_minimum(g, own->u.foreign.spec)))) {
         m.path = mst_str_of(path);
         m.resource = m.object;
         return m;
@@ -187,7 +204,7 @@ struct mst_minimum mst_advisor_minimum(struct mst_advisor *a, uint32_t group)
         const struct mst_field f = mst_template_field(a, w.template, "metadata.labels." MIN_LABEL);
         return (struct mst_minimum){ f.object, f.path, .value = m.value, .recreate = f.recreate };
     }
-    return workload_minimum(a, &w, group);
+    return workload_minimum(a, &w, m.value);
 }
 
 /* The object that has `template` as a member. */

@@ -85,7 +85,7 @@ void mst_write_min_count(struct mst_writing *w, struct mst_change *c)
     const struct mst_group_row *g = &w->a->cluster->groups.v[w->edit->group];
     const struct mst_minimum m = lower_minimum(w, c);
     const char *dot = m.path.n ? strrchr(m.path.p, strchr(m.path.p, '/') ? '/' : '.') : NULL;
-    const bool named = mst_in_tree(g) && !m.elastic;
+    const bool named = mst_in_tree(g) && !(g->adapted && m.path.n);
     const long long now = m.path.n ? m.value : c->count;
     MST_WRITE(w, "lower %s%s%s", dot ? dot + 1 : "the minimum", named ? " of " : "",
               named ? c->group.p : "");

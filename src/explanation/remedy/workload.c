@@ -211,6 +211,31 @@ void mst_remedy_backfill(struct mst_advisor *a, const struct mst_draft *base,
 
 /* ---- fewer pods ---- */
 
+static bool are_twins(struct mst_advisor *a, uint32_t pod, uint32_t other)
+{
+    const struct mst_object *x = mst_advisor_pod(a, pod).object,
+                            *y = mst_advisor_pod(a, other).object;
+    if (!x || !y || a->cluster->pods.v[pod].usage != a->cluster->pods.v[other].usage)
+        return false;
+    const struct mst_owner *u = mst_controlling_owner(&x->u.meta),
+                           *v = mst_controlling_owner(&y->u.meta);
+    return u && v && mst_str_eq(u->name, v->name) &&
+           mst_str_eq(mst_pod_role(a->syms, &x->u.meta), mst_pod_role(a->syms, &y->u.meta));
+}
+
+/* Rank 0 has the role of the other workers, but a group of its own. */
+static bool twin_fitted(struct mst_advisor *a, const struct mst_shortfall *s, uint32_t pod)
+{
+    if (!a->cluster->pods.v[pod].adapted)
+        return false;
+    for (uint32_t i = 0; i < s->attempt.member_count; i++) {
+        const struct mst_member *m = &s->attempt.members[i];
+        if (mst_member_fitted(m) && are_twins(a, pod, m->pod))
+            return true;
+    }
+    return false;
+}
+
 /* The members of the group that found no node; false if that leaves a role without any pod. */
 static bool unplaced_members(struct mst_advisor *a, const struct mst_shortfall *s, uint32_t group,
                              mst_row_list *out)
@@ -231,7 +256,7 @@ static bool unplaced_members(struct mst_advisor *a, const struct mst_shortfall *
         for (uint32_t pod = c->groups.v[group].first_pod; pod != MST_ROW_NONE && !runs[p->class_id];
              pod = c->pods.v[pod].group_next)
             runs[p->class_id] = c->pods.v[pod].assigned && c->pods.v[pod].usage == p->usage;
-        if (!runs[p->class_id])
+        if (!runs[p->class_id] && !twin_fitted(a, s, out->v[i]))
             return false;
     }
     return out->n;

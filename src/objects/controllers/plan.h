@@ -250,4 +250,7 @@ struct mst_str mst_uid_from(struct mst_str seed, struct mst_arena *arena);
 /* Returns whether the controller could have given one of its pods this name. */
 bool mst_plan_names_pod(const struct mst_plan *plan, struct mst_str pod);
 
+/* The role of a pod among the pods of its owner, or an absent span. */
+struct mst_str mst_pod_role(const struct mst_syms *syms, const struct mst_meta *pod);
+
 #endif

@@ -163,8 +163,6 @@ void mst_plan_after(struct mst_planner *p, struct mst_draft *draft, uint32_t fir
 /* "KIND/NS/NAME", followed by "/ROLE" if there is one. */
 struct mst_str mst_pod_set_key(struct mst_arena *arena, const struct mst_owner *owner,
                                struct mst_str ns, struct mst_str role);
-/* The role of a pod among the pods of its owner, or an absent span. */
-struct mst_str mst_pod_role(const struct mst_syms *syms, const struct mst_meta *pod);
 /* The name of the Deployment behind a pod's ReplicaSet, or an absent span. */
 struct mst_str mst_pod_deployment(const struct mst_syms *syms, const struct mst_meta *pod);
 
