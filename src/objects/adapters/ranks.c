@@ -158,9 +158,8 @@ static struct census count_leaf(const struct mst_layout *l, const struct mst_gan
     int64_t present = 0;
     for (uint32_t i = 0; i < l->member_count; i++) {
         const struct mst_gang_member *m = l->members[i];
-        if (m->succeeded)
-            census.has_success |= m->rank.index != MST_NO_RANK && m->rank.role >= zero.role &&
-                                  m->owner == lowest->owner;
+        if (m->succeeded && m->rank.index != MST_NO_RANK && m->owner == lowest->owner)
+            census.has_success |= m->rank.role >= zero.role;
         if (m->succeeded || m->part != lowest->part)
             continue;
         present += mst_gang_member_counts(m);
@@ -175,7 +174,7 @@ static struct census count_leaf(const struct mst_layout *l, const struct mst_gan
     return census;
 }
 
-/* Rank 0 may be gone for good, without a trace in any object. */
+/* A Job's back-off delays rank 0. But index 0 may also be a task that has ended without a trace. */
 static bool awaits_zero(struct mst_foreign_gang *gang, struct mst_layout *l)
 {
     if (!gang->ranks.awaited_until_ns)
@@ -205,7 +204,7 @@ static void make_master(const struct mst_foreign_gang *gang, struct mst_layout *
         struct mst_gang_member *m = l->members[i];
         if (m->part != leaf)
             continue;
-        const bool is_zero = has_rank(m) && order_of(m->rank) == zero;
+        const bool is_zero = m->rank.index != MST_NO_RANK && order_of(m->rank) == zero;
         m->part = is_zero || is_master_by_role(m) ? masters : workers;
     }
 }
@@ -228,16 +227,21 @@ void mst_ranks_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
         return;
     gang->ranks.workload = id;
     mst_map_set(&a->ranked_gangs, gang->key, (uintptr_t)gang);
-    if (lowest->workload.kind != MST_KIND_PYTORCH_JOB && !mst_map_has(&a->ranked_jobs, MST_KEY(id)))
+    const bool is_pytorch = lowest->workload.kind == MST_KIND_PYTORCH_JOB;
+    const bool has_tasks = census.has_success || !mst_map_has(&a->ranked_jobs, MST_KEY(id));
+    if (has_tasks && !is_pytorch)
         return;
     for (uint32_t i = 0; i < l->member_count; i++)
         if (has_rank(l->members[i]))
             l->members[i]->order = order_of(l->members[i]->rank);
     if (census.has_zero)
         gang->ranks.awaited_until_ns = 0;
-    if (a->o.no_trees || census.has_success || census.masters >= l->parts.v[lowest->part].min)
+    if (a->o.no_trees || census.masters >= l->parts.v[lowest->part].min)
         return;
-    l->awaits_master = !census.has_zero && awaits_zero(gang, l);
-    if (census.has_zero || l->awaits_master)
-        make_master(gang, l, lowest->part, census.masters + 1, order_of(zero));
+    if (!census.has_zero && !is_pytorch) {
+        l->awaits_master = awaits_zero(gang, l);
+        if (!l->awaits_master)
+            return;
+    }
+    make_master(gang, l, lowest->part, census.masters + 1, order_of(zero));
 }

@@ -202,15 +202,6 @@ static bool has_sibling_with_claims(const struct mst_layout *l)
     return false;
 }
 
-/* A master without accelerators would be the whole minimum, and every worker would be spare. */
-static bool all_do_the_work(const struct mst_layout *l)
-{
-    for (uint32_t i = 0; i < l->member_count; i++)
-        if (!l->members[i]->succeeded && l->members[i]->works != l->newest->works)
-            return false;
-    return true;
-}
-
 /* A minimum of 1 requires nothing of a placement, but makes the other members spare. */
 static bool is_gang_of_one(const struct mst_foreign_gang *gang, const struct mst_layout *l)
 {
@@ -218,7 +209,7 @@ static bool is_gang_of_one(const struct mst_foreign_gang *gang, const struct mst
     if (l->parts.v[0].min != 1 || !l->newest)
         return false;
     if (l->elastic)
-        return mst_gang_members_agree(l) && all_do_the_work(l);
+        return mst_gang_members_agree(l);
     /* The other systems generate such a group for every pod or Job. */
     const bool declared = adapter == &mst_adapter_labels || adapter == &mst_adapter_coscheduling ||
                           adapter == &mst_adapter_koordinator;

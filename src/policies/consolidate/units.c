@@ -59,6 +59,8 @@ static int64_t movable_from(const struct mst_mover *m, uint32_t pod)
     const struct mst_cluster *c = m->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
     const int32_t priority = MST_MAX(p->priority, mst_pod_victim_priority(c, pod));
+    if (p->head_of != MST_SYM_NONE) /* Its job would not survive the move. */
+        return INT64_MAX;
     if (!p->movable_owner || !p->assigned || !mst_member_is_live(c, pod) || p->non_preemptible ||
         priority > MST_MIN(mst_ref_meta(c, m->job.entity).priority, MST_USER_PRIORITY_MAX) ||
         p->runtime.long_grace_s > MST_MOVE_GRACE_MAX_S - MST_USUAL_GRACE_S ||

@@ -250,6 +250,8 @@ static void check(struct sim *s, const struct sim_group *g, struct mst_str name,
     s->counts[SIM_COUNT_INFERRED] += t.binds && g->form == SIM_OWNER && g->live;
     s->counts[SIM_COUNT_ELASTIC] += t.binds && g->elastic;
     s->counts[SIM_COUNT_ELASTIC_HEAD] += t.binds && g->elastic && g->roles;
+    if (t.binds && g->elastic)
+        s->counts[SIM_COUNT_ELASTIC_RANKS] += sim_has_ranks(&s->world, (int)(g - s->world.groups));
     s->counts[SIM_COUNT_ELASTIC_ONE] += t.binds && g->elastic && g->min == 1;
     s->counts[SIM_COUNT_OWNERLESS] += t.binds && sim_owner_is_overdue(s, g);
     if (sim_owner_is_overdue(s, g))

@@ -119,7 +119,8 @@ static void step(struct sim *s)
             continue;
         gang = true;
         for (int i = 0; i < SIM_PODS; i++)
-            if (sim_together(w, i, pod) && sim_is_live(s, i) && !(s->move.pods >> i & 1))
+            if (sim_together(w, i, pod) && sim_is_live(s, i) && !(s->move.pods >> i & 1) &&
+                !sim_is_lasting_head(w, i))
                 sim_fail(s, "p%d is moved without p%d of its gang", pod, i);
     }
     s->counts[SIM_COUNT_GANG_MOVE] += gang;

@@ -126,7 +126,9 @@ static void check_blow(struct sim *s, const struct sim_blow *blow)
         if (!blow->members[i].uid || went(s, blow, i))
             continue;
         left.n[blow->members[i].role]++;
-        if (is_running(&s->world.pods[i], blow->members[i].uid))
+        if (!is_running(&s->world.pods[i], blow->members[i].uid))
+            continue;
+        if (!sim_is_lasting_head(&s->world, i))
             survivor = i;
     }
     if (survivor != SIM_NONE && !sim_suffice(&blow->gang, left))

@@ -2,17 +2,24 @@
  * gen_elastic.c - some owners are elastic: PyTorchJobs with or without a master, and RayClusters
  * that autoscale. They get workers beyond their minimum, which may be one.
  *
- * A job with a master or head has roles, and is a tree for the scheduler.
+ * A job with a master, a head or a rank 0 has roles, and is a tree for the scheduler.
  */
 #include "members.h"
 
 #define METADATA                                                                                   \
     "'metadata':{'name':'g%d','uid':'g%d-%d','annotations':{'scheduling.muster/gang':'true'}},"
 
+bool sim_has_ranks(const struct sim_world *w, int group)
+{
+    const struct sim_group *g = &w->groups[group];
+    return g->elastic && g->roles && g->owner_kind == SIM_PYTORCH_JOB && group % 2;
+}
+
 struct mst_object *sim_elastic_object(struct sim_world *w, int i)
 {
     const struct sim_group *g = &w->groups[i];
-    const int workers = g->roles ? g->min - 1 : g->min;
+    const bool has_master = g->roles && !sim_has_ranks(w, i);
+    const int workers = has_master ? g->min - 1 : g->min;
     struct mst_object *o;
     if (g->owner_kind == SIM_RAY_CLUSTER)
         o = sim_object(w,
@@ -25,7 +32,7 @@ struct mst_object *sim_elastic_object(struct sim_world *w, int i)
                        "{'apiVersion':'kubeflow.org/v1','kind':'PyTorchJob'," METADATA
                        "'spec':{'elasticPolicy':{'minReplicas':%d},"
                        "'pytorchReplicaSpecs':{%s'Worker':{'replicas':%d}}}}",
-                       i, i, g->life, workers, g->roles ? "'Master':{}," : "", SIM_PODS);
+                       i, i, g->life, workers, has_master ? "'Master':{}," : "", SIM_PODS);
     sim_annotate_foreign(w, g, &o->u.meta);
     return o;
 }
@@ -59,11 +66,16 @@ static void decorate(struct sim *s, const struct sim_pod *p, struct mst_pod *pod
     if (p->group == SIM_NONE || !w->groups[p->group].elastic)
         return;
     const bool is_head = w->groups[p->group].roles && p->role == 0;
-    if (w->groups[p->group].owner_kind == SIM_RAY_CLUSTER)
+    if (w->groups[p->group].owner_kind == SIM_RAY_CLUSTER) {
         sim_label(w, &pod->meta, "ray.io/node-type", mst_str_of(is_head ? "head" : "worker"));
-    else
-        sim_label(w, &pod->meta, "training.kubeflow.org/replica-type",
-                  mst_str_of(is_head ? "master" : "worker"));
+        return;
+    }
+    const bool has_ranks = sim_has_ranks(w, p->group);
+    sim_label(w, &pod->meta, "training.kubeflow.org/replica-type",
+              mst_str_of(is_head && !has_ranks ? "master" : "worker"));
+    if (has_ranks)
+        sim_label(w, &pod->meta, "training.kubeflow.org/replica-index",
+                  mst_arena_printf(&w->event, "%u", is_head ? 0 : SIM_PODS + p->uid));
 }
 
 const struct sim_feature sim_feature_elastic = {

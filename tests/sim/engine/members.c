@@ -30,6 +30,15 @@ bool sim_is_live(const struct sim *s, int pod)
                               !sim_is_being_evicted(s, pod)));
 }
 
+bool sim_is_lasting_head(const struct sim_world *w, int pod)
+{
+    const struct sim_pod *p = &w->pods[pod];
+    if (p->group == SIM_NONE || p->role)
+        return false;
+    const struct sim_group *g = &w->groups[p->group];
+    return g->elastic && g->owner_kind == SIM_RAY_CLUSTER && !g->whole;
+}
+
 struct sim_members sim_members_of(const struct sim *s, int group)
 {
     struct sim_members m = { 0 };

@@ -17,6 +17,9 @@ bool sim_is_being_evicted(const struct sim *s, int pod);
  */
 bool sim_is_live(const struct sim *s, int pod);
 
+/* Whether the pod is a Ray head that may outlive its workers. */
+bool sim_is_lasting_head(const struct sim_world *w, int pod);
+
 /* Numbers of members by role. */
 struct sim_roles {
     int n[SIM_ROLES];

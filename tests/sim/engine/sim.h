@@ -497,6 +497,8 @@ struct mst_object *sim_owner_object(struct sim_world *w, int i);
 bool sim_owner_is_overdue(const struct sim *s, const struct sim_group *g);
 /* gen_elastic.c: the workload of an elastic group. */
 struct mst_object *sim_elastic_object(struct sim_world *w, int i);
+/* Whether the group's role 0 is the first worker of a PyTorchJob without a master. */
+bool sim_has_ranks(const struct sim_world *w, int group);
 /* gen_followers.c: the workload of a group with a leader; that pod as the server would send it. */
 struct mst_object *sim_replica_object(struct sim_world *w, int i);
 const struct mst_value *sim_leader_source(struct sim_world *w, const struct sim_pod *p);
