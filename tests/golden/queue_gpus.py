@@ -335,6 +335,12 @@ class Warnings(Case):
         r = Run(node("n0"), pod("a/j"), teams=[team("a", {GPU: 8, "nvidia.com/gpus": 8}, {"amd.com/gpu": 0})])
         assert self.warnings(r) == ["the queues name nvidia.com/gpus, which no schedulable node provides"]
 
+    def test_guarantees_beyond_the_cluster(self):
+        text = "the guarantees add up to 9 nvidia.com/gpu, but the schedulable nodes have 8"
+        for guarantee, expected in (4, []), (5, [text]):
+            r = Run(node("n0"), pod("a/j"), teams=[team("a", 4), team("b", guarantee)])
+            assert self.warnings(r) == expected
+
     def test_accelerators_that_no_queue_counts(self):
         others = [plugin("n1", {"nvidia.com/gpu.shared": 16, "rdma/hca": 4}), device_class("amd", driver="gpu.amd.com")]
         others += [

@@ -66,6 +66,27 @@ static void add_partitions(const struct mst_share *s, mst_share_gaps *gaps, stru
         MST_STR("write the queues' amounts in partitions, or use the strategy mixed"));
 }
 
+struct mst_str mst_share_overpromise_text(struct mst_engine *engine, uint32_t counter,
+                                          struct mst_arena *arena)
+{
+    const struct mst_ledger *l = mst_ledger_of(engine);
+    const struct mst_supply *supply = &engine->share->supplies[counter];
+    const int64_t provided = supply->nodes + supply->devices;
+    int64_t promised = 0;
+    MST_EACH_CHILD_TEAM (team, l->tree, MST_TEAM_ROOT) {
+        const int64_t guarantee = l->accounts[team].of[counter].guarantee;
+        if (guarantee < MST_TEAM_AMOUNT_MAX) /* KAI's unlimited quota promises no amount. */
+            promised = MST_MIN(promised + guarantee, MST_TEAM_AMOUNT_MAX);
+    }
+    if (!l->counters.v[counter].shared || !provided || promised <= provided)
+        return MST_STR_NONE;
+    const struct mst_str name = mst_sym_str(engine->syms, l->counters.v[counter].name);
+    return mst_arena_printf(arena,
+                            "the guarantees add up to %s %s, but the schedulable nodes have %s",
+                            mst_share_amount_text(name, promised, arena).p, name.p,
+                            mst_share_amount_text(name, provided, arena).p);
+}
+
 mst_share_gaps mst_share_find_gaps(struct mst_engine *engine, struct mst_arena *arena)
 {
     const struct mst_cluster *c = &engine->cluster;
@@ -78,13 +99,19 @@ mst_share_gaps mst_share_find_gaps(struct mst_engine *engine, struct mst_arena *
     mst_share_gaps gaps = { .v = MST_NEW_N(arena, struct mst_share_gap,
                                            l->counters.n + found.n + classes.n + 1) };
     add_partitions(s, &gaps, arena);
-    for (uint32_t r = 0; r < l->counters.n; r++)
-        if (!s->supplies[r].nodes && !s->supplies[r].devices && has_amount(s, r))
+    for (uint32_t r = 0; r < l->counters.n; r++) {
+        const struct mst_str overpromise = mst_share_overpromise_text(engine, r, arena);
+        if (overpromise.n)
+            add(&gaps, overpromise,
+                MST_STR("unless more nodes are to come, lower the guarantees, or a team can wait "
+                        "within its own"));
+        else if (!s->supplies[r].nodes && !s->supplies[r].devices && has_amount(s, r))
             add(&gaps,
                 mst_arena_printf(arena, "the queues name %s, which no schedulable node provides",
                                  mst_sym_str(c->syms, l->counters.v[r].name).p),
                 MST_STR("unless such nodes are yet to come, use a name that muster top shows, "
                         "with deviceclass/ before that of a DeviceClass"));
+    }
     for (uint32_t i = 0; i < found.n; i++)
         if (found.v[i].column != MST_RES_NONE && !is_counted(s, found.v[i].name, MST_SYM_NONE))
             add_uncounted(&gaps, "", mst_sym_str(c->syms, found.v[i].name), arena);

@@ -155,7 +155,11 @@ void mst_share_limit_preview(struct mst_engine *engine);
 struct mst_str mst_share_exempt_text(struct mst_engine *engine, struct mst_ref job,
                                      struct mst_str resource, struct mst_arena *arena);
 
-/* An amount that nothing provides, or an accelerator that no amount counts. */
+/* Compares the guarantees of a ledger's counter with the nodes. Absent unless they exceed them. */
+struct mst_str mst_share_overpromise_text(struct mst_engine *engine, uint32_t counter,
+                                          struct mst_arena *arena);
+
+/* An amount that the nodes do not provide, or an accelerator that no amount counts. */
 struct mst_share_gap {
     struct mst_str message, remedy;
 };
