@@ -106,6 +106,58 @@ class Nodes(Case):
         assert got.cause == "larger than the cluster" and not got.explained.get("rules"), got.explained
 
 
+class BehindTheLack(Case):
+    def doctor(self, got):
+        return " ".join(got.ask("doctor", "-A").split())
+
+    def test_guarantees_beyond_the_cluster(self):
+        teams = [team("a", 8), team("b", 16)]
+        got = Answer(nodes(2), task("b/run", 2), task("a/fit", at=9), teams=teams)
+        sums = "the guarantees add up to 24 nvidia.com/gpu, but the schedulable nodes have 16"
+        assert got.cause == "guarantees exceed the cluster" and sums in got.explained["rules"][0], got.explained
+        assert sums in self.doctor(got) and got.cause in self.doctor(got)
+        assert Answer(nodes(2), task("b/run", 2), task("a/fit", 2, at=9), teams=teams).cause == LACK
+
+    def test_protected_borrowers(self):
+        for protection in {"minRuntime": "3h"}, {"reclaimable": False}:
+            for guarantee, cause in (8, "borrowers are protected"), (4, LACK):
+                teams = [team("a", guarantee), team("b", **protection)]
+                got = Answer(nodes(1), task("b/run"), task("a/fit", at=9), teams=teams)
+                assert got.cause == cause, got.explained
+                assert ("protected borrowers" in self.doctor(got)) == (cause != LACK)
+
+    def test_maintenance_is_blamed_only_if_its_nodes_would_help(self):
+        closing = node("n9", labels={"scheduling.muster/maintenance-time": "1780282800"})  # at 3:00
+        for size, cause in (1, "node maintenance"), (2, LACK):
+            got = Answer(nodes(2), closing, task("a/run", 2), task("a/fit", size, at=9))
+            assert got.cause == cause and "maintenance" in got.events[0], (got.cause, got.events)
+
+    def test_free_nodes_without_another_device(self):
+        for listed in {"rdma/ib": 0}, {}:
+            machines, jobs = nodes(2), [task("a/run"), task("a/fit", at=9)]
+            for o, amount in zip(machines, ({"rdma/ib": 1}, listed)):
+                o["status"] = dict.fromkeys(("capacity", "allocatable"), o["status"]["allocatable"] | amount)
+            for o in jobs:
+                o["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"]["rdma/ib"] = 1
+            got = Answer(machines, jobs)
+            assert got.cause == "free nodes offer no rdma/ib", got.cause
+            assert "n1 would do, but offers no rdma/ib" in self.doctor(got)
+            assert any("device plugin for rdma/ib runs on n1" in text for _, text in got.remedies) == bool(listed)
+
+    def test_the_event_names_the_rack_if_enough_is_free_in_total(self):
+        machines = [node(f"n{i}", labels={"example.com/rack": f"r{i // 2}"}) for i in range(4)]
+        gang = task("a/fit", 2, at=9)
+        gang["metadata"]["annotations"]["scheduling.muster/topology-key"] = "example.com/rack"
+        for busy, end in ((0, 2), "gpu in one rack"), ((0, 1, 2), "gpu"):
+            got = Answer(machines, [task(f"a/run{i}", on=f"n{i}") for i in busy], gang)
+            assert got.events[0].endswith(f"not enough free nvidia.com/{end}"), got.events
+
+    def test_the_event_names_fragmentation(self):
+        for gpus in 4, 5:
+            got = Answer(nodes(2), [task(f"a/run{i}", gpus=gpus, on=f"n{i}") for i in (0, 1)], task("a/fit", at=9))
+            assert ("fragmented" in got.events[0]) == ("fragmented" in got.cause) == (gpus == 4), got.events
+
+
 class Stuck(Case):
     def test_a_pod_that_never_ends(self):
         def hang(o):

@@ -1,6 +1,7 @@
 """The least harmful remedy comes first, and no printed command stops another user's job."""
 
 import json
+import re
 import unittest
 
 import timeline
@@ -43,6 +44,53 @@ class Order(unittest.TestCase):
     def test_the_users_own_job_has_a_command(self):
         text = self.cluster("ann", "ann").explain("a/fit", "-o", "wide")
         self.assertRegex(text, "kubectl patch -n a job/old .*\n  or +uncordon")
+
+
+class Waiting(unittest.TestCase):
+    def remedies(self, cluster):
+        return re.findall("^  (?:remedy|or) +(.*)", cluster.explain("a/fit"), re.M)
+
+    def behind_own(self, gpus, ran, left, limit=0):
+        own = job("a/old", ran, on=[0], gpus=gpus, deadline=ran + left) + job("a/fit", 1)
+        return Cluster(nodes(1), queues(team("a", 8, limit)), by("ann", own))
+
+    def test_a_long_training_is_not_stopped_to_save_minutes(self):
+        for minutes in 5, 15:
+            c = self.behind_own(8, 72 * HOUR, minutes * 60)
+            self.assertEqual(self.remedies(c)[0], f"wait about {minutes}m for job/old to end")
+            self.assertIn("stop job/old of user ann, running for 3d", c.explain("a/fit", "-o", "wide"))
+            self.assertEqual(kinds(c.answer("a/fit"))[0], "waitForJobs")
+            self.assertIn("Remedy: wait about", c.run("doctor", "-A"))
+
+    def test_a_stop_comes_first_if_it_costs_fewer_gpu_hours(self):
+        for limit in 0, 8:
+            for gpus, hours, first in (1, 47, "free"), (1, 49, "wait"), (8, 5, "free"), (8, 7, "wait"):
+                verbs = [text.split()[0] for text in self.remedies(self.behind_own(gpus, hours * HOUR, 6 * HOUR, limit))]
+                self.assertEqual(next(v for v in verbs if v in ("free", "wait")), first, (limit, gpus, hours))
+
+    def test_a_new_notebook_may_go_to_save_an_unknown_wait(self):
+        c = Cluster(nodes(2), Limits.capped, notebook("a/lab", "ann"), by("ann", job("a/fit", 1)))
+        self.assertRegex(c.explain("a/fit"), "start +no estimate.*\n  remedy +free .* stop pod/lab")
+
+    def test_a_gang_loses_the_work_of_all_its_pods(self):
+        own = job("a/old", HOUR, on=[0, 1, 2], deadline=3 * HOUR) + job("a/fit", 1)
+        self.assertRegex(self.remedies(Cluster(nodes(3), queues(team("a", 24)), by("ann", own)))[0], "^wait about 2h")
+
+    def test_nodes_are_bought_after_a_wait(self):
+        for left in 60, HOUR:
+            c = Cluster(nodes(1), job("b/old", HOUR, on=[0], deadline=HOUR + left), job("a/fit", 1))
+            self.assertEqual([text.split()[0] for text in self.remedies(c)], ["wait", "add", "free"])
+
+    def test_nodes_are_bought_after_asking_the_owner_of_a_stuck_job(self):
+        for age, deadline, asks in (3 * HOUR, 0, True), (3 * HOUR, 24 * HOUR, True), (900, 24 * HOUR, False):
+            stuck = by("bob", job("b/stuck", age, on=[1], deadline=deadline))
+            state = {"waiting": {"reason": "ImagePullBackOff"}}
+            stuck[1]["status"] |= {"phase": "Pending", "containerStatuses": [{"name": "c", "state": state}]}
+            c = Cluster(nodes(2), job("b/old", 60, on=[0], deadline=9 * HOUR), stuck, job("a/fit", 1))
+            before, purchase, _ = c.explain("a/fit").partition("add 1 node")
+            self.assertTrue(purchase)
+            self.assertEqual("stop job/b/stuck of user bob, unless its owner repairs it" in before, asks, before)
+            self.assertNotIn("kubectl", before)
 
 
 class Limits(unittest.TestCase):

@@ -118,6 +118,12 @@ void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
 /* `start` may be NULL. */
 void mst_note_rules(struct mst_diagnosis *d, struct mst_ref entity, const struct mst_start *start,
                     struct mst_arena *arena, struct mst_explanation *e);
+/* Returns whether reclaim: Never, reclaimable: false or a minRuntime protects some borrower. */
+bool mst_borrowers_are_protected(struct mst_diagnosis *d, struct mst_ref job,
+                                 const struct mst_share_verdict *v);
+/* Returns mst_share_overpromise_text if guaranteed usage leaves the job too little, or absent. */
+struct mst_str mst_overpromise_for(struct mst_diagnosis *d, struct mst_ref job,
+                                   const struct mst_share_verdict *v, struct mst_arena *arena);
 
 /* ---- faults.c ---- */
 

@@ -172,6 +172,22 @@ static struct mst_named_cause name_policy(struct mst_diagnosis *d, struct mst_re
                                              "preemptionPolicy: Never it evicts no borrower") };
 }
 
+static struct mst_named_cause name_guarantee(struct mst_diagnosis *d, struct mst_ref job,
+                                             struct mst_arena *arena)
+{
+    struct mst_engine *engine = d->options.run->engine;
+    if (!mst_share_is_on(engine) || !mst_share_is_guaranteed(engine, job))
+        return (struct mst_named_cause){ 0 };
+    const struct mst_share_verdict v = mst_share_verdict(engine, job, arena);
+    if (mst_borrowers_are_protected(d, job, &v) && fits_without_borrowers(d, job, &v, arena))
+        return (struct mst_named_cause){ "borrowers are protected",
+                                         MST_STR("protected borrowers hold its team's guarantee") };
+    if (mst_overpromise_for(d, job, &v, arena).n)
+        return (struct mst_named_cause){ "guarantees exceed the cluster",
+                                         MST_STR("the guarantees exceed the cluster") };
+    return (struct mst_named_cause){ 0 };
+}
+
 static const int64_t *leaving_times(struct mst_diagnosis *d)
 {
     const struct mst_cluster *c = d->cluster;
@@ -244,5 +260,6 @@ struct mst_wait_outlook mst_outlook_for(struct mst_diagnosis *d, const struct ms
         out.order = name_order(d, start, p, false, arena);
     if (p->never_preempts)
         out.policy = name_policy(d, job, arena);
+    out.guarantee = name_guarantee(d, job, arena);
     return out;
 }

@@ -2,6 +2,7 @@
  * sooner.c - keeps the proposals that bring a job's start much closer.
  */
 #include "diagnosis/diagnosis_internal.h"
+#include "dra/cards.h"
 #include "forecast/remedied.h"
 #include "forecast/start_text.h"
 
@@ -100,6 +101,19 @@ static void drop_overtaken(mst_fixes *fixes)
     fixes->n = kept;
 }
 
+/* Returns the wait against which remedies are weighed, or INT64_MAX if no wait is known to help. */
+static int64_t wait_at_stake_s(const struct mst_diagnosis *d, const struct mst_start *start,
+                               const struct mst_explanation *e)
+{
+    enum { UNKNOWN_WAIT_S = 3600 };
+    if (start->at_ns != MST_NEVER)
+        return mst_start_seconds(d->starts, start);
+    const struct mst_starts_summary summary = mst_starts_summary(d->starts);
+    if (!summary.stopped_s && !e->situation.awaited.n && !mst_waiting_suffices(e->fixes))
+        return INT64_MAX;
+    return MST_MAX(summary.stopped_s - summary.now_s, (int64_t)UNKNOWN_WAIT_S);
+}
+
 void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
                      struct mst_arena *arena, struct mst_explanation *e)
 {
@@ -120,6 +134,7 @@ void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
     for (uint32_t i = corrections; i < e->fixes.n; i++)
         if (!is_repeat(all, &e->fixes.v[i]))
             all.v[all.n++] = e->fixes.v[i];
+    mst_fixes_weigh(all, (double)start->cards / MST_CARD, wait_at_stake_s(d, start, e));
     mst_fixes_sort(all, start->at_ns != MST_NEVER || mst_waiting_suffices(e->fixes));
     e->fixes = (mst_fixes){ all.v, MST_MIN(all.n, (uint32_t)MST_FIXES_MAX) };
 }

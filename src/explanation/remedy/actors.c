@@ -3,6 +3,8 @@
  */
 #include "config/queue_args.h"
 #include "context/context.h"
+#include "dra/cards.h"
+#include "effects/job_log.h"
 #include "remedy/remedy_internal.h"
 #include "share/users.h"
 
@@ -27,6 +29,36 @@ static mst_pod_owner owner_of(struct mst_advisor *a, uint32_t pod)
     return same_user || mst_advisor_owns(a, pod) ? MST_OWNER_USER : MST_OWNER_COLLEAGUE;
 }
 
+int64_t mst_advisor_ran_s(const struct mst_advisor *a, uint32_t pod)
+{
+    const int64_t now_ns = a->preview->engine->now_ns;
+    return (now_ns - mst_runtime_start(a->cluster, pod, now_ns)) / MST_NS_PER_S;
+}
+
+/* No checkpoint is assumed, and a job whose pods run together loses the work of all of them. */
+static void add_loss(struct mst_advisor *a, mst_row_list stopped, struct mst_fix *fix)
+{
+    const struct mst_cluster *c = a->cluster;
+    bool *pods = MST_NEW_N(&a->arena, bool, c->pods.n);
+    bool *jobs = MST_NEW_N(&a->arena, bool, c->pods.n + 1);
+    MST_EACH_ITEM (pod, stopped) {
+        const uint32_t job = mst_advisor_ending(a, *pod).job, group = c->pods.v[*pod].group;
+        const bool in_gang = group != MST_ROW_NONE && c->groups.v[group].policy == MST_POLICY_GANG;
+        pods[*pod] = true;
+        if (job && !jobs[job])
+            jobs[job] = in_gang || mst_job_is_fixed(a, *pod);
+    }
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        if (!mst_pod_is_placed(&c->pods.v[pod]) || c->pods.v[pod].deleting)
+            continue;
+        if (!pods[pod] && !jobs[mst_advisor_ending(a, pod).job])
+            continue;
+        const double gpus = (double)mst_job_pod_gpus(a->preview->engine, pod) / MST_CARD;
+        fix->loses_work = true;
+        fix->lost_gpu_s += gpus * (double)mst_advisor_ran_s(a, pod);
+    }
+}
+
 void mst_fix_find_owners(struct mst_advisor *a, const struct mst_draft *d, struct mst_fix *fix)
 {
     for (const struct mst_edit *e = d->v; e < d->v + d->n; e++) {
@@ -34,6 +66,8 @@ void mst_fix_find_owners(struct mst_advisor *a, const struct mst_draft *d, struc
             e->kind == MST_FIX_FREE || e->kind == MST_FIX_MOVE || e->kind == MST_FIX_PRIORITY;
         if (!interrupts && e->kind != MST_FIX_CONSOLIDATE)
             continue;
+        if (interrupts && !e->mistake)
+            add_loss(a, e->pods, fix);
         MST_EACH_ITEM (pod, e->pods) {
             const mst_pod_owner owner = owner_of(a, *pod);
             fix->owner = MST_MAX(fix->owner, owner);

@@ -52,8 +52,9 @@ struct mst_wait_outlook {
     bool known, starts;
     /* Pods that end well before the start, or that only a trial has placed. */
     MST_LIST(uint32_t) leaving;
-    struct mst_named_cause order;  /* the rule by which other jobs start first */
-    struct mst_named_cause policy; /* why the subject does not reclaim its guarantee */
+    struct mst_named_cause order;     /* the rule by which other jobs start first */
+    struct mst_named_cause policy;    /* why the subject does not reclaim its guarantee */
+    struct mst_named_cause guarantee; /* why the queues do not give the subject its guarantee */
     /* Returns whether it would start sooner if no node were cordoned or unhealthy. This is slow. */
     bool (*healing_helps)(void *ctx);
     void *ctx;

@@ -321,6 +321,13 @@ static const char *excess_of(struct mst_advisor *a, const struct mst_shortfall *
     return NULL;
 }
 
+static void unoffered_cause(struct mst_advisor *a, const struct mst_edit *e)
+{
+    const char *device = mst_advisor_text(a, e->key);
+    MST_CAUSE(a, MST_PHRASE(a, "free nodes offer no %s", device), "%s would do, but %s no %s",
+              mst_advisor_node_names(a, e->nodes), verb(e->nodes, "offers", "offer"), device);
+}
+
 /* The next cause that is added becomes the short one. */
 static void prefer_next(struct mst_advisor *a, bool decides)
 {
@@ -328,7 +335,7 @@ static void prefer_next(struct mst_advisor *a, bool decides)
         a->short_cause = MST_STR_NONE;
 }
 
-/* With `open`, the last of the causes that decide replaces the short cause. */
+/* With `open`, one of the causes that decide replaces the short cause. */
 static void decisive_causes(struct mst_advisor *a, const struct mst_shortfall *s,
                             const struct mst_decisive *d, bool open)
 {
@@ -344,14 +351,25 @@ static void decisive_causes(struct mst_advisor *a, const struct mst_shortfall *s
         prefer_next(a, open && !d->reservation);
         mst_advisor_cause(a, "behind a stuck pod", mst_hung_text(a, d->hung.v[0]));
     }
+    bool undecided = open && !d->reservation && !d->selector && !d->faults && !d->hung.n;
+    if (d->unoffered.nodes.n) {
+        prefer_next(a, undecided);
+        unoffered_cause(a, &d->unoffered);
+        undecided = false;
+    }
+    prefer_next(a, undecided && d->maintenance);
     (void)leaving_cause(a, s);
+    undecided &= !d->maintenance;
     count_cause(a, blocked_by(a, s, MST_BLOCK_TAINT), "tainted");
     if (!a->catalog)
         return;
     const struct mst_wait_outlook *o = &a->catalog->outlook;
     if (d->order) {
-        prefer_next(a, open && !d->reservation && !d->selector && !d->faults && !d->hung.n);
+        prefer_next(a, undecided);
         mst_advisor_cause(a, o->order.label, o->order.text);
+    } else if (o->guarantee.label && undecided) {
+        prefer_next(a, true);
+        mst_advisor_cause(a, o->guarantee.label, o->guarantee.text);
     }
     if (o->policy.label && o->starts && open) {
         prefer_next(a, true);

@@ -3,6 +3,7 @@
  *
  * A cause decides if the job would fit well before its forecast start without it.
  */
+#include "cluster/closing.h"
 #include "remedy/remedy_internal.h"
 
 enum { UNBLOCKS_MAX = 4 };
@@ -50,6 +51,20 @@ static bool repairs_help(struct mst_advisor *a, const struct mst_draft *base,
         mst_draft_fits(a, &now) || (mst_draft_fits(a, &later) && !mst_draft_fits(a, &broken));
     a->behind = false;
     return help;
+}
+
+static bool maintenance_decides(struct mst_advisor *a, const struct mst_draft *base,
+                                const struct mst_shortfall *s)
+{
+    if (!memchr(s->blocks, MST_BLOCK_LEAVING, a->node_count))
+        return false;
+    const struct mst_draft later = before_start(a, base);
+    const bool waits_for_turn = mst_draft_fits(a, &later);
+    mst_draft_load(a, base);
+    const struct mst_stay stay = mst_stay_set(a->cluster, (struct mst_stay){ 0 });
+    const bool fits = mst_draft_fits(a, waits_for_turn ? base : &later);
+    (void)mst_stay_set(a->cluster, stay);
+    return fits;
 }
 
 static bool only_heals(const struct mst_draft *repairs)
@@ -105,6 +120,7 @@ struct mst_decisive mst_decisive_find(struct mst_advisor *a, const struct mst_dr
     const struct mst_wait_outlook *o = &a->catalog->outlook;
     struct mst_draft repairs = { 0 }, unselecting[UNBLOCKS_MAX];
     mst_remedy_repairs(a, s, &repairs);
+    const struct mst_draft offered = { { mst_unoffered_device(a, s) }, 1 };
     const uint32_t count = o->starts ? find_unselecting(a, base, s, unselecting) : 0;
     if (o->order.label) {
         const struct mst_draft alone = before_start(a, base);
@@ -115,6 +131,9 @@ struct mst_decisive mst_decisive_find(struct mst_advisor *a, const struct mst_dr
             out.selector = mst_edit_pair(a, &unselecting[i].v[base->n]);
     if (o->starts) /* Otherwise mst_stuck_find names them. */
         out.hung = find_hung(a, base, s);
+    if (offered.v->nodes.n && repairs_help(a, base, &offered))
+        out.unoffered = offered.v[0];
+    out.maintenance = maintenance_decides(a, base, s);
     out.faults = repairs_help(a, base, &repairs);
     if (out.faults && o->starts && only_heals(&repairs)) /* A job that starts later may get them. */
         out.faults = o->healing_helps(o->ctx);

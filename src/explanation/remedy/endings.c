@@ -105,6 +105,7 @@ bool *mst_endings_mask(const struct mst_endings *endings, const struct mst_clust
 static void set_pod(struct mst_endings *e, const struct mst_cluster *c, uint32_t pod,
                     struct mst_pod_ending value)
 {
+    e->pods.v[pod].stalled |= value.ending == MST_STAYS_UNSTARTED;
     if (c->pods.v[pod].deleting || mst_runtime_limit(c, pod, false) ||
         e->pods.v[pod].ending == MST_STAYS_UNSTARTED)
         return;
@@ -113,6 +114,7 @@ static void set_pod(struct mst_endings *e, const struct mst_cluster *c, uint32_t
     value.in_turns = e->pods.v[pod].in_turns;
     value.ends_alone = e->pods.v[pod].ends_alone;
     value.launched = e->pods.v[pod].launched;
+    value.stalled = e->pods.v[pod].stalled;
     e->pods.v[pod] = value;
     e->any_stuck |= value.ending >= MST_STAYS_PARTIAL;
 }

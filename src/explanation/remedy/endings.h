@@ -27,6 +27,7 @@ struct mst_pod_ending {
     uint32_t job;       /* The pods of one job share this number; 0 means that it is unknown. */
     bool in_turns;      /* The pods of the job are independent, so they need not run together. */
     bool ends_alone;    /* The pods are at least probably so, which suffices for a forecast. */
+    bool stalled;       /* As MST_STAYS_UNSTARTED, but also if a deadline will end the pod. */
     bool launched;      /* A launcher waits for all pods of its job. */
 };
 struct mst_endings {

@@ -166,6 +166,23 @@ static mst_row_list hung_victims(struct mst_advisor *a, const struct mst_draft *
     return mst_remedy_clear(a, base, s, allowed, NULL);
 }
 
+/* A job that has failed to start for an hour has no work to lose, even if a wait would do too. */
+static mst_row_list stalled_victims(struct mst_advisor *a, const struct mst_draft *base,
+                                    const struct mst_shortfall *s)
+{
+    enum { STALLED_S = 3600 };
+    mst_draft_load(a, base);
+    bool *allowed = MST_NEW_N(&a->arena, bool, a->cluster->pods.n), any = false;
+    for (uint32_t pod = 0; pod < a->cluster->pods.n; pod++) {
+        const struct mst_pod_ending e = mst_advisor_ending(a, pod);
+        if (!mst_pod_is_placed(&a->cluster->pods.v[pod]) || !e.stalled)
+            continue;
+        allowed[pod] = mst_advisor_ran_s(a, pod) >= STALLED_S && !is_spared(a, pod, true);
+        any |= allowed[pod];
+    }
+    return any ? mst_remedy_clear(a, base, s, allowed, NULL) : (mst_row_list){ 0 };
+}
+
 /* ---- waiting ---- */
 
 /* Waits for the cheapest victims, if they end. Only a forecast tells for how long. */
@@ -225,8 +242,10 @@ void mst_remedy_evict(struct mst_advisor *a, const struct mst_draft *base,
                       const struct mst_shortfall *s)
 {
     struct mst_edit move = { .kind = MST_FIX_MOVE };
-    if (a->stuck.n && !mst_advisor_owns(a, a->stuck.v[0])) { /* Stopping these loses no work. */
-        struct mst_edit stop = stop_edit(a, base, s, mst_stuck_with_peers(a));
+    const bool blocked = a->stuck.n && !mst_advisor_owns(a, a->stuck.v[0]);
+    const mst_row_list idle = blocked ? mst_stuck_with_peers(a) : stalled_victims(a, base, s);
+    if (idle.n) { /* Stopping these loses no work. */
+        struct mst_edit stop = stop_edit(a, base, s, idle);
         stop.mistake = true;
         (void)mst_advisor_try(a, base, stop);
     }

@@ -111,6 +111,9 @@ struct mst_fix {
     mst_pod_owner owner;       /* the most distant one of the pods that it ends, moves or evicts */
     bool stops_others;         /* Some are not the user's, so only JSON has the commands. */
     bool harms_others;         /* Those lose work: they are neither stuck nor declared movable. */
+    bool loses_work;           /* The remedy interrupts pods that make progress. */
+    double lost_gpu_s;         /* what their jobs have used so far */
+    bool pays_off;             /* That loss is below the GPU time of the wait that it saves. */
     struct mst_opt_int wait_s; /* until the start after this remedy, if a forecast has tried it */
     MST_LIST(struct mst_change) changes;
     MST_LIST(struct mst_field) fields;
@@ -131,6 +134,16 @@ static inline bool mst_fixes_correct_mistake(mst_fixes fixes)
     return fixes.n && fixes.v->kind < MST_FIX_WAIT;
 }
 
+static inline bool mst_fix_only_awaits_jobs(const struct mst_fix *fix)
+{
+    return fix->kind == MST_FIX_WAIT_JOBS && fix->changes.n == 1;
+}
+
+/* Sets `pays_off` for a job of so many GPUs that would otherwise wait at least `wait_s`. */
+void mst_fixes_weigh(mst_fixes fixes, double gpus, int64_t wait_s);
+/* Returns whether the sorted remedies suggest a needless loss or purchase without the wait. */
+bool mst_fixes_need_wait(mst_fixes fixes);
+
 /*
  * Puts the least harmful first, but behind a leading correction. Equals keep their order.
  * `waits`: the job would also start without a remedy, after a long wait.
@@ -141,7 +154,7 @@ void mst_fixes_sort(mst_fixes fixes, bool waits);
 static inline bool mst_waiting_suffices(mst_fixes fixes)
 {
     MST_EACH_ITEM (fix, fixes)
-        if (fix->kind == MST_FIX_WAIT_JOBS && fix->changes.n == 1)
+        if (mst_fix_only_awaits_jobs(fix))
             return true;
     return false;
 }

@@ -133,7 +133,7 @@ static void generate(struct mst_advisor *a, const struct mst_draft *base, struct
         { mst_remedy_evict, true },         { mst_remedy_volumes, true },
         { mst_remedy_add_nodes, true },     { mst_remedy_fewer_pods, false },
         { mst_remedy_lower_request, true }, { mst_remedy_edit_claims, true },
-        { mst_remedy_no_gang, true },
+        { mst_remedy_no_gang, true },       { mst_remedy_device_plugin, true },
     };
     for (size_t i = 0; i < MST_COUNT(generators) && a->steps > 0; i++) {
         mst_draft_load(a, base);

@@ -154,6 +154,25 @@ static void write_holders(struct mst_writing *w, const struct mst_change *c, hol
     mst_write_names(w, names);
 }
 
+/* Says how much work the holders would lose, unless that is less than a minute. */
+static void write_run_time(struct mst_writing *w, holders all)
+{
+    enum { MINUTE = 60, HOUR = 3600, DAY = 86400 };
+    long long ran_s = 0;
+    MST_EACH_ITEM (pod, w->edit->pods)
+        if (!mst_advisor_ending(w->a, *pod).stalled && !w->a->cluster->pods.v[*pod].runtime.service)
+            ran_s = MST_MAX(ran_s, (long long)mst_advisor_ran_s(w->a, *pod));
+    if (ran_s < MINUTE || w->edit->mistake)
+        return;
+    MST_WRITE(w, ", running for %s", all.n > 1 ? "up to " : "");
+    if (ran_s >= 2 * DAY)
+        MST_WRITE(w, "%lldd", ran_s / DAY);
+    else if (ran_s >= 2 * HOUR)
+        MST_WRITE(w, "%lldh", ran_s / HOUR);
+    else
+        MST_WRITE(w, "%lldm", ran_s / MINUTE);
+}
+
 /* One command per namespace, for those that are `wanted` and exist outside the simulation. */
 static void delete_pods(struct mst_writing *w, bool *wanted)
 {
@@ -421,7 +440,8 @@ void mst_write_free(struct mst_writing *w, struct mst_change *c)
     mst_write_names(w, c->nodes);
     mst_buf_text(&w->text, ": stop ");
     write_holders(w, c, all);
-    if (all.n == 1 && mst_advisor_ending(w->a, all.v->pod).ending == MST_STAYS_UNSTARTED)
+    write_run_time(w, all);
+    if (all.n == 1 && mst_advisor_ending(w->a, all.v->pod).stalled)
         mst_buf_text(&w->text, ", unless its owner repairs it so that it can start");
     else if (mst_advisor_ending(w->a, all.v->pod).ending == MST_STAYS_PARTIAL)
         mst_buf_text(&w->text, " (scheduling such jobs as gangs prevents a repeat)");
@@ -483,6 +503,7 @@ void mst_write_priority(struct mst_writing *w, struct mst_change *c)
         mst_buf_text(&w->text, " without preemptionPolicy: Never");
     mst_buf_text(&w->text, ", which evicts ");
     write_holders(w, c, all);
+    write_run_time(w, all);
     (void)mst_write_exceeded_budget(w);
     mst_buf_printf(&w->manifest, "priorityClassName: %s\n",
                    mst_write_quoted(w, c->value.n ? c->value : c->new_value));

@@ -87,21 +87,23 @@ static void drop_instructions(struct mst_fix *fix)
     fix->manifest = MST_STR_NONE;
 }
 
-/* The line `start` says more than a wait. The user's remedies leave room for another's. */
+/* The line `start` mostly replaces a wait. The user's remedies leave room for another's. */
 static void shorten(struct mst_explanation *e, struct mst_arena *arena)
 {
     enum { REMEDIES_MAX = 3 };
     struct mst_situation *s = &e->situation;
     const mst_fixes all = e->fixes;
     const bool corrects = mst_fixes_correct_mistake(all); /* A mistake needs no one else. */
+    const bool hides_wait = s->start.time.n && !mst_fixes_need_wait(all);
     bool has_others = false;
     e->fixes = (mst_fixes){ MST_NEW_N(arena, struct mst_fix, REMEDIES_MAX), 0 };
     for (uint32_t i = 0; i < all.n && e->fixes.n < REMEDIES_MAX; i++) {
-        const bool waits = all.v[i].kind == MST_FIX_WAIT_JOBS && all.v[i].changes.n == 1;
-        const bool crowds = e->fixes.n == REMEDIES_MAX - 1 &&
-                            mst_fix_actor(&all.v[i]) == MST_ACTOR_USER &&
+        const bool is_own = mst_fix_actor(&all.v[i]) == MST_ACTOR_USER ||
+                            (all.v[i].loses_work && !all.v[i].stops_others);
+        const bool crowds = e->fixes.n == REMEDIES_MAX - 1 && is_own &&
                             mst_fix_actor(&all.v[all.n - 1]) != MST_ACTOR_USER;
-        if ((s->start.time.n && waits) || (crowds && !has_others && !corrects))
+        if ((hides_wait && mst_fix_only_awaits_jobs(&all.v[i])) ||
+            (crowds && !has_others && !corrects))
             continue;
         struct mst_fix *fix = &e->fixes.v[e->fixes.n++];
         *fix = all.v[i];
