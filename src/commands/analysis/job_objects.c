@@ -3,6 +3,7 @@
  */
 #include "analysis/job_objects.h"
 
+#include "api/gpu_names.h"
 #include "api/names.h"
 #include "api/unmodelled.h"
 #include "cluster/movable.h"
@@ -25,7 +26,7 @@ static struct mst_str find_gpu_resource(const struct mst_scenario *scenario)
              k++) {
             const struct mst_resource *resource = &object->u.node.allocatable.v[k];
             const struct mst_str name = mst_sym_str(scenario->syms, resource->name);
-            if (resource->quantity.nano > 0 && mst_trace_is_gpu_resource(name) &&
+            if (resource->quantity.nano > 0 && mst_is_whole_gpu(name) &&
                 mst_name_is_extended(name) && (!found.n || mst_str_is(name, USUAL_GPU)))
                 found = name;
         }

@@ -3,7 +3,7 @@
  */
 #include "inspect/job_list.h"
 
-#include "api/device_names.h"
+#include "api/gpu_names.h"
 #include "base/sort.h"
 #include "cluster/tree.h"
 #include "codec/doc.h"
@@ -124,10 +124,14 @@ static int64_t container_cards(const struct mst_value *container)
     int64_t cards = 0;
     if (!limits || limits->type != MST_OBJECT)
         return 0;
+    bool has_gpus = false;
+    MST_EACH_MEMBER (key, limits)
+        if (mst_is_named_gpu(mst_value_str(key)))
+            has_gpus |= mst_sums_amount(mst_value_str(key), key + 1) > 0;
     MST_EACH_MEMBER (key, limits) {
         const struct mst_str name = mst_value_str(key);
         const int64_t amount = mst_sums_amount(name, key + 1);
-        const bool counts = mst_are_cards(name, amount) && !mst_is_network_port(name);
+        const bool counts = mst_counts_as_gpu(name, amount, has_gpus);
         if (amount > 0 && mst_str_contains(name, "/") && counts)
             cards += amount * MST_CARD;
     }

@@ -3,6 +3,7 @@
  *
  * Source: sacct(1) of Slurm 22.05, "Job Accounting Fields".
  */
+#include "api/gpu_names.h"
 #include "trace/reader_internal.h"
 
 enum { HEADER_LINES_MAX = 50, TITLE_BYTES_MAX = 64, COLUMNS_MAX = 1000, FIELDS_MIN = 3 };
@@ -102,11 +103,6 @@ static bool cut(char *text, size_t *n, const char *word)
     return at != NULL;
 }
 
-bool mst_trace_is_gpu_resource(struct mst_str name)
-{
-    return name.n > 4 && memcmp(name.p + name.n - 4, "/gpu", 4) == 0 && memchr(name.p, '.', name.n);
-}
-
 /* Whether `name` is one of the field's titles, with or without a unit after it. */
 static bool match(uint32_t field, struct mst_str name, struct mst_trace_source *out)
 {
@@ -133,8 +129,7 @@ static uint32_t field_of(struct mst_str title, struct mst_trace_source *out)
 {
     static const char *const per_pod[] = { "perpod", "perreplica", "perworker", "pernode" };
     char text[TITLE_BYTES_MAX];
-    struct mst_str name =
-        normalise(mst_trace_is_gpu_resource(title) ? MST_STR("gpus") : title, text);
+    struct mst_str name = normalise(mst_is_whole_gpu(title) ? MST_STR("gpus") : title, text);
     mst_trace_scope scope = SCOPE_UNSTATED;
     if (name.n < 2 || text[0] <= '9') /* most cells of the rows that are searched */
         return FIELDS;
@@ -397,7 +392,7 @@ static void describe(struct mst_trace_reader *r)
                                                                         : " per job");
         if (field == F_LIMIT && mst_trace_is_raw_slurm(r->trace) && source->unit == 60e3)
             column->meaning = MST_STR("time limit in minutes");
-        if (field == F_GPUS && mst_trace_is_gpu_resource(column->title))
+        if (field == F_GPUS && mst_is_whole_gpu(column->title))
             r->trace->gpu_resource = column->title;
     }
 }

@@ -3,6 +3,7 @@
  */
 #include "adapters/inference.h"
 #include "api/api.h"
+#include "api/gpu_names.h"
 #include "codec/documents.h"
 #include "dra/gpus.h"
 #include "trace/gpu_models.h"
@@ -88,6 +89,26 @@ static bool asks_for_gang(const struct mst_value *object)
     return mst_str_is(mst_value_text(mst_value_get(notes, MST_ANN_GANG), ""), "true");
 }
 
+/* A replay has one resource for all jobs, and so takes only whole GPUs. */
+static double gpus_of(const struct mst_parts *all, mst_requests requests)
+{
+    bool has_gpus = false;
+    double gpus = 0;
+    MST_EACH_ITEM (request, requests)
+        has_gpus |= request->amount > 0 && mst_is_named_gpu(mst_sym_str(all->syms, request->name));
+    MST_EACH_ITEM (request, requests) {
+        const struct mst_str name = mst_sym_str(all->syms, request->name);
+        const bool taken = all->rows->accounting
+                               ? mst_resource_classify(name) == MST_RESOURCE_EXTENDED
+                               : mst_is_whole_gpu(name);
+        if (!taken || !mst_counts_as_gpu(name, request->amount, has_gpus))
+            continue;
+        const int64_t part = mst_gpu_of_resource(name);
+        gpus += (double)request->amount * (part ? (double)part / MST_GPU : 1);
+    }
+    return gpus;
+}
+
 static void take_spec(struct mst_parts *all, struct mst_part *part, const struct mst_pod *pod)
 {
     MST_AUTO(mst_buf) models = { 0 };
@@ -97,14 +118,11 @@ static void take_spec(struct mst_parts *all, struct mst_part *part, const struct
     MST_EACH_ITEM (request, requests) {
         const struct mst_str name = mst_sym_str(all->syms, request->name);
         const double amount = (double)request->amount * part->pods;
-        if (mst_trace_is_gpu_resource(name))
-            part->amounts[MST_TRACE_GPUS] += amount;
-        else if (all->rows->accounting && mst_gpu_of_resource(name))
-            part->amounts[MST_TRACE_GPUS] += amount * (double)mst_gpu_of_resource(name) / MST_GPU;
-        else if (mst_trace_word_in(name, "cpu|memory"))
+        if (mst_trace_word_in(name, "cpu|memory"))
             part->amounts[name.p[0] == 'c' ? MST_TRACE_CPU : MST_TRACE_MEMORY] = amount;
         devices |= mst_resource_classify(name) == MST_RESOURCE_EXTENDED;
     }
+    part->amounts[MST_TRACE_GPUS] += gpus_of(all, requests) * part->pods;
     part->other_devices = devices;
     part->never_preempts = mst_str_is(mst_sym_str(all->syms, pod->spec.preemption_policy), "Never");
     MST_EACH_ITEM (term, pod->spec.node_affinity.required.terms)

@@ -151,9 +151,6 @@ bool mst_trace_read_stream(struct mst_trace *trace, struct mst_trace_stream *str
                            const struct mst_trace_options *options, struct mst_diags *diags);
 void mst_trace_done(struct mst_trace *trace);
 
-/* Whether `name` is like "amd.com/gpu". */
-bool mst_trace_is_gpu_resource(struct mst_str name);
-
 /* Counts a MIG partition as its part of a card. */
 static inline double mst_trace_job_cards(const struct mst_trace_job *job)
 {

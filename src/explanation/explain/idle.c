@@ -3,7 +3,7 @@
  */
 #include "explain/idle.h"
 
-#include "api/device_names.h"
+#include "api/gpu_names.h"
 #include "backlog/holdings.h"
 #include "cluster/closing.h"
 #include "dra/counts.h"
@@ -250,13 +250,33 @@ static void keep_unlent(struct survey *s, const struct mst_ledger *l, uint32_t i
     }
 }
 
-static struct mst_accelerators without_ports(const struct mst_cluster *c,
-                                             struct mst_accelerators all)
+static bool shares_node_with_gpus(const struct mst_cluster *c, uint32_t column)
 {
+    const struct mst_nodes *nodes = &c->nodes;
+    if (column == MST_RES_NONE)
+        return false;
+    for (uint32_t r = MST_RES_FIXED; r < nodes->resource_count; r++) {
+        if (!mst_is_named_gpu(mst_sym_str(c->syms, nodes->resource_name[r])))
+            continue;
+        for (uint32_t row = 0; row < nodes->count; row++)
+            if (nodes->allocatable[r][row] > 0 && nodes->allocatable[column][row] > 0)
+                return true;
+    }
+    return false;
+}
+
+/* An accelerator that the configuration lists is reported even beside GPUs. */
+static struct mst_accelerators reported_accelerators(const struct mst_cluster *c,
+                                                     mst_sym_list wanted)
+{
+    const struct mst_accelerators all = mst_accelerators_find(c, wanted);
     struct mst_accelerators kept = { 0 };
-    for (uint32_t i = 0; i < all.n; i++)
-        if (!mst_is_network_port(mst_sym_str(c->syms, all.v[i].name)))
-            kept.v[kept.n++] = all.v[i];
+    if (wanted.n)
+        return all;
+    for (const struct mst_accelerator *a = all.v; a < all.v + all.n; a++)
+        if (mst_counts_as_gpu(mst_sym_str(c->syms, a->name), a->most,
+                              shares_node_with_gpus(c, a->column)))
+            kept.v[kept.n++] = *a;
     return kept;
 }
 
@@ -264,8 +284,7 @@ struct mst_idle mst_idle_of(struct mst_engine *engine, int64_t now_ns, struct ms
 {
     const struct mst_cluster *c = mst_engine_cluster(engine);
     const mst_sym_list wanted = mst_framework_accelerators(mst_engine_framework(engine, 0));
-    struct survey s = { engine, c, arena,
-                        .all = without_ports(c, mst_accelerators_find(c, wanted)) };
+    struct survey s = { engine, c, arena, .all = reported_accelerators(c, wanted) };
     struct mst_mix *mixes = MST_NEW_N(arena, struct mst_mix, s.all.n);
     MST_AUTO(mst_takes_memo) memo = { .declared_only = true };
     s.cells = MST_NEW_N(arena, struct cell, (size_t)c->nodes.count * s.all.n);

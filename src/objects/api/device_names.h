@@ -27,23 +27,6 @@ static inline bool mst_is_other_device(struct mst_str name)
     return false;
 }
 
-/*
- * Sites name their SR-IOV ports themselves, often under a GPU vendor's domain. Reports leave these
- * out. Decisions count them, unless AcceleratorPacking's `resources` lists the accelerators.
- */
-static inline bool mst_is_network_port(struct mst_str name)
-{
-    static const char *const words[] = { "/resib", "/ibp",  "infiniband", "mellanox",
-                                         "/mlx",   "/roce", "_roce",      "-roce",
-                                         "/rail",  "_rail", "-rail" };
-    if (mst_str_eq(name, MST_STR("nvidia.com/gpu"))) /* the commonest name */
-        return false;
-    for (size_t i = 0; i < MST_COUNT(words); i++)
-        if (mst_str_contains(name, words[i]))
-            return true;
-    return false;
-}
-
 /* The commonest name is spared the search of the list. */
 static inline bool mst_is_accelerator(struct mst_str resource)
 {

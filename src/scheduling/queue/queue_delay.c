@@ -7,7 +7,7 @@
  * Invariants: a delay lies between 0 and smallJobsFirst, or the head start where that is not set.
  * Source:     spec/reservations.md 3.
  */
-#include "api/device_names.h"
+#include "api/gpu_names.h"
 #include "cluster/tree.h"
 #include "packing/accelerators.h"
 #include "queue/queue_backlog.h"
@@ -65,8 +65,13 @@ int64_t mst_queue_pod_ports(const struct mst_queue *queue, uint32_t pod)
     struct mst_cluster *c = queue->o.cluster;
     const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
     int64_t ports = 0;
+    bool has_gpus = false;
     MST_EACH_ITEM (a, usage->amounts)
-        if (a->resource >= MST_RES_FIXED && mst_is_network_port(mst_sym_str(c->syms, a->name)))
+        if (a->resource >= MST_RES_FIXED && mst_is_named_gpu(mst_sym_str(c->syms, a->name)))
+            has_gpus |= a->amount > 0;
+    MST_EACH_ITEM (a, usage->amounts)
+        if (a->resource >= MST_RES_FIXED &&
+            !mst_counts_as_gpu(mst_sym_str(c->syms, a->name), a->amount, has_gpus))
             ports += requested_cards(c, a, wanted_by(queue, pod));
     return ports;
 }
