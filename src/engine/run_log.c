@@ -2,7 +2,8 @@
  * run_log.c - counts the GPU seconds of each run, and writes its lines in the log of decisions.
  *
  * Every line between a start and an end says what the run has used and now holds. The log thus
- * gives the GPU hours of a job that still runs, or whose leader has stopped.
+ * gives the GPU hours of a job that still runs, or whose leader has stopped. A line also repeats
+ * the run's last change of size, since the line of that change may have left the log.
  *
  * Source: docs/operations.md, "The log of decisions".
  */
@@ -66,18 +67,32 @@ static void line_done(struct line *line)
     mst_arena_done(&line->texts);
 }
 
+static void add_time(struct line *line, const char *key, int64_t at_ns)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    struct mst_log_pair pair = mst_job_time(key, at_ns / MST_NS_PER_S, &text);
+    pair.str = mst_arena_str(&line->texts, pair.str);
+    add(line, pair);
+}
+
 static void add_use(struct line *line, const struct run *run, int64_t at_ns)
 {
     add(line, MST_KINT("ranSeconds", (at_ns - run->started_ns + MST_NS_PER_S / 2) / MST_NS_PER_S));
     add(line, MST_KINT("gpuSeconds", (int64_t)MST_MIN(gpu_seconds_at(run, at_ns) + 0.5, 1e18)));
     if (!run->ended_ns)
         add(line, MST_KNUMBER("heldGPUs", mst_cards_text(run->held_cards, &line->texts)));
-    if (!run->found_ns)
-        return;
-    MST_AUTO(mst_buf) text = { 0 };
-    struct mst_log_pair found = mst_job_time("foundAt", run->found_ns / MST_NS_PER_S, &text);
-    found.str = mst_arena_str(&line->texts, found.str);
-    add(line, found);
+    if (run->found_ns)
+        add_time(line, "foundAt", run->found_ns);
+    if (run->resized_ns / MST_NS_PER_S > run->started_ns / MST_NS_PER_S) {
+        add_time(line, "resizedAt", run->resized_ns);
+        add(line, MST_KNUMBER("resizedTo", mst_cards_text(run->resized_cards, &line->texts)));
+    }
+}
+
+static void note_resize(struct run *run)
+{
+    run->resized_ns = run->counted_ns;
+    run->resized_cards = run->held_cards;
 }
 
 static void add_origin(struct line *line, const struct mst_engine *engine, const struct run *run)
@@ -109,12 +124,14 @@ void mst_run_log_start(struct mst_engine *engine, struct run *run, struct mst_lo
         add_use(&line, run, engine->now_ns);
     mst_job_line(engine, run->started_ns ? "Job extended" : "Job started", job,
                  mst_str_of(run->how), line.pairs, line.count);
+    note_resize(run);
 }
 
 void mst_run_log_found(struct mst_engine *engine, struct run *run, struct mst_logged_job *job)
 {
     MST_AUTO(line) line = { 0 };
     job->sum = run->most;
+    run->listed_ns = engine->now_ns;
     add_use(&line, run, engine->now_ns);
     add_origin(&line, engine, run);
     mst_job_line(engine, "Job found", job, MST_STR("Running"), line.pairs, line.count);
@@ -129,6 +146,7 @@ static void log_loss(struct mst_engine *engine, struct run *run)
     add_use(&line, run, job.at_ns);
     add_origin(&line, engine, run);
     mst_job_line(engine, "Job shrank", &job, MST_STR("PodsLeft"), line.pairs, line.count);
+    note_resize(run);
     mst_run_forget_loss(engine, run);
 }
 

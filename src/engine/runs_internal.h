@@ -36,6 +36,9 @@ struct run {
     int64_t held_cards; /* of the confirmed pods */
     int64_t counted_ns; /* when `held_cards` last changed */
     double gpu_seconds; /* until then */
+    int64_t listed_ns;  /* when "Job found" last named the run */
+    int64_t resized_ns,
+        resized_cards; /* the last change that a line has told of, and the new size */
     struct loss loss;
     const char *how;          /* how the latest pods have got their nodes */
     struct cause end;         /* of the first pod that has left since then, or the first failure */
@@ -71,6 +74,7 @@ struct mst_runs {
     struct mst_map departures; /* by `uid`, the oldest first */
     struct mst_map shrunk;     /* the runs with a loss, by `id`, the oldest first */
     int64_t due_ns;            /* No departure is due earlier. */
+    int64_t midnight_ns;       /* when the running jobs are next listed; 0 before the first step */
 };
 
 /* Counts the GPU seconds until now. From then on, the run holds `change` cards more. */

@@ -274,13 +274,39 @@ class Running(unittest.TestCase):
         self.assertEqual(rows(text, "gpus gpuHours result"), ["16 1600 Completed"])
 
     def test_network_ports_are_no_gpus(self):
-        ports = dict.fromkeys(("nvidia.com/resibp24s0", "nvidia.com/roce_gdr", "nvidia.com/rail0", "rdma/hca"), 1)
-        node, train = timeline.node("dgx"), timeline.pod("train", run=H)
-        node["status"]["allocatable"] |= ports
-        train["spec"]["containers"][0]["resources"]["limits"] |= ports
-        self.assertEqual(rows(log_of(node, train), "gpus gpuHours"), ["8 8"])
-        listing = muster(listed(node, train), "jobs", "-A", "-f", "-", "-o", "json").stdout
-        self.assertRegex(listing, r'"gpus": 8\b')
+        for gpu, names in (("nvidia.com/gpu", ("nvidia.com/resibp24s0", "example.com/fabric", "rdma/hca")),
+                           ("amd.com/gpu", ("amd.com/nic",)),
+                           ("habana.ai/gaudi", ("nvidia.com/roce_gdr", "nvidia.com/rail0"))):
+            devices = dict.fromkeys((gpu, *names), 8)
+            node, train, held = timeline.node("dgx"), timeline.pod("train", run=H), timeline.job("held")
+            node["status"]["allocatable"] = devices | {"pods": 9}
+            held["spec"]["suspend"] = True
+            for spec in train["spec"], held["spec"]["template"]["spec"]:
+                spec["containers"][0]["resources"] = {"limits": devices}
+            self.assertEqual(rows(log_of(node, train), "gpus gpuHours"), ["8 8"])
+            objects = listed(pod("p", 0, 0, H) | {"spec": train["spec"]})
+            self.assertEqual(rows(objects, "gpus gpuHours"), ["8 8"])
+            listing = muster(listed(node, train, held), "jobs", "-A", "-f", "-", "-o", "json").stdout
+            self.assertEqual([row["gpus"] for row in json.loads(listing)["items"]], [8, 8])
+            top = muster(listed(node), "top", "-f", "-", "-o", "json").stdout
+            self.assertEqual([one["resource"] for one in json.loads(top)["accelerators"]], [gpu])
+
+
+class Evictions(unittest.TestCase):
+    def test_objects_cannot_show_that_there_were_none(self):
+        for flags in (), ("--by", "team"):
+            self.assertEqual(rows(listed(pod("p", 0, 0, H)), "evictions", *flags), ["None"])
+
+    def test_nor_can_a_total_with_a_job_whose_end_is_missing(self):
+        self.assertEqual(rows(LATER, "evictions", "--by", "team"), ["0"])
+        self.assertEqual(rows(started(0) + new_leader(H) + LATER, "evictions", "--by", "team"), ["None"])
+
+    def test_each_counts_once_whether_or_not_the_job_survives(self):
+        text = started(0) + line("evicted", H) * 2 + line("evicted", 2 * H) + line("evicted", H, "job/other")
+        for reason in "Finished", "PreemptionByScheduler":
+            end = ended(2 * H + 30, 2 * H + 30).replace("Finished", reason)
+            self.assertEqual(rows(text + end + LATER, "evictions"), ["2", "0"])
+            self.assertEqual(rows(text + end, "gpuHours evictions", "--until", stamp(1.5 * H)), ["12 1"])
 
 
 class Files(unittest.TestCase):

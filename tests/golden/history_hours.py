@@ -14,9 +14,11 @@ from collections import Counter
 from pathlib import Path
 
 from builders import GPU, MUSTER
+from elastic_jobs import nodes as ray_nodes
 from random_timeline import START_S
+from ray_heads import FORMS, ray
 from site_months import DAY, MONTH, SITES, Month
-from timeline import CLASSES, HOUR, job, main, members, nodes, service, team, times
+from timeline import CLASSES, HOUR, job, main, members, nodes, pod, service, team, times
 
 LONG = "--long" in sys.argv
 TERM, LEADERS = 8 * HOUR, 4
@@ -63,11 +65,11 @@ def draw_workload(draw, name):
     return [o]
 
 
-def replacement(pod, at):
+def replacement(old, at):
     """The simulator does not replace the pods of a stored workload."""
-    meta = {key: value for key, value in pod["metadata"].items() if key not in ("uid", "creationTimestamp")}
+    meta = {key: value for key, value in old["metadata"].items() if key not in ("uid", "creationTimestamp")}
     meta |= {"name": meta["name"] + "r", "annotations": meta.get("annotations", {}) | times(at)}
-    return pod | {"metadata": meta, "spec": pod["spec"] | {"nodeName": ""}, "status": {}}
+    return old | {"metadata": meta, "spec": old["spec"] | {"nodeName": ""}, "status": {}}
 
 
 def plan_faults(draw, objects, now):
@@ -107,6 +109,21 @@ def failovers(seed):
     return logs, bindings
 
 
+def stretch(log, since, until):
+    """Returns the lines that a log store has for that time, by their headers."""
+    first, end = (time.strftime("I%m%d %H:%M:%S", time.gmtime(START_S + at)) for at in (since, until))
+    return "".join(text for text in log.splitlines(keepends=True) if first <= text < end)
+
+
+def until_the_end(ended, running, end):
+    return ended + [(*rest, end) for rest in running.values()]
+
+
+def listed_jobs(*logs):
+    report = subprocess.check_output([MUSTER, "history", "-f", "-", "-o", "json"], input="".join(logs), text=True)
+    return [(row["job"], round(row["gpuHours"]), row["evictions"], row["result"]) for row in json.loads(report)["jobs"]]
+
+
 class Hours(unittest.TestCase):
     def compare(self, logs, bindings, since, until):
         """Returns the error of the worst team."""
@@ -118,6 +135,7 @@ class Hours(unittest.TestCase):
         got, bound = {row["team"]: row["gpuHours"] for row in report["totals"]}, Counter()
         for name, gpus, begin, end in bindings:
             bound[name] += gpus * max(min(end, until) - max(begin, since), 0) / HOUR
+        bound = +bound
         self.assertEqual(got.keys(), bound.keys())
         error = max(abs(got[name] / hours - 1) for name, hours in bound.items())
         self.assertLess(error, 0.01, (got, bound))
@@ -133,8 +151,41 @@ class Hours(unittest.TestCase):
                 stuck = {name for name, drawn in month.jobs.items() if drawn.kind.form == "stuck"}
                 objects = [o for o in month.objects if o["metadata"]["name"] not in stuck]
                 done, ended, running = lead(objects, month.teams, length + 9 * HOUR)
-                error = self.compare([done.stderr], ended + [(*rest, length) for rest in running.values()], 0, length)
-                print(f"{site}, seed {seed}: error up to {error:.3%}")
+                bindings = until_the_end(ended, running, length)
+                error = self.compare([done.stderr], bindings, 0, length)
+                part = (14 * DAY, 21 * DAY) if LONG else (2 * DAY, 3 * DAY)
+                alone = self.compare([stretch(done.stderr, *part)], bindings, *part)
+                print(f"{site}, seed {seed}: error up to {error:.3%}, and {alone:.3%} from a stretch of the log")
+
+    def test_a_stretch_without_a_jobs_start_or_end(self):
+        """The workers of Ray are away on days 1 to 3, so that its mean size says nothing about any day."""
+        ticks = [pod(f"c/tick{i}", 1, at=i * 6 * HOUR + 60, run=HOUR) for i in range(28)]
+        claim = pod("b/claim", at=DAY, run=3 * DAY, rank="high")
+        objects = [*CLASSES, *ray_nodes(3), pod("d/chat", 4, rank="high"), ray(at=1), claim, *ticks]
+        done, ended, running = lead(objects, [], 7 * DAY)
+        self.assertRegex(done.stderr, "(?s)Job evicted.*Job shrank.*Job extended")
+        self.assertEqual(done.stderr.count('"Job found" namespace="d"'), 6)
+        for since in range(0, 5 * DAY, 9 * HOUR):
+            part = since, since + 30 * HOUR
+            with self.subTest(part=part):
+                self.compare([stretch(done.stderr, *part)], until_the_end(ended, running, 7 * DAY), *part)
+
+    def test_a_ray_head_that_outlives_its_workers_and_the_leader(self):
+        for form in FORMS:
+            with self.subTest(form=form):
+                objects = [*CLASSES, *ray_nodes(2), ray(form), pod("b/claim", at=HOUR, rank="high")]
+                first, _, _ = lead(objects, [], 2 * HOUR, "-o", "json")
+                stored = json.loads(first.stdout.replace("simulate.muster/", "past/"))["items"]
+                for o in stored:
+                    if o["kind"] == "Node":
+                        beat = {"type": "Ready", "status": "True", "lastHeartbeatTime": stamp(2 * HOUR)}
+                        o["status"]["conditions"] = [beat]
+                    if o["metadata"]["name"] == "claim":
+                        o["metadata"]["annotations"] = times(delete=HOUR)
+                for hours, expected in (0.5, 16), (4, 48):
+                    second, _, _ = lead([*stored, pod("b/last", 0, at=3 * HOUR)], [], int(hours * HOUR))
+                    rows = [row for row in listed_jobs(first.stderr, second.stderr) if "ray" in row[0]]
+                    self.assertEqual(rows, [("raycluster/ray", expected, 1, "Unfinished")])
 
     def test_failovers_and_drains(self):
         seeds, errors, lines = range(100 if LONG else 5), [], Counter()

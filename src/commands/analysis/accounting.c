@@ -59,12 +59,12 @@ static struct mst_accounted_job describe(const struct mst_trace *trace,
     if (job->user)
         row.user = trace->users.list.v[job->user - 1].text;
     row.shows_evictions = row.record->result != MST_TRACE_UNKNOWN &&
+                          trace->format != MST_TRACE_OBJECTS &&
                           trace->format != MST_TRACE_PROMETHEUS && trace->format != MST_TRACE_SWF;
     for (uint32_t i = 0; i < row.record->stint_count; i++) {
         const struct mst_trace_stint *stint = &trace->stints.v[row.record->first_stint + i];
         row.start_ms = MST_MIN(row.start_ms, stint->from_ms);
         row.end_ms = MST_MAX(row.end_ms, stint->to_ms);
-        row.shows_evictions |= stint->evicted;
     }
     return row;
 }
@@ -112,7 +112,7 @@ static void add_use(struct mst_accounted_total *total, const struct mst_accounte
     total->jobs++;
     total->gpu_seconds += use.gpu_seconds;
     total->evictions += use.evictions;
-    total->shows_evictions |= row->shows_evictions;
+    total->jobs_showing_evictions += row->shows_evictions;
     if (row->record->result == MST_TRACE_UNFINISHED) {
         total->unfinished_jobs++;
         total->unfinished_gpu_seconds += use.gpu_seconds;

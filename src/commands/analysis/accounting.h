@@ -33,7 +33,7 @@ struct mst_accounted_job {
     const struct mst_trace_record *record;
     struct mst_str ns, name, user, team; /* may be empty */
     int64_t start_ms, end_ms;            /* of the whole job */
-    bool shows_evictions;
+    bool shows_evictions;                /* Otherwise the source may lack some. */
     struct mst_accounted_use use;
 };
 
@@ -41,7 +41,7 @@ struct mst_accounted_total {
     int64_t month_ms;          /* when the month begins */
     struct mst_str user, team; /* Like the month, these are set only if the query is by them. */
     uint32_t jobs, jobs_with_wait, evictions;
-    bool shows_evictions;
+    uint32_t jobs_showing_evictions;
     double gpu_seconds, waits_s;
     double whole_gpu_seconds; /* what `gpu_seconds` is a share of */
     uint32_t unfinished_jobs;

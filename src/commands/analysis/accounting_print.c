@@ -23,6 +23,12 @@ static double if_known(bool known, double value)
     return known ? value : (double)NAN;
 }
 
+/* A source that lacks evictions can show that there were some, but not that there were none. */
+static double evictions_or_unknown(uint32_t count, bool complete)
+{
+    return if_known(count || complete, count);
+}
+
 static void put_job(const struct printer *p, const struct mst_accounted_job *row, row_writer *put)
 {
     const struct mst_trace *trace = p->a->trace;
@@ -48,7 +54,7 @@ static void put_job(const struct printer *p, const struct mst_accounted_job *row
         { "RUN", "runSeconds", MST_SHEET_SECONDS, .number = row->use.run_s },
         { "GPU-HOURS", "gpuHours", MST_SHEET_HOURS, .number = row->use.gpu_seconds / 3600 },
         { "EVICTIONS", "evictions", MST_SHEET_NUMBER,
-          .number = if_known(row->shows_evictions, row->use.evictions) },
+          .number = evictions_or_unknown(row->use.evictions, row->shows_evictions) },
         { "RESULT", "result", .text = mst_str_of(mst_trace_result_name(row->record->result)) },
     };
     put(p->sheet, cells, MST_COUNT(cells));
@@ -78,7 +84,9 @@ static void put_total(const struct printer *p, const struct mst_accounted_total 
         { "MEAN-WAIT", "meanWaitSeconds", MST_SHEET_SECONDS,
           .number = ratio(total->waits_s, total->jobs_with_wait) },
         { "EVICTIONS", "evictions", MST_SHEET_NUMBER,
-          .number = if_known(total->shows_evictions, total->evictions) },
+          .number =
+              evictions_or_unknown(total->evictions,
+                                   total->jobs && total->jobs_showing_evictions == total->jobs) },
         { "UNFINISHED", "unfinishedGPUHours", MST_SHEET_HOURS,
           .number = total->unfinished_gpu_seconds / 3600, .hidden = p->narrow },
     };
@@ -118,7 +126,7 @@ static void note_missing_columns(const struct printer *p)
         note(p, "No column names the users; export User too, or add --trace-column user=TITLE");
     if (!has_teams && (query->by_team || query->teams))
         note(p, "No column names the teams; export Account too, or add --trace-column team=TITLE");
-    if (trace->format == MST_TRACE_SACCT && p->a->total.jobs && !p->a->total.shows_evictions)
+    if (trace->format == MST_TRACE_SACCT && p->a->total.jobs && !p->a->total.jobs_showing_evictions)
         note(p, "For results and evictions, export State too");
     if (trace->lacks_eligible)
         note(p, "The waits include dependencies and holds; export Eligible too");

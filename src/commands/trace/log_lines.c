@@ -9,8 +9,9 @@
 
 enum { WRAPPINGS_MAX = 4, FALSE_BRACES_MAX = 8, HEAD_BYTES = 4096 };
 
-const char *const mst_entry_messages[] = { "Job started", "Job found", "Job extended",
-                                           "Job shrank",  "Job ended", "Job log began" };
+const char *const mst_entry_messages[] = { "Job started",  "Job found", "Job extended",
+                                           "Job shrank",   "Job ended", "Job evicted",
+                                           "Job log began" };
 
 struct text {
     struct mst_str rest;

@@ -17,6 +17,7 @@ typedef enum {
     MST_ENTRY_EXTENDED,
     MST_ENTRY_SHRANK,
     MST_ENTRY_ENDED,
+    MST_ENTRY_EVICTED,
     MST_ENTRY_LOG_BEGAN,
     MST_ENTRY_OTHER
 } mst_entry_kind;

@@ -133,13 +133,32 @@ static void add_stint(struct mst_parts *all, int64_t from_s, int64_t to_s, doubl
                      (struct mst_trace_stint){ from_s * 1000, to_s * 1000, gpu_seconds, false });
 }
 
+static bool was_resized_earlier(const struct run *run)
+{
+    return run->from_s < run->first->resized_s && run->first->resized_s < run->first->at_s;
+}
+
+/* Adds the use before the run's first line. Only the part since the last resize has exact dates. */
+static void add_past(struct mst_parts *all, const struct run *run)
+{
+    const struct mst_log_event *e = run->first;
+    if (!was_resized_earlier(run)) {
+        add_stint(all, run->from_s, e->at_s, e->gpu_seconds);
+        return;
+    }
+    const double recent =
+        MST_MIN(e->resized_gpus * (double)(e->at_s - e->resized_s), e->gpu_seconds);
+    add_stint(all, run->from_s, e->resized_s, e->gpu_seconds - recent);
+    add_stint(all, e->resized_s, e->at_s, recent);
+}
+
 /* Adds a stint from each line that has a count to the next such line. */
 static void add_stints(struct mst_parts *all, const struct run *run, double largest)
 {
     const struct mst_log_event *counted = run->first;
     double held = MST_MAX(counted->held_gpus, 0.0), estimate = 0; /* since `counted` */
     if (run->from_s < counted->at_s)
-        add_stint(all, run->from_s, counted->at_s, counted->gpu_seconds);
+        add_past(all, run);
     for (const struct mst_log_event *e = run->first + 1; e <= run->last; e++) {
         estimate += held * (double)(e->at_s - e[-1].at_s);
         held = e->held_gpus >= 0 ? e->held_gpus : MST_MIN(held + size_of(e, true), largest);
@@ -223,7 +242,7 @@ static bool has_course(const struct run *run)
     for (const struct mst_log_event *e = run->first; e < run->last; e++)
         if (e->kind != MST_ENTRY_STARTED && e->held_gpus >= 0)
             return true;
-    return run->end != END_LOGGED;
+    return run->end != END_LOGGED || was_resized_earlier(run);
 }
 
 static void add_run(struct mst_parts *all, const struct run *run)
@@ -264,6 +283,31 @@ static void add_run(struct mst_parts *all, const struct run *run)
     }
 }
 
+/*
+ * Gives the part the evictions that its run has survived, and moves `*next` past the run's lines.
+ * Lines of one second are one eviction. An end by eviction accounts for the last one.
+ */
+static void add_evictions(struct mst_parts *all, const struct run *run, struct mst_part *part,
+                          const struct mst_log_events *log, uint32_t *next)
+{
+    int64_t counted_s = run->from_s - 1;
+    part->first_eviction = all->stints.n;
+    for (; *next < log->evictions.n; ++*next) {
+        const struct mst_log_event *e = &log->evictions.v[*next];
+        const int order = mst_str_cmp(e->run, run->first->run);
+        if (order > 0 || (order == 0 && e->at_s > run->until_s))
+            break;
+        if (order < 0 || e->at_s <= counted_s)
+            continue;
+        counted_s = e->at_s;
+        mst_vec_push(&all->stints,
+                     (struct mst_trace_stint){ e->at_s * 1000, e->at_s * 1000, 0, true });
+        part->eviction_count++;
+    }
+    if (part->eviction_count && part->end == MST_END_EVICTED)
+        part->eviction_count--;
+}
+
 /* ---- all runs ---- */
 
 static struct mst_str job_at(struct mst_parts *all, const struct run *run, int64_t at_s)
@@ -280,6 +324,8 @@ static int64_t present_of(const struct mst_log_events *log, int64_t until_s)
     int64_t last_s = 0;
     MST_EACH_ITEM (e, log->events)
         last_s = MST_MAX(last_s, e->at_s);
+    MST_EACH_ITEM (e, log->evictions)
+        last_s = MST_MAX(last_s, e->at_s);
     if (until_s <= last_s)
         return last_s;
     return MST_MIN(until_s, last_s + SILENCE_MAX_S);
@@ -290,6 +336,7 @@ void mst_log_runs_add(struct mst_parts *all, struct mst_log_events *log)
     MST_VEC(struct run) runs = { 0 };
     MST_AUTO(mst_map) gone = { 0 }; /* by job_at, the runs whose end is missing */
     mst_sort(log->events.v, log->events.n, sizeof(*log->events.v), by_run_and_time, NULL);
+    mst_sort(log->evictions.v, log->evictions.n, sizeof(*log->evictions.v), by_run_and_time, NULL);
     mst_sort(log->takeovers_s.v, log->takeovers_s.n, sizeof(*log->takeovers_s.v), by_time, NULL);
     const int64_t present_s = present_of(log, all->until_s);
     for (uint32_t i = 0; i < log->events.n; i++) {
@@ -301,12 +348,14 @@ void mst_log_runs_add(struct mst_parts *all, struct mst_log_events *log)
         mst_vec_push(&runs, run);
         i = (uint32_t)(run.last - log->events.v);
     }
+    uint32_t next_eviction = 0;
     MST_EACH_ITEM (run, runs) {
         /* A new leader may group a job's pods differently, and their past must count only once. */
         const struct mst_log_event *first = run->first;
         if (first->kind == MST_ENTRY_FOUND && mst_map_has(&gone, job_at(all, run, first->at_s)))
             run->from_s = first->at_s;
         add_run(all, run);
+        add_evictions(all, run, all->list.v[all->list.n - 1], log, &next_eviction);
     }
     mst_vec_done(&runs);
 }

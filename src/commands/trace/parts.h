@@ -43,8 +43,9 @@ struct mst_part {
     const char *file;    /* with `line`, as in mst_trace */
     uint32_t pods, limit_s, line;
     uint32_t first_stint, stint_count; /* in mst_parts; none: the times above say when it ran */
-    uint32_t ended_pods;               /* as a Job's status counts them */
-    uint32_t past_s;                   /* how long a Workload ran before its last admission */
+    uint32_t first_eviction, eviction_count; /* stints without work: the evictions it survived */
+    uint32_t ended_pods;                     /* as a Job's status counts them */
+    uint32_t past_s;                         /* how long a Workload ran before its last admission */
     uint16_t partitions_per_pod;
     uint16_t user_rank; /* of the key that gave the user; the lowest wins */
     mst_part_end end;

@@ -336,6 +336,8 @@ static void add_stint(struct workload *w, int64_t from_s, double length_s, doubl
 /* A launcher stays while its workers wait for a restart, and after they have finished. */
 static void add_stints(struct workload *w, const struct mst_part *part, double ran_s)
 {
+    for (uint32_t i = 0; i < part->eviction_count; i++)
+        mst_vec_push(&w->stints, w->all->stints.v[part->first_eviction + i]);
     for (uint32_t i = 0; i < part->stint_count; i++)
         mst_vec_push(&w->stints, w->all->stints.v[part->first_stint + i]);
     if (part->stint_count)

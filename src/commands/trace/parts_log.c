@@ -79,6 +79,15 @@ static void read_use(const struct mst_log_entry *entry, struct mst_log_event *e)
     e->found_s = time_of(entry, "foundAt");
     e->gpu_seconds = number_of(entry, "gpuSeconds", -1);
     e->held_gpus = number_of(entry, "heldGPUs", -1);
+    e->resized_s = time_of(entry, "resizedAt");
+    e->resized_gpus = number_of(entry, "resizedTo", 0);
+}
+
+static struct mst_str run_of(struct mst_parts *all, const struct mst_log_entry *entry)
+{
+    return mst_parts_text(all, MST_SCRATCH(all, "%s %s %s", text_of(all, entry, "namespace").p,
+                                           text_of(all, entry, "group").p,
+                                           text_of(all, entry, "pod").p));
 }
 
 /* Returns false if a key is missing. */
@@ -125,8 +134,7 @@ static bool read_event(struct mst_parts *all, const struct mst_log_entry *entry,
     e->at_s = at.unix_s;
     e->all_pods = (uint32_t)pods;
     read_use(entry, e);
-    e->run =
-        mst_parts_text(all, MST_SCRATCH(all, "%s %s %s", part->ns.p, part->group.p, part->name.p));
+    e->run = run_of(all, entry);
     return part->ns.n && (part->name.n || part->group.n);
 }
 
@@ -153,6 +161,11 @@ static void on_entry(void *ctx, const struct mst_log_entry *entry)
     r->has_entries = true;
     if (e.kind == MST_ENTRY_LOG_BEGAN && time_of(entry, "at")) {
         mst_vec_push(&r->log.takeovers_s, time_of(entry, "at"));
+    } else if (e.kind == MST_ENTRY_EVICTED) {
+        const struct mst_log_event eviction = { .at_s = time_of(entry, "at"),
+                                                .run = run_of(r->all, entry) };
+        if (r->all->rows->accounting)
+            mst_vec_push(&r->log.evictions, eviction);
     } else if (!read_event(r->all, entry, &e)) {
         MST_ODD_ROW(
             r->all->rows, r->line, 0,
@@ -184,7 +197,7 @@ static bool read_line(struct reader *r)
     }
     mst_arena_reset(&r->all->scratch);
     mst_log_entries_find(line, &r->all->scratch, on_entry, r);
-    return mst_parts_have_room(r->all, r->log.events.n + r->log.takeovers_s.n);
+    return mst_parts_have_room(r->all, r->log.events.n + r->log.evictions.n + r->log.takeovers_s.n);
 }
 
 static void read_file(struct reader *r)
@@ -207,6 +220,7 @@ void mst_decisions_read(struct mst_parts *all)
     while (mst_trace_next_file(all->rows, all->stream));
     mst_log_runs_add(all, &r.log);
     mst_vec_done(&r.log.events);
+    mst_vec_done(&r.log.evictions);
     mst_vec_done(&r.log.takeovers_s);
     mst_map_done(&r.hashes);
 }
