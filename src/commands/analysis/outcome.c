@@ -237,5 +237,6 @@ void mst_outcome_done(struct mst_outcome *outcome)
     mst_free(outcome->waits_ms);
     mst_vec_done(&outcome->reruns);
     mst_vec_done(&outcome->unfit);
+    mst_vec_done(&outcome->warnings);
     mst_arena_done(&outcome->arena);
 }

@@ -32,6 +32,14 @@ struct mst_wait_summary {
     struct mst_waits *teams; /* as the trace's */
 };
 
+/* A team's part of the outcome's figures of the same names. */
+struct mst_team_costs {
+    uint64_t evictions, moves;
+    double lost_gpu_hours, owed_gpu_hours;
+    uint32_t most_evictions;  /* of one job */
+    uint32_t above_guarantee; /* the jobs that exceed the team's guarantee by themselves */
+};
+
 struct mst_unfit_job {
     uint32_t job;
     struct mst_str reason;
@@ -82,6 +90,8 @@ struct mst_outcome {
     int64_t checkpoint_ms;               /* the interval at which jobs saved their work; 0: never */
     double owed_gpu_hours;               /* see owed.h */
     bool has_queues;                     /* Without queues, no debt is measured. */
+    struct mst_team_costs *costs;        /* by the trace's team; NULL for a history */
+    MST_VEC(struct mst_str) warnings;    /* see guarantees.h */
     struct mst_str compact_key; /* The next two are measured at this level, if there is one. */
     double multi_node_gpu_hours, compact_gpu_hours;
     MST_LIST(struct mst_str) named_levels; /* These are the keys of compactLevels. */

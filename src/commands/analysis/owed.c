@@ -35,6 +35,11 @@ struct charge {
     int64_t amount;
 };
 
+struct debt {
+    uint32_t team; /* of the trace */
+    double gpus;
+};
+
 struct mst_owed {
     const struct mst_job_maker *maker;
     struct mst_engine *engine;
@@ -45,7 +50,7 @@ struct mst_owed {
     /* of the last measurement */
     uint64_t round;
     const struct mst_ledger *ledger;
-    double gpus; /* owed to all teams */
+    MST_VEC(struct debt) debts;
     MST_VEC(struct charge) charges;
     struct mst_map tallies;
     struct mst_arena arena;
@@ -73,6 +78,7 @@ void mst_owed_free(struct mst_owed *owed)
     for (uint32_t i = 0; i < owed->waiters.n; i++)
         mst_free(owed->waiters.v[i]);
     mst_vec_done(&owed->waiters);
+    mst_vec_done(&owed->debts);
     mst_vec_done(&owed->charges);
     mst_map_done(&owed->tallies);
     mst_arena_done(&owed->arena);
@@ -243,7 +249,7 @@ static void count_claim(struct mst_owed *owed, const struct claim *claim, struct
     MST_EACH_ITEM (charge, owed->charges)
         charge->tally->owed += part * (double)charge->amount;
     w->uncounted -= part;
-    owed->gpus += part * mst_trace_job_cards(w->job);
+    mst_vec_push(&owed->debts, (struct debt){ w->job->team, part * mst_trace_job_cards(w->job) });
 }
 
 /* ---- measuring ---- */
@@ -317,7 +323,7 @@ static uint32_t count_waiter(struct mst_owed *owed, struct waiter *w, uint32_t d
 
 void mst_owed_measure(struct mst_owed *owed)
 {
-    owed->gpus = 0;
+    owed->debts.n = 0;
     if (!owed->waiters.n)
         return;
     mst_assert_slow(!mst_ledger_lags(owed->engine)); /* Catching up here could decide a tie. */
@@ -344,6 +350,9 @@ void mst_owed_pass(struct mst_owed *owed, int64_t to_ms)
     if (to_ms <= owed->summed_ms)
         return;
     const double hours = (double)(to_ms - owed->summed_ms) / MST_MS_PER_HOUR;
-    owed->out->owed_gpu_hours += owed->gpus * hours;
+    MST_EACH_ITEM (debt, owed->debts) {
+        owed->out->owed_gpu_hours += debt->gpus * hours;
+        owed->out->costs[debt->team].owed_gpu_hours += debt->gpus * hours;
+    }
     owed->summed_ms = to_ms;
 }

@@ -6,6 +6,7 @@
 #include <math.h>
 
 #include "analysis/compactness.h"
+#include "analysis/guarantees.h"
 #include "analysis/owed.h"
 #include "base/sort.h"
 #include "cluster/movable.h"
@@ -30,7 +31,7 @@ struct active_job {
     uint32_t index; /* in the trace */
     bool finished;
     mst_compactness compactness;
-    uint32_t pods, bound, gone;
+    uint32_t pods, bound, gone, evictions;
     int64_t since_ns; /* when it began to wait or to run */
     int64_t waited_ns;
     int64_t saved_ns;          /* the work that it has kept across restarts */
@@ -257,6 +258,22 @@ static loss_kind loss_of(const struct mst_served *pod)
                                                                        : LOSS_EVICTED;
 }
 
+static void count_loss(struct playback *p, struct active_job *job, loss_kind kind, double hours)
+{
+    struct mst_team_costs *team = &p->out->costs[p->trace->jobs.v[job->index].team];
+    p->out->lost_gpu_hours += hours;
+    team->lost_gpu_hours += hours;
+    if (kind == LOSS_MOVED) {
+        p->out->moves++;
+        team->moves++;
+        return;
+    }
+    p->out->evictions++;
+    team->evictions++;
+    job->evictions++;
+    team->most_evictions = MST_MAX(team->most_evictions, job->evictions);
+}
+
 /*
  * A moved job loses its latest work. So does an expired one, but at most half of its turn, so that
  * it ends at last. Any other loses all, and runs for the whole time again. The attempts that
@@ -282,11 +299,7 @@ static void evict(struct playback *p, uint32_t tag, loss_kind kind)
     if (p->out->checkpoint_ms)
         lost_ns = MST_MIN(lost_ns, to_ms(ran_ns) % p->out->checkpoint_ms * MST_NS_PER_MS);
     job->saved_ns = MST_MAX(done_ns - lost_ns, MST_MIN(done_ns, earlier_ns));
-    p->out->lost_gpu_hours += gpu_hours(p, job, lost_ns);
-    if (kind == LOSS_MOVED)
-        p->out->moves++;
-    else
-        p->out->evictions++;
+    count_loss(p, job, kind, gpu_hours(p, job, lost_ns));
     const bool ended_by_eviction = earlier_ns && recorded->earlier_ms == recorded->duration_ms;
     if (ended_by_eviction && ran_ns && done_ns + TERMINATION_NS >= earlier_ns)
         count_finished(p, job);
@@ -391,6 +404,7 @@ static void arrive(struct playback *p)
     const uint32_t tag = p->unused.v[--p->unused.n];
     p->jobs.v[tag]->index = index;
     p->jobs.v[tag]->finished = false;
+    p->jobs.v[tag]->evictions = 0;
     p->jobs.v[tag]->waited_ns = p->jobs.v[tag]->saved_ns = p->jobs.v[tag]->early_ns = 0;
     submit(p, tag);
 }
@@ -573,6 +587,8 @@ static void conclude(struct playback *p)
     out->gpu_resource = mst_arena_str(&out->arena, p->options->maker->resources[MST_TRACE_GPUS]);
     count_other_gpus(p);
     count_late(p, true);
+    if (out->has_queues)
+        mst_guarantees_review(p->options->maker, p->run.engine, out);
     out->model_nodes = MST_NEW_N(&out->arena, uint32_t, p->trace->models.list.n);
     for (uint32_t i = 0; i < p->trace->models.list.n; i++)
         out->model_nodes[i] = p->options->maker->models[i + 1].count;
@@ -658,6 +674,7 @@ mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_o
     p.user_key = MST_SYM_NONE;
     if (queues.source != MST_TEAMS_OFF)
         p.user_key = mst_sym_of(p.run.server.syms, mst_user_label(&queues));
+    out->costs = MST_NEW_N(&out->arena, struct mst_team_costs, p.trace->teams.list.n);
     out->has_queues = mst_share_is_on(p.run.engine);
     if (out->has_queues)
         p.owed = mst_owed_new(options->maker, p.run.engine, out);

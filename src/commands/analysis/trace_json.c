@@ -126,6 +126,25 @@ static void put_use(struct mst_json_writer *w, const struct mst_outcome *run)
     mst_jw_object_end(w);
 }
 
+static void put_costs(struct mst_json_writer *w, const struct mst_trace *trace,
+                      const struct mst_outcome *run)
+{
+    mst_jw_put_object(w, "costsByTeam");
+    for (uint32_t i = 0; i < trace->teams.list.n; i++) {
+        const struct mst_team_costs *team = &run->costs[i];
+        mst_jw_key_str(w, trace->teams.list.v[i].text);
+        mst_jw_object_begin(w);
+        mst_jw_put_int(w, "evictions", (int64_t)team->evictions);
+        mst_jw_put_int(w, "mostEvictionsOfOneJob", team->most_evictions);
+        mst_jw_put_int(w, "moves", (int64_t)team->moves);
+        put_real(w, "lostGPUHours", team->lost_gpu_hours);
+        put_real(w, "owedGPUHours", run->has_queues ? team->owed_gpu_hours : NAN);
+        mst_jw_put_int(w, "jobsAboveGuarantee", team->above_guarantee);
+        mst_jw_object_end(w);
+    }
+    mst_jw_object_end(w);
+}
+
 static void put_run(struct mst_json_writer *w, const struct mst_trace *trace,
                     const struct mst_goal *goal, const struct mst_outcome *run)
 {
@@ -161,6 +180,7 @@ static void put_run(struct mst_json_writer *w, const struct mst_trace *trace,
     if (run->checkpoint_ms)
         put_real(w, "checkpointIntervalSeconds", (double)run->checkpoint_ms / 1e3);
     put_real(w, "owedGPUHours", run->has_queues ? run->owed_gpu_hours : NAN);
+    put_costs(w, trace, run);
     if (run->compact_key.n) {
         put_text(w, "compactLevel", run->compact_key);
         put_real(w, "compactShare", mst_outcome_compact_share(run));

@@ -351,6 +351,85 @@ static void add_teams(const struct builder *b)
              teams->list.n);
 }
 
+/* ---- costs ---- */
+
+struct payer {
+    uint32_t team;
+    double gpu_hours; /* lost and owed, in all runs */
+};
+
+static int by_cost(const void *a, const void *b, void *ctx)
+{
+    const struct payer *x = a, *y = b;
+    if (x->gpu_hours != y->gpu_hours)
+        return x->gpu_hours > y->gpu_hours ? -1 : 1;
+    return by_jobs(&x->team, &y->team, ctx);
+}
+
+/* Lists the teams that have a cost in some run, the highest first. Returns their number. */
+static uint32_t find_payers(const struct mst_trace_report *report, struct payer *out)
+{
+    const double least_shown = 0.05;
+    uint32_t count = 0;
+    for (uint32_t team = 0; team < report->trace->teams.list.n; team++) {
+        double hours = 0;
+        bool pays = false;
+        for (uint32_t i = 0; i < report->run_count; i++) {
+            if (report->runs[i].brief)
+                continue;
+            const struct mst_team_costs *costs = &report->runs[i].costs[team];
+            hours += costs->lost_gpu_hours + costs->owed_gpu_hours;
+            pays |= costs->evictions || costs->moves || costs->owed_gpu_hours >= least_shown;
+        }
+        if (pays)
+            out[count++] = (struct payer){ team, hours };
+    }
+    mst_sort(out, count, sizeof(*out), by_cost, (void *)(uintptr_t)report);
+    return count;
+}
+
+static void add_payer(const struct builder *b, struct mst_table *table, uint32_t team)
+{
+    const struct mst_trace_report *report = b->report;
+    for (uint32_t i = 0; i < report->run_count; i++) {
+        const struct mst_outcome *run = &report->runs[i];
+        if (run->brief)
+            continue;
+        mst_table_add(table, MST_STYLE_PLAIN,
+                      i ? MST_STR(" ") : report->trace->teams.list.v[team].text);
+        mst_table_add(table, MST_STYLE_PLAIN, b->view->labels[i]);
+        mst_table_addf(table, MST_STYLE_PLAIN, "%llu",
+                       (unsigned long long)run->costs[team].evictions);
+        mst_table_addf(table, MST_STYLE_PLAIN, "%.1f", run->costs[team].lost_gpu_hours);
+        if (run->has_queues)
+            mst_table_addf(table, MST_STYLE_PLAIN, "%.1f", run->costs[team].owed_gpu_hours);
+        else
+            mst_table_add(table, MST_STYLE_PLAIN, MST_STR_NONE);
+    }
+}
+
+static void add_costs(const struct builder *b)
+{
+    static const struct mst_column columns[] = {
+        { "TEAM", false, 0 },          { "RUN", false, 0 },           { "EVICTIONS", true, 0 },
+        { "LOST GPU HOURS", true, 0 }, { "OWED GPU HOURS", true, 0 },
+    };
+    const uint32_t teams = b->report->trace->teams.list.n;
+    struct payer *payers = MST_NEW_N(&b->view->arena, struct payer, teams);
+    const uint32_t count = find_payers(b->report, payers);
+    if (teams < 2 || !count)
+        return;
+    const uint32_t shown = b->report->wide ? count : MST_MIN(count, (uint32_t)TEAMS_SHOWN);
+    struct mst_table *table = add_section(b->view, "Costs by team", columns, MST_COUNT(columns));
+    for (uint32_t i = 0; i < shown; i++)
+        add_payer(b, table, payers[i].team);
+    if (shown < count)
+        NOTE(b->view, "The %u highest of %u teams' costs are shown; -o wide shows all", shown,
+             count);
+}
+
+/* ---- the whole ---- */
+
 static void add_unfit(const struct builder *b)
 {
     const struct mst_trace_report *report = b->report;
@@ -407,6 +486,7 @@ void mst_trace_view_init(struct mst_trace_view *view, const struct mst_trace_rep
     for (uint32_t i = 0; i < MST_TRACE_SIZES; i++)
         add_waits(&b, table, mst_str_of(mst_trace_size_name(i)), false, i);
     add_teams(&b);
+    add_costs(&b);
     add_unfit(&b);
     mst_verdict_add(view, report);
 }
@@ -429,7 +509,8 @@ void mst_trace_print(const struct mst_trace_report *report, bool colours, struct
     mst_buf_char(out, '\n');
     MST_EACH_ITEM (warning, view.warnings) {
         mst_styled(out, colours, MST_STYLE_BAD, MST_STR("Warning: "));
-        mst_buf_printf(out, "%s\n", warning->p);
+        mst_text_escape(*warning, false, out);
+        mst_buf_char(out, '\n');
     }
     MST_EACH_ITEM (line, view.verdict) {
         mst_buf_text(out, line->style == MST_STYLE_BOLD ? "" : "  ");

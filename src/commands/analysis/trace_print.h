@@ -36,11 +36,11 @@ struct mst_verdict_line {
 /* What the terminal and the page both show. Zero-initialised is valid and empty. */
 struct mst_trace_view {
     struct mst_str headline;
-    MST_VEC(struct mst_str) warnings; /* why the verdict may mislead */
+    MST_VEC(struct mst_str) warnings; /* why the verdict may mislead, and faults of the queues */
     MST_VEC(struct mst_verdict_line) verdict;
     struct mst_str *labels;        /* of the runs, then "recorded"; a long one becomes a number */
     MST_VEC(struct mst_str) notes; /* how the file was read, and what limits the figures */
-    struct mst_trace_section sections[4];
+    struct mst_trace_section sections[5];
     uint32_t section_count;
     struct mst_arena arena;
 };

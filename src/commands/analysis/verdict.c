@@ -20,6 +20,39 @@ static const char *duration(struct mst_trace_view *view, int64_t ms)
     return mst_trace_time_text(&view->arena, ms).p;
 }
 
+static bool has_warning(const struct mst_outcome *run, struct mst_str text)
+{
+    MST_EACH_ITEM (warning, run->warnings)
+        if (mst_str_eq(*warning, text))
+            return true;
+    return false;
+}
+
+/* A warning appears once, and names its runs unless all have it. JSON has no short labels. */
+static void warn_of_queues(struct mst_trace_view *view, const struct mst_trace_report *report,
+                           uint32_t first, struct mst_str text)
+{
+    MST_AUTO(mst_buf) runs = { 0 };
+    bool in_all = true;
+    for (uint32_t i = 0; i < report->run_count; i++) {
+        const struct mst_outcome *run = &report->runs[i];
+        if (run->brief)
+            continue;
+        if (!has_warning(run, text)) {
+            in_all = false;
+            continue;
+        }
+        if (i < first)
+            return;
+        mst_buf_text(&runs, runs.n ? " and " : "");
+        mst_buf_str(&runs, view->labels ? view->labels[i] : run->label);
+    }
+    if (in_all)
+        WARN(view, "%s", text.p);
+    else
+        WARN(view, "in %.*s, %s", MST_ARG(runs), text.p);
+}
+
 void mst_verdict_warn(struct mst_trace_view *view, const struct mst_trace_report *report)
 {
     const long long gpus = report->runs[0].capacity[MST_TRACE_GPUS]; /* 0 with DRA */
@@ -42,6 +75,10 @@ void mst_verdict_warn(struct mst_trace_view *view, const struct mst_trace_report
     if (report->trace->lacks_gres)
         WARN(view, "no job has GPUs; AllocTRES lists them only if AccountingStorageTRES in "
                    "slurm.conf has gres/gpu");
+    for (uint32_t i = 0; i < report->run_count; i++)
+        if (!report->runs[i].brief)
+            MST_EACH_ITEM (warning, report->runs[i].warnings)
+                warn_of_queues(view, report, i, *warning);
 }
 
 static void add_goal(struct mst_trace_view *view, const struct mst_trace_report *report)
@@ -184,6 +221,25 @@ static void add_losses(struct mst_trace_view *view, const struct mst_outcome *ru
          run->moves ? "interruption" : "eviction", mst_trace_plural(stops), assumption);
 }
 
+static void add_main_loser(struct mst_trace_view *view, const struct mst_trace_names *teams,
+                           const struct mst_outcome *run)
+{
+    if (teams->list.n < 2 || run->lost_gpu_hours <= 0)
+        return;
+    const struct mst_team_costs *most = run->costs;
+    for (uint32_t i = 1; i < teams->list.n; i++)
+        if (run->costs[i].lost_gpu_hours > most->lost_gpu_hours)
+            most = &run->costs[i];
+    const struct mst_str name = teams->list.v[most - run->costs].text;
+    const char *repeats = "";
+    if (most->most_evictions > 1)
+        repeats = mst_arena_printf(&view->arena, ", and one of its jobs is evicted %u times",
+                                   most->most_evictions)
+                      .p;
+    LINE(view, MST_STYLE_BAD, "Team %s bears %.0f%% of that%s", name.n ? name.p : "(no team)",
+         100 * most->lost_gpu_hours / run->lost_gpu_hours, repeats);
+}
+
 void mst_verdict_add(struct mst_trace_view *view, const struct mst_trace_report *report)
 {
     mst_verdict_warn(view, report);
@@ -195,5 +251,6 @@ void mst_verdict_add(struct mst_trace_view *view, const struct mst_trace_report 
         else
             add_alone(view, view->labels[i].p, &report->runs[i].waits.all);
         add_losses(view, &report->runs[i]);
+        add_main_loser(view, &report->trace->teams, &report->runs[i]);
     }
 }

@@ -1,0 +1,15 @@
+/*
+ * guarantees.h - warnings about team queues that suit neither a trace's jobs nor the nodes.
+ */
+#ifndef MST_ANALYSIS_GUARANTEES_H
+#define MST_ANALYSIS_GUARANTEES_H
+
+#include "analysis/job_objects.h"
+#include "analysis/outcome.h"
+#include "context/protocol.h"
+
+/* Sets `warnings`, and each team's `above_guarantee`. The run must have ended, with queues on. */
+void mst_guarantees_review(const struct mst_job_maker *maker, struct mst_engine *engine,
+                           struct mst_outcome *out);
+
+#endif
