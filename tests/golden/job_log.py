@@ -159,7 +159,7 @@ class Log(Case):
 
 class Events(Case):
     def test_the_workload_gets_one(self):
-        note = '2 pods evicted: Reclaimed by queue "b" for job b/own'
+        note = '2 pods evicted: Reclaimed by queue "b" for job b/own; they had run for 10m'
         assert evicted_events(reclaim()) == [("Job", "a/big", "Warning", note)]
 
     def test_a_bare_pod_needs_no_second(self):

@@ -15,8 +15,8 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 3 of 18 steps differ" simulate --replay "$recording" ;;
     *0.4.0-hold*) # Each waiting member had an Event, and workloads had none.
         expect 1 "replayed to the end: 4 of 44 steps differ" simulate --replay "$recording" ;;
-    *0.6.0-reclaim*) # Its Events WaitingToStart had a time and other causes.
-        expect 1 "replayed to the end: 13 of 195 steps differ" simulate --replay "$recording" ;;
+    *0.6.0-reclaim*) # Its Events WaitingToStart had a time and other causes, and its Event Evicted no run time.
+        expect 1 "replayed to the end: 14 of 195 steps differ" simulate --replay "$recording" ;;
     *) expect 0 "same effects" simulate --replay "$recording" ;;
     esac
 done

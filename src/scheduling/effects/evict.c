@@ -126,7 +126,7 @@ static void set_team(const struct mst_engine *engine, struct mst_eviction *e)
         return;
     const struct mst_str name =
         mst_sym_str(engine->syms, c->victim_rule->team_name(c->victim_rule->ctx, team));
-    const char *type = mst_entity_label(e->entity.kind);
+    const char *preemptor = preemptor_text(engine, e);
     e->for_team = true;
     e->why = mst_arena_printf(&e->arena, "%.*s of" MST_TEAM_TRACE "%.*s\"", MST_ARG(e->why),
                               MST_ARG(name));
@@ -134,8 +134,8 @@ static void set_team(const struct mst_engine *engine, struct mst_eviction *e)
         mst_arena_printf(&e->arena,
                          "%.*s: borrowed capacity is reclaimed by" MST_TEAM_TRACE "%.*s\"",
                          MST_ARG(engine->frameworks[e->profile].scheduler_name), MST_ARG(name));
-    e->reclaim_note = mst_arena_printf(&e->arena, "Reclaimed by queue \"%.*s\" for %s",
-                                       MST_ARG(name), preemptor_text(engine, e));
+    e->reclaim_note =
+        mst_arena_printf(&e->arena, "Reclaimed by queue \"%.*s\" for %s", MST_ARG(name), preemptor);
     for (uint32_t i = 0; i < e->n; i++) {
         const uint32_t other = mst_pod_team(c, e->victims[i].pod);
         e->victims[i].reclaimed = other != team && other != MST_ROW_NONE;
@@ -144,11 +144,12 @@ static void set_team(const struct mst_engine *engine, struct mst_eviction *e)
             continue;
         MST_AUTO(mst_buf) limit = { 0 };
         mst_duration_print_short(clock->end_ns - clock->start_ns, &limit);
-        e->victims[i].why = mst_arena_printf(&e->arena,
-                                             "%.*s: the job is" MST_PAST_LIMIT
-                                             "%.*s, and yields to a %s of" MST_TEAM_TRACE "%.*s\"",
-                                             MST_ARG(engine->frameworks[e->profile].scheduler_name),
-                                             MST_ARG(mst_buf_span(&limit)), type, MST_ARG(name));
+        e->victims[i].why =
+            mst_arena_printf(&e->arena,
+                             "%.*s: the job is" MST_PAST_LIMIT
+                             "%.*s, and yields to %s, of" MST_TEAM_TRACE "%.*s\"",
+                             MST_ARG(engine->frameworks[e->profile].scheduler_name),
+                             MST_ARG(mst_buf_span(&limit)), preemptor, MST_ARG(name));
     }
 }
 

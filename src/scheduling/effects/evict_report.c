@@ -3,6 +3,7 @@
  *
  * The names are copied when a victim is chosen, since its row may go before the answer arrives.
  */
+#include "base/time_text.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
 #include "effects/evict_internal.h"
@@ -40,7 +41,9 @@ struct mst_evicted_job *mst_evicted_job_of(struct mst_engine *engine, struct mst
         return NULL;
     struct mst_evicted_job *evicted =
         find_or_add(e, mst_workload_of(engine, mst_pod_entity(c, pod)));
-    evicted->pods++;
+    if (!evicted->pods++)
+        evicted->started_ns = engine->now_ns;
+    evicted->started_ns = MST_MIN(evicted->started_ns, mst_runtime_start(c, pod, engine->now_ns));
     evicted->team = c->pods.v[pod].team_name;
     evicted->expired |= c->pods.v[pod].clock.expired;
     if (!mst_job_log_is_on(engine))
@@ -48,10 +51,8 @@ struct mst_evicted_job *mst_evicted_job_of(struct mst_engine *engine, struct mst
     if (!evicted->logged) {
         evicted->logged = MST_NEW_N(&e->arena, struct mst_logged_job, 1);
         *evicted->logged = mst_logged_job_of(engine, pod);
-        evicted->started_ns = engine->now_ns;
     }
     mst_job_sum_add(engine, &evicted->logged->sum, pod);
-    evicted->started_ns = MST_MIN(evicted->started_ns, mst_runtime_start(c, pod, engine->now_ns));
     return evicted;
 }
 
@@ -108,21 +109,25 @@ void mst_eviction_report(struct mst_engine *engine, const struct mst_eviction *e
     if (!evicted || evicted->told)
         return;
     evicted->told = true;
+    const int64_t ran_s = (engine->now_ns - evicted->started_ns) / MST_NS_PER_S;
     const char *reason = mst_eviction_reasons[reason_of(e, v)];
     if (engine->stats)
         mst_vec_push(&engine->stats->jobs,
                      (struct mst_stat_job){ .team = evicted->team, .evicted = reason });
     if (evicted->logged)
         MST_JOB_LINE(engine, e->release ? "Job released" : "Job evicted", evicted->logged,
-                     mst_str_of(reason),
-                     MST_KINT("ranSeconds", (engine->now_ns - evicted->started_ns) / MST_NS_PER_S),
+                     mst_str_of(reason), MST_KINT("ranSeconds", ran_s),
                      MST_KSTR("byNamespace", text_of(engine, e->ns)), MST_KSTR("byJob", e->by_job),
                      MST_KSTR("byTeam", text_of(engine, e->by_team)),
                      MST_KSTR("message", e->name.n ? MST_STR("") : note));
     if (!evicted->workload.name.n) /* The pod has its own Event. */
         return;
-    mst_effect_workload_event(engine, evicted->workload, true, "Evicted",
-                              mst_arena_printf(&engine->out->arena, "%u pod%s evicted: %.*s",
-                                               evicted->pods, evicted->pods > 1 ? "s" : "",
-                                               MST_ARG(note)));
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_buf_printf(&text, "%u pod%s evicted: %.*s", evicted->pods, evicted->pods > 1 ? "s" : "",
+                   MST_ARG(note));
+    if (ran_s > 0) {
+        mst_buf_printf(&text, "; %s had run for ", evicted->pods > 1 ? "they" : "the pod");
+        mst_duration_print_short(ran_s * MST_NS_PER_S, &text);
+    }
+    mst_effect_workload_event(engine, evicted->workload, true, "Evicted", mst_buf_span(&text));
 }
