@@ -112,6 +112,8 @@ snapshots: deps-build deps-tests ## run the commands on snapshots of random time
 	@tools/build debug $(BUILD)/debug muster
 	@MUSTER=$(BUILD_PATH)/debug/muster PYTHONPATH=tests/support python3 -B tests/golden/snapshots.py \
 		--count $(or $(TIMELINES),750) --jobs $(JOBS) $(ARGS)
+	@$(if $(ARGS),:,MUSTER=$(BUILD_PATH)/debug/muster PYTHONPATH=tests/support python3 -B tests/golden/safe_jobs.py \
+		--from $(SEED) --count $(or $(TIMELINES),750) --jobs $(JOBS))
 
 equivalence: release deps-tests ## compare random timelines with claims, parent queues and other forms of their jobs (TIMELINES=300)
 	@MUSTER=$(BUILD_PATH)/release/muster PYTHONPATH=tests/support python3 -B tests/golden/equivalence.py \

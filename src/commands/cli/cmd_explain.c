@@ -11,6 +11,7 @@
 #include "cli/job_argument.h"
 #include "cli/snapshot_run.h"
 #include "cluster/tree.h"
+#include "diagnosis/risk.h"
 #include "inspect/report.h"
 #include "inspect/workload_target.h"
 #include "manifest/job_names.h"
@@ -213,6 +214,11 @@ static void mark_equal_holds(struct explaining *x, uint32_t first, const struct 
     }
 }
 
+static mst_served_pods running_members(const struct explaining *x)
+{
+    return (mst_served_pods){ x->members.running.v, x->members.running.n };
+}
+
 static void explain_one(struct explaining *x, struct mst_ref entity)
 {
     const struct mst_hold *hold = mst_hold_of_entity(&x->diagnosis, entity);
@@ -225,6 +231,11 @@ static void explain_one(struct explaining *x, struct mst_ref entity)
     MST_AUTO(mst_arena) arena = { 0 };
     struct mst_explanation e = { 0 };
     mst_diagnosis_explain(&x->diagnosis, entity, &arena, &e);
+    if (!x->target.any && !x->shown) /* The first entry has the risk of the whole target. */
+        mst_note_risk(&x->diagnosis,
+                      x->target.workload ? running_members(x)
+                                         : mst_running_pods_of(&x->diagnosis, entity, &arena),
+                      &arena, &e.situation);
     const bool merged = x->merges && mst_str_is(e.short_cause, MST_CAUSE_REPLICAS);
     if (merged &&
         !mst_map_set(&x->deadlocks,
@@ -249,9 +260,31 @@ static void explain_hold(struct explaining *x, struct mst_hold *hold)
     if (x->write_code || !hold || x->hold_shown[hold - x->diagnosis.holds.v])
         return;
     mst_diagnosis_explain_hold(&x->diagnosis, hold, &e);
+    if (!x->shown)
+        mst_note_risk(&x->diagnosis, running_members(x), &x->arena, &e.situation);
     print_explanation(x, &e, &x->how);
     x->hold_shown[hold - x->diagnosis.holds.v] = true;
     x->pending += !hold->deliberate;
+}
+
+/* Standalone pods that run have no entries, so their workload gets one if there is news. */
+static void explain_running(struct explaining *x)
+{
+    const mst_served_pods pods = running_members(x);
+    struct mst_explanation e = {
+        .ns = x->target.ns,
+        .name = x->target.name,
+        .job = mst_workload_argument(x->target.workload, x->target.name, &x->arena),
+        .members = pods.n,
+        .scheduled = pods.n,
+        .situation = { .diagnosed = true,
+                       .kind = mst_workload_title(x->target.workload),
+                       .bound = pods.n },
+    };
+    e.state = e.cause = e.short_cause = MST_STR("scheduled");
+    mst_note_risk(&x->diagnosis, pods, &x->arena, &e.situation);
+    if (e.situation.risk.text.n || e.situation.evicted.n)
+        print_explanation(x, &e, &x->how);
 }
 
 static void explain_ended(struct explaining *x)
@@ -342,6 +375,8 @@ static void explain_all(struct explaining *x)
         x->pending += pending;
     }
     explain_holds(x);
+    if (x->target.workload && !x->shown)
+        explain_running(x);
 }
 
 /* ---- by name ---- */
@@ -598,6 +633,7 @@ static int answer_from_events(struct explaining *x)
         return code;
     mst_job_list_filter(&x->jobs, &(struct mst_job_filter){ .scope = x->scope });
     mst_job_list_read_events(&x->jobs);
+    mst_job_list_add_risks(&x->jobs);
     hold = mst_hold_of_job(&x->diagnosis, x->scope.ns, x->scope.job);
     if (hold && !x->jobs.rows.n) /* A job that has failed has no row. */
         explain_hold(x, hold);
@@ -730,6 +766,7 @@ const struct mst_command mst_command_explain = {
         "least disruptive first. -o wide adds all remedies, the queue, and each node's reason.\n"
         "Changes of pods and nodes are tried in memory, unless marked \"not verified\". Advice on\n"
         "queues, quotas and other components is not tried. Nothing is written to the cluster.\n"
+        "For a running job that you name, it prints what can evict it, and its last eviction.\n"
         "\n"
         "The cause is the first layer that blocks: a queue of Kueue or Volcano, gates, a quota,\n"
         "pod creation, a claim template, the scheduler, a team queue, placement, or the start of\n"

@@ -54,6 +54,7 @@ static int answer(struct mst_job_view *view)
         mst_job_list_forecast(&view->list, mst_diagnosis_starts(&view->diagnosis));
     else
         mst_job_list_sort(&view->list);
+    mst_job_list_add_risks(&view->list);
     return mst_job_view_print(view);
 }
 
@@ -104,7 +105,7 @@ const struct mst_command mst_command_jobs = {
         "  TIME   how long the job has run, or waited\n"
         "  PLACE  its place in the line of its team, or of the cluster\n"
         "  START  the wait that remains if no other job arrives (see muster forecast)\n"
-        "  CAUSE  why it waits; muster explain JOB has the details and remedies\n"
+        "  CAUSE  why it waits, or what can evict it; muster explain JOB has the details\n"
         "\n"
         "If you may read only your namespace, places, starts and causes come from its Events.\n"
         "Nothing is written to the cluster.\n"

@@ -111,6 +111,8 @@ struct mst_diagnosis {
         struct mst_map devices;
         MST_VEC(const struct mst_device_taint_rule *) rules;
     } published;
+    MST_LIST(struct mst_running_pod) running; /* by index of `served`, as in the input */
+    bool any_waits;                           /* Some pod of the input has no node. */
     struct mst_victim_log *evictions;
     struct mst_what_if *what_if;
     struct mst_starts *starts;

@@ -125,6 +125,11 @@ bool mst_borrowers_are_protected(struct mst_diagnosis *d, struct mst_ref job,
 struct mst_str mst_overpromise_for(struct mst_diagnosis *d, struct mst_ref job,
                                    const struct mst_share_verdict *v, struct mst_arena *arena);
 
+/* ---- risk.c ---- */
+
+/* Sets `running` and `any_waits`, before any attempt. */
+void mst_find_running(struct mst_diagnosis *d);
+
 /* ---- faults.c ---- */
 
 struct mst_fault {

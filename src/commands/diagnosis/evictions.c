@@ -1,8 +1,12 @@
 /*
  * evictions.c - which attempt of a run evicts which pods, and what the cluster has evicted.
  */
+#include "api/kinds.h"
 #include "cluster/movable.h"
+#include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
+#include "diagnosis/risk.h"
+#include "effects/effects.h"
 
 static void on_effect(void *ctx, const struct mst_effect *effect, int64_t at_ns,
                       struct mst_str error)
@@ -54,18 +58,80 @@ void mst_victim_log_done(struct mst_victim_log *evictions)
     mst_arena_done(&evictions->arena);
 }
 
+/* ---- the past ---- */
+
+static struct mst_str event_text(const struct mst_failure_event *event, struct mst_arena *arena)
+{
+    if (!event)
+        return MST_STR_NONE;
+    MST_AUTO(mst_buf) at = { 0 };
+    if (event->at_s)
+        mst_time_print(event->at_s, 0, &at);
+    else
+        mst_buf_text(&at, "an unknown time");
+    return mst_arena_printf(arena, "at %.*s: %s", MST_ARG(at),
+                            mst_evidence_quote(MST_STR(""), event->message, arena).p);
+}
+
+/* The workload's own Event has the run time. Other schedulers write only those of the pods. */
 struct mst_str mst_last_eviction(const struct mst_diagnosis *d, uint32_t workload,
                                  struct mst_arena *arena)
 {
     if (workload == MST_WORKLOAD_NONE)
         return MST_STR_NONE;
     const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, workload).plan;
-    const struct mst_failure_event *last =
-        plan ? mst_evidence_eviction(&d->scenario->evidence, plan, 0) : NULL;
-    if (!last)
+    if (!plan)
         return MST_STR_NONE;
-    MST_AUTO(mst_buf) at = { 0 };
-    mst_time_print(last->at_s, 0, &at);
-    return mst_arena_printf(arena, "at %.*s: %s", MST_ARG(at),
-                            mst_evidence_quote(MST_STR(""), last->message, arena).p);
+    const struct mst_evidence *all = &d->scenario->evidence;
+    const struct mst_failure_event *own =
+        mst_evidence_evicted(all, d->syms, mst_str_of(plan->kind->name), &plan->head.meta);
+    return event_text(own ? own : mst_evidence_eviction(all, plan, 0), arena);
+}
+
+/* Finds the Event where the scheduler puts it, even if the input lacks that object. */
+static const struct mst_failure_event *event_of_owner(const struct mst_diagnosis *d, uint32_t index)
+{
+    const struct mst_meta *pod = &d->server->served.v[index].object.u.meta;
+    const uint32_t row = mst_cluster_pod(d->cluster, pod->namespace_, pod->name);
+    if (row == MST_ROW_NONE)
+        return NULL;
+    const struct mst_object_name on =
+        mst_workload_of(d->options.run->engine, mst_pod_entity(d->cluster, row));
+    if (on.kind == MST_KIND_POD) /* On a pod, that reason is the kubelet's. */
+        return NULL;
+    const struct mst_meta owner = { .namespace_ = on.ns, .name = on.name, .uid = on.uid };
+    return mst_evidence_evicted(&d->scenario->evidence, d->syms, mst_str_of(mst_kind_name(on.kind)),
+                                &owner);
+}
+
+/* Events last an hour, but the Job controller's count stays on the pods that it has replaced. */
+static struct mst_str hint_of_pods(const struct mst_diagnosis *d, mst_served_pods pods,
+                                   struct mst_arena *arena)
+{
+    int64_t most = 0;
+    MST_EACH_ITEM (index, pods) {
+        const struct mst_str text =
+            mst_meta_annotation(&d->server->served.v[*index].object.u.meta,
+                                "batch.kubernetes.io/job-index-ignored-failure-count");
+        int64_t count;
+        if (text.n && mst_str_int64(text, &count))
+            most = MST_MAX(most, count);
+    }
+    if (!most)
+        return MST_STR_NONE;
+    return mst_arena_printf(arena,
+                            "possibly: its podFailurePolicy has ignored %lld failure%s of a pod; "
+                            "the scheduler's log has each eviction",
+                            (long long)most, most == 1 ? "" : "s");
+}
+
+struct mst_str mst_past_eviction_of(const struct mst_diagnosis *d, mst_served_pods pods,
+                                    struct mst_arena *arena)
+{
+    if (!pods.n)
+        return MST_STR_NONE;
+    struct mst_str text = event_text(event_of_owner(d, pods.v[0]), arena);
+    if (!text.n)
+        text = mst_last_eviction(d, mst_diagnosis_workload_of(d, pods.v[0]), arena);
+    return text.n ? text : hint_of_pods(d, pods, arena);
 }

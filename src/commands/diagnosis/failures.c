@@ -7,6 +7,7 @@
 #include "api/refusal.h"
 #include "base/time_text.h"
 #include "codec/doc.h"
+#include "controllers/failure_rules.h"
 #include "diagnosis/queues_internal.h"
 #include "diagnosis/refused.h"
 #include "diagnosis/survival.h"
@@ -148,6 +149,22 @@ static void add_failure(struct mst_diagnosis *d, struct mst_hold *hold)
     hold->has_forecast |= f->repeats;
 }
 
+/* An eviction deletes the pods, and its Events last only an hour. */
+static void suggest_eviction(struct mst_diagnosis *d, const struct mst_plan *plan,
+                             struct mst_hold *hold)
+{
+    const struct mst_pod_exit evicted = { .disrupted = true };
+    if (!plan->sets.n ||
+        mst_failure_action_for(plan->sets.v->failure_rules, evicted) != MST_FAILURE_COUNT)
+        return;
+    hold->cause = TEXT(d,
+                       "%s; no failed pod is left, so it may have been evicted, which the "
+                       "scheduler's log would show",
+                       hold->cause.p);
+    hold->advice = TEXT(d, "%s; %s", hold->advice.p,
+                        mst_survival_job_advice(mst_survival_retries(plan), &d->arena).p);
+}
+
 /* A Job has FailureTarget while its last pods terminate. */
 static void check_failed(struct mst_diagnosis *d, uint32_t workload)
 {
@@ -179,6 +196,8 @@ static void check_failed(struct mst_diagnosis *d, uint32_t workload)
                             mst_survival_job_advice(mst_survival_retries(plan), &d->arena).p);
         return;
     }
+    if (!f && mst_str_is(reason, "BackoffLimitExceeded"))
+        suggest_eviction(d, plan, hold);
     if (!f)
         return;
     hold->short_cause = TEXT(d, "%s, after %s", hold->short_cause.p, f->end.brief.p);

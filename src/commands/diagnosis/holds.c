@@ -289,6 +289,8 @@ void mst_diagnosis_init(struct mst_diagnosis *d, const struct mst_diagnosis_opti
     mst_facts_init(&d->facts, d->server, options->simulation);
     if (options->run)
         d->positions = mst_share_all_positions(options->run->engine, &d->positions_arena);
+    if (options->run && options->forecasts && d->cluster->nodes.count)
+        mst_find_running(d);
     collect(d);
 }
 
@@ -338,6 +340,7 @@ void mst_diagnosis_done(struct mst_diagnosis *d)
     forget(d);
     mst_victim_log_done(d->evictions);
     mst_free(d->evictions);
+    mst_free(d->running.v);
     mst_arena_done(&d->positions_arena);
     mst_facts_done(&d->facts);
 }

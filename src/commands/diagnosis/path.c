@@ -60,6 +60,7 @@ static void quote(const struct walk *w, struct mst_str kind, struct mst_str name
             continue;
         const char *message = mst_evidence_quote(MST_STR_NONE, r->message, w->arena).p;
         if (!mst_str_contains(w->e->cause, message) &&
+            !mst_str_contains(w->e->situation.evicted, message) &&
             !mst_str_contains(w->e->situation.reported, message))
             mst_add_evidence(w->e, mst_report_text(r, w->arena), w->arena);
     }

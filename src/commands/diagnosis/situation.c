@@ -8,6 +8,7 @@
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "diagnosis/refused.h"
+#include "diagnosis/risk.h"
 #include "effects/setbacks.h"
 #include "effects/stored_text.h"
 #include "engine/adapt.h"
@@ -472,10 +473,10 @@ static void apply_with_evidence(struct mst_diagnosis *d, struct mst_ref entity,
     }
     if (!pod && t.stored)
         pod = mst_facts_object(&d->facts, t.stored - 1);
+    uint32_t waiting = t.stored - 1;
+    if (t.stored)
+        e->situation.evicted = mst_past_eviction_of(d, (mst_served_pods){ &waiting, 1 }, arena);
     mst_note_path(d, hold, pod, arena, e);
-    if (t.stored && !e->feasible)
-        e->situation.evicted =
-            mst_last_eviction(d, mst_diagnosis_workload_of(d, t.stored - 1), arena);
     const struct mst_job_failure *failure =
         t.last ? mst_recent_failure(d, &d->server->served.v[t.last - 1].object.u.meta) : NULL;
     if (failure && !mst_str_contains(e->cause, mst_arena_str(arena, failure->pod->u.meta.name).p))

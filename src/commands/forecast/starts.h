@@ -82,6 +82,16 @@ const struct mst_start *mst_start_of(struct mst_starts *starts, mst_entity_kind 
 /* Returns when a pod has ended by itself so far, or MST_NEVER. One that came pending has 0. */
 int64_t mst_starts_end_of(struct mst_starts *starts, struct mst_str ns, struct mst_str pod);
 
+struct mst_planned_eviction {
+    struct mst_str uid; /* of the pod */
+    int64_t shown_s;    /* as in struct mst_start */
+    bool moves;
+    struct mst_str for_ns, for_job; /* absent if the pod's Event refers to no preemptor */
+};
+/* Runs to the end. Returns NULL unless that evicts the pod, which runs at present. */
+const struct mst_planned_eviction *mst_starts_eviction_of(struct mst_starts *starts,
+                                                          struct mst_str ns, struct mst_str pod);
+
 typedef MST_LIST(const struct mst_start *) mst_start_list;
 /* Returns those that have started so far, in that order. */
 mst_start_list mst_starts_so_far(const struct mst_starts *starts);

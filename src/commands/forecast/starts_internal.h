@@ -46,6 +46,7 @@ struct mst_starts {
     MST_VEC(struct mst_forecast_gang) gangs;  /* by row */
     struct mst_map leavers;                   /* from a node's name to the last one */
     struct mst_map ends;        /* by namespace and name, for the pods that came with a node */
+    struct mst_map evictions;   /* likewise, to a struct mst_planned_eviction */
     struct mst_map places;      /* by team: the last one given */
     struct mst_map tasks_ended; /* by workload */
     uint64_t tasks_max;
@@ -73,5 +74,9 @@ bool mst_starts_have_passed(const struct mst_starts *s, int64_t deadline_s);
 /* bookings.c: reports to the watch that a pod has a node. `start` may be NULL. */
 void mst_starts_book(const struct mst_starts *s, uint32_t row, const struct mst_served *served,
                      const struct mst_start *start);
+/* planned_evictions.c: these take an eviction, and then the victim's Event with `related`. */
+void mst_starts_note_eviction(struct mst_starts *s, const struct mst_effect *effect,
+                              int64_t shown_s);
+void mst_starts_note_preemptor(struct mst_starts *s, const struct mst_effect *event);
 
 #endif

@@ -43,6 +43,8 @@ struct mst_job_row {
     struct mst_ref entity;            /* what starts next; its row may be MST_ROW_NONE */
     struct mst_prospect prospect;
     struct mst_str note; /* on what occasion the job starts, or why it has no time */
+    struct mst_risk risk;
+    struct mst_str evicted; /* as in struct mst_situation */
 };
 
 struct mst_job_list {
@@ -79,6 +81,8 @@ struct mst_hold *mst_job_row_hold(const struct mst_job_list *list, const struct 
 void mst_job_list_forecast(struct mst_job_list *list, struct mst_starts *starts);
 /* Takes them from the Events of the jobs, for an input that lacks the rest of the cluster. */
 void mst_job_list_read_events(struct mst_job_list *list);
+/* Sets `risk` and `evicted` of each row. See mst_risk_of for the cost. */
+void mst_job_list_add_risks(struct mst_job_list *list);
 /* Returns the object whose Events describe a waiting pod: its workload, its PodGroup or itself. */
 struct mst_owner mst_job_event_subject(const struct mst_job_list *list, const struct mst_pod *pod);
 /* Returns the newest Event of the class `said` about the present wait of the job, or NULL. */

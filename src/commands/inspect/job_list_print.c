@@ -6,6 +6,7 @@
 #include "forecast/start_text.h"
 #include "inspect/job_list.h"
 #include "manifest/job_names.h"
+#include "view/situation_print.h"
 #include "view/table.h"
 
 const char *mst_job_state_name(mst_job_state state)
@@ -121,6 +122,17 @@ static struct mst_str start_cell(const struct mst_job_list *list, const struct m
     return awaits_start(row) ? MST_STR("unknown") : MST_STR_NONE;
 }
 
+/* Beside the cause of a wait, only an expected eviction is worth the room. */
+static struct mst_str cause_cell(const struct mst_job_row *row, struct mst_arena *arena)
+{
+    if (!row->prospect.cause.n)
+        return row->risk.brief;
+    if (!row->risk.eviction.pods)
+        return row->prospect.cause;
+    return mst_arena_printf(arena, "%.*s; %.*s", MST_ARG(row->prospect.cause),
+                            MST_ARG(row->risk.brief));
+}
+
 static mst_style style_of(mst_job_state state)
 {
     if (state == MST_JOB_RUNNING)
@@ -144,7 +156,7 @@ static void add_row(const struct mst_job_list *list, const struct mst_job_row *r
     mst_table_add(table, MST_STYLE_PLAIN,
                   p->place ? mst_arena_printf(arena, "%u/%u", p->place, p->of) : MST_STR_NONE);
     mst_table_add(table, MST_STYLE_PLAIN, start_cell(list, row, arena));
-    mst_table_add(table, MST_STYLE_PLAIN, p->cause);
+    mst_table_add(table, MST_STYLE_PLAIN, cause_cell(row, arena));
     if (!wide)
         return;
     mst_table_addf(table, MST_STYLE_PLAIN, "%u/%u", row->running, row->running + row->waiting);
@@ -152,7 +164,7 @@ static void add_row(const struct mst_job_list *list, const struct mst_job_row *r
     mst_table_add(table, MST_STYLE_PLAIN, p->start_s ? time_text(p->start_s, arena) : MST_STR_NONE);
     mst_table_add(table, MST_STYLE_PLAIN, span_cell(seconds_left(list, row), arena));
     mst_table_add(table, MST_STYLE_PLAIN, nodes_cell(node_names(list, row, arena), arena));
-    mst_table_add(table, MST_STYLE_PLAIN, row->note);
+    mst_table_add(table, MST_STYLE_PLAIN, row->note.n ? row->note : row->risk.text);
 }
 
 static void print_terms(const struct mst_job_list *list, struct mst_buf *out)
@@ -269,6 +281,8 @@ static void row_json(const struct mst_job_list *list, const struct mst_job_row *
     if (row->waits_since_s)
         mst_jw_put_int(w, "waitedSeconds", seconds_since(list, row->waits_since_s));
     put_prospect(list, row, w);
+    mst_risk_json(&row->risk, w);
+    mst_jw_put_nonempty(w, "evicted", row->evicted);
     mst_jw_object_end(w);
 }
 

@@ -1,9 +1,10 @@
 /*
  * job_prospects.c - gives each waiting job its place, cause and start, from a forecast or from the
- * Events on its workload.
+ * Events on its workload, and each running job its risk.
  */
 #include "api/kinds.h"
 #include "cluster/tree.h"
+#include "diagnosis/risk.h"
 #include "effects/effects.h"
 #include "effects/stored_text.h"
 #include "inspect/forecast_list.h"
@@ -98,6 +99,15 @@ void mst_job_list_forecast(struct mst_job_list *list, struct mst_starts *starts)
             add_cause(list, row);
         else if (!row->prospect.cause.n)
             row->prospect.cause = MST_STR("many jobs start earlier");
+    }
+}
+
+void mst_job_list_add_risks(struct mst_job_list *list)
+{
+    MST_EACH_ITEM (row, list->rows) {
+        const mst_served_pods pods = { row->pods.v, row->pods.n };
+        row->risk = mst_risk_of(list->diagnosis, pods, &list->arena);
+        row->evicted = mst_past_eviction_of(list->diagnosis, pods, &list->arena);
     }
 }
 
@@ -257,6 +267,7 @@ void mst_job_row_explain(struct mst_job_list *list, const struct mst_job_row *ro
         .queued = row->waiting,
         .situation = { .diagnosed = true,
                        .kind = subject.kind,
+                       .evicted = row->evicted,
                        .bound = row->running,
                        .pending = row->waiting },
     };

@@ -254,6 +254,7 @@ static void job_list_json(struct mst_diagnosis *diagnosis, struct mst_json_write
 {
     struct mst_job_list list;
     mst_job_list_init(&list, diagnosis);
+    mst_job_list_add_risks(&list);
     mst_jw_key(w, "jobList");
     mst_job_list_json(&list, w);
     mst_job_list_done(&list);

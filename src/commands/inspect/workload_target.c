@@ -4,6 +4,7 @@
 #include "inspect/workload_target.h"
 
 #include "cluster/tree.h"
+#include "diagnosis/risk.h"
 #include "manifest/job_names.h"
 
 static bool is_selected(const struct mst_apiserver *server,
@@ -20,7 +21,7 @@ static bool belongs(const struct mst_apiserver *server, const struct mst_workloa
 {
     const struct mst_served *pod = &server->served.v[index];
     const struct mst_meta *meta = &pod->object.u.meta;
-    if (pod->object.kind != MST_KIND_POD || !pod->live ||
+    if (pod->object.kind != MST_KIND_POD ||
         !mst_scope_has(&filter->scope, mst_sym_str(server->syms, meta->namespace_)))
         return false;
     return mst_workload_owns(server->syms, filter->kind, filter->name, meta) ||
@@ -43,6 +44,10 @@ void mst_workload_target_find(struct mst_workload_target *target, const struct m
         const struct mst_served *served = &server->served.v[i];
         const struct mst_meta *meta = &served->object.u.meta;
         if (!belongs(server, filter, job, i))
+            continue;
+        if (mst_runs_in_input(d, i)) /* even if the attempt has evicted it */
+            mst_vec_push(&target->running, i);
+        if (!served->live)
             continue;
         target->found = true;
         if (mst_served_finished(server, served) || !mst_facts_object(&d->facts, i))
@@ -83,5 +88,6 @@ void mst_workload_target_print(const struct mst_workload_target *target,
 void mst_workload_target_done(struct mst_workload_target *target)
 {
     mst_map_done(&target->pods);
+    mst_vec_done(&target->running);
     mst_free(target->roots);
 }

@@ -10,6 +10,7 @@
 /* Zero-initialised is valid and selects nothing. */
 struct mst_workload_target {
     struct mst_map pods;               /* names of its pending standalone pods */
+    MST_VEC(uint32_t) running;         /* its pods that came with a node, as indices of `served` */
     bool *roots;                       /* by group row: the tree has a pod of the workload */
     uint32_t bound, bindable, pending; /* bindable: bound by this run */
     bool found;                        /* the workload or one of its pods exists */

@@ -54,6 +54,24 @@ struct mst_expected_start {
     mst_strs after;
 };
 
+/* The first eviction of a running job in the forecast. Without `pods`, there is none. */
+struct mst_expected_eviction {
+    uint32_t pods;
+    bool moves;
+    int64_t at_s, seconds;
+    struct mst_str for_ns, for_job; /* Both may be absent. */
+};
+
+/* What can evict a running job. Without `text`, nothing is known. */
+struct mst_risk {
+    struct mst_str text, brief; /* `brief` is absent if there is nothing to warn of. */
+    bool has_rivals;            /* Otherwise `borrows` and `safe` mean nothing. */
+    bool borrows, expired;
+    bool safe;           /* from other teams */
+    int64_t protected_s; /* A job that is not safe is protected from them for so long. */
+    struct mst_expected_eviction eviction;
+};
+
 /* Zero-initialised: not diagnosed. */
 struct mst_situation {
     bool diagnosed;
@@ -70,6 +88,7 @@ struct mst_situation {
     mst_strs awaited;      /* The advice waits for these jobs, as "job/NAMESPACE/train". */
     struct mst_forecast forecast;
     struct mst_expected_start start;
+    struct mst_risk risk;
     mst_strs rules;         /* Each sentence names a rule that decides the wait. */
     struct mst_str evicted; /* when and for whom the cluster last evicted it */
     mst_strs evicts;        /* "ns/name" of the pods that it would preempt */

@@ -140,9 +140,16 @@ static bool supersedes(const struct mst_failure_event *a, const struct mst_failu
     return a->at_s != b->at_s ? a->at_s > b->at_s : a->message.n > b->message.n;
 }
 
-const struct mst_failure_event *mst_evidence_about(const struct mst_evidence *evidence,
-                                                   const struct mst_syms *syms, struct mst_str kind,
-                                                   const struct mst_meta *meta, unsigned said)
+struct wanted {
+    unsigned said;
+    const char *reason; /* NULL: any */
+};
+
+static const struct mst_failure_event *newest_about(const struct mst_evidence *evidence,
+                                                    const struct mst_syms *syms,
+                                                    struct mst_str kind,
+                                                    const struct mst_meta *meta,
+                                                    struct wanted wanted)
 {
     MST_AUTO(mst_buf) key = { 0 };
     const struct mst_failure_event *newest = NULL;
@@ -152,11 +159,28 @@ const struct mst_failure_event *mst_evidence_about(const struct mst_evidence *ev
     while (at) {
         const struct mst_failure_event *e = &evidence->list.v[at - 1];
         at = e->previous;
-        if ((e->said & said) && (!e->uid.n || !meta->uid.n || mst_str_eq(e->uid, meta->uid)) &&
+        if (!(e->said & wanted.said) || (wanted.reason && !mst_str_is(e->reason, wanted.reason)))
+            continue;
+        if ((!e->uid.n || !meta->uid.n || mst_str_eq(e->uid, meta->uid)) &&
             (!newest || supersedes(e, newest)))
             newest = e;
     }
     return newest;
+}
+
+const struct mst_failure_event *mst_evidence_about(const struct mst_evidence *evidence,
+                                                   const struct mst_syms *syms, struct mst_str kind,
+                                                   const struct mst_meta *meta, unsigned said)
+{
+    return newest_about(evidence, syms, kind, meta, (struct wanted){ said, NULL });
+}
+
+const struct mst_failure_event *mst_evidence_evicted(const struct mst_evidence *evidence,
+                                                     const struct mst_syms *syms,
+                                                     struct mst_str kind,
+                                                     const struct mst_meta *meta)
+{
+    return newest_about(evidence, syms, kind, meta, (struct wanted){ MST_SAID_WARNING, "Evicted" });
 }
 
 /* An evicted pod is soon gone, so only its name ties its Event to the workload. */

@@ -55,6 +55,11 @@ struct mst_failure_event *mst_evidence_add_condition(struct mst_evidence *eviden
 const struct mst_failure_event *mst_evidence_about(const struct mst_evidence *evidence,
                                                    const struct mst_syms *syms, struct mst_str kind,
                                                    const struct mst_meta *meta, unsigned said);
+/* Returns the newest Event in which muster reports the eviction of a workload or group, or NULL. */
+const struct mst_failure_event *mst_evidence_evicted(const struct mst_evidence *evidence,
+                                                     const struct mst_syms *syms,
+                                                     struct mst_str kind,
+                                                     const struct mst_meta *meta);
 struct mst_plan;
 /* Returns the newest Event about the preemption of one of its pods, or NULL. */
 const struct mst_failure_event *mst_evidence_eviction(const struct mst_evidence *all,

@@ -3,6 +3,7 @@
  */
 #include "view/situation_print.h"
 
+#include "base/time_text.h"
 #include "view/explain_print.h"
 #include "view/table.h"
 
@@ -20,6 +21,8 @@ void mst_situation_print(const struct mst_explanation *e, bool colours, struct m
 {
     const struct mst_situation *s = &e->situation;
     print_line("cause", MST_STYLE_PLAIN, s->full_cause, colours, out);
+    print_line("risk", s->risk.eviction.pods ? MST_STYLE_BAD : MST_STYLE_PLAIN, s->risk.text,
+               colours, out);
     print_line("evicted", MST_STYLE_PLAIN, s->evicted, colours, out);
     for (uint32_t i = 0; i < s->rules.n; i++)
         print_line("rule", MST_STYLE_PLAIN, s->rules.v[i], colours, out);
@@ -97,6 +100,39 @@ static void start_json(const struct mst_expected_start *start, struct mst_json_w
     mst_jw_object_end(w);
 }
 
+static void eviction_json(const struct mst_expected_eviction *eviction, struct mst_json_writer *w)
+{
+    MST_AUTO(mst_buf) at = { 0 };
+    mst_time_print(eviction->at_s, 0, &at);
+    mst_jw_put_object(w, "expectedEviction");
+    mst_jw_put_str(w, "at", mst_buf_span(&at));
+    mst_jw_put_int(w, "inSeconds", eviction->seconds);
+    mst_jw_put_int(w, "pods", eviction->pods);
+    mst_jw_put_bool(w, "move", eviction->moves);
+    mst_jw_put_nonempty(w, "byNamespace", eviction->for_ns);
+    mst_jw_put_nonempty(w, "byJob", eviction->for_job);
+    mst_jw_object_end(w);
+}
+
+void mst_risk_json(const struct mst_risk *risk, struct mst_json_writer *w)
+{
+    if (!risk->text.n)
+        return;
+    mst_jw_put_object(w, "risk");
+    mst_jw_put_str(w, "text", risk->text);
+    mst_jw_put_nonempty(w, "summary", risk->brief);
+    if (risk->has_rivals) {
+        mst_jw_put_bool(w, "borrows", risk->borrows);
+        mst_jw_put_bool(w, "safeFromOtherTeams", risk->safe);
+    }
+    if (risk->protected_s)
+        mst_jw_put_int(w, "protectedSeconds", risk->protected_s);
+    mst_jw_put_bool(w, "pastTimeLimit", risk->expired);
+    if (risk->eviction.pods)
+        eviction_json(&risk->eviction, w);
+    mst_jw_object_end(w);
+}
+
 void mst_situation_json(const struct mst_situation *s, struct mst_json_writer *w)
 {
     if (s->layer)
@@ -107,6 +143,7 @@ void mst_situation_json(const struct mst_situation *s, struct mst_json_writer *w
     key_list(w, "waitsFor", s->awaited);
     key_list(w, "rules", s->rules);
     mst_jw_put_nonempty(w, "evicted", s->evicted);
+    mst_risk_json(&s->risk, w);
     start_json(&s->start, w);
     forecast_json(s, w);
 }
