@@ -99,6 +99,8 @@ function gangFacts(view, gang) {
     ["Wait", gang.wait ? formatDuration(gang.wait) : undefined],
     ["Ran", formatRunTime(gang, "ranSeconds")],
     ["Left", formatRunTime(gang, "secondsLeft")],
+    ["Risk", riskOf(gang)?.text],
+    ["Evicted", gang.listed?.evicted],
     ["Estimated start", formatStart(gang, model)],
     ["Domains", gang.domains && el("div", "", ...gang.domains.map((level) => el("div", "", domainsText(level))))],
     ["Models", gang.models?.join(", ")],

@@ -58,6 +58,18 @@ function formatRunTime(gang, key) {
   return seconds === undefined ? undefined : formatWait(1000 * seconds);
 }
 
+/** The risk of the row's job, for a root with bound pods. @param {Gang} gang */
+function riskOf({ bound, depth, listed }) {
+  return bound && !depth ? listed?.risk : undefined;
+}
+
+/** @param {Gang} gang */
+function riskCell(gang) {
+  const risk = riskOf(gang);
+  if (!risk?.summary) return undefined;
+  return Object.assign(el("div", risk.expectedEviction ? "bad" : "dim", risk.summary), { title: risk.text });
+}
+
 /** The trees in which a gang matches the search and the namespace. @param {Gang[]} gangs */
 function filterGangs(gangs) {
   const namespace = control("namespace").value;
@@ -66,7 +78,7 @@ function filterGangs(gangs) {
   const matches = (gang) => {
     const text = [`${gang.namespace}/${gang.name}`, gang.label, stateName(gang), gang.health, gang.listed?.team, gang.listed?.user,
       isPending(gang) ? `pending ${gang.cause?.summary ?? ""} ${gang.cause?.text ?? gang.message ?? ""}` : "",
-      gang.cause?.reported].join(" ").toLowerCase();
+      gang.cause?.reported, riskOf(gang)?.summary].join(" ").toLowerCase();
     return (!namespace || gang.namespace === namespace) && words.every((word) =>
       text.includes(word) || gang.nodes?.includes(word) || gang.tracks.some(({ phases }) => phases.some(({ nodes }) => nodes.includes(word))));
   };
@@ -84,7 +96,7 @@ function nameButton({ depth, label }) {
 /** The cell has the short cause, and its tooltip the whole sentence. @param {Gang} gang */
 function causeCell(gang) {
   const text = gang.cause?.text ?? (isPending(gang) || isUnhealthy(gang) || gang.state === "Restarting" ? gang.message : undefined);
-  if (!text) return undefined;
+  if (!text) return riskCell(gang);
   return Object.assign(el("div", "reason", gang.cause?.summary || text), { title: text });
 }
 

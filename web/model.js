@@ -52,7 +52,8 @@
  * @typedef {{
  *   namespace: string, name: string, job: string, team?: string, user: string, state: string, grouped: boolean,
  *   priority: number, pods: number, waitingPods: number, gpus: number, gpusInUse: number, nodes: string[],
- *   ranSeconds?: number, secondsLeft?: number,
+ *   ranSeconds?: number, secondsLeft?: number, evicted?: string,
+ *   risk?: {text: string, summary?: string, expectedEviction?: {inSeconds: number}},
  * }} Job A row of `muster jobs -o json`.
  *
  * @typedef {object} Model

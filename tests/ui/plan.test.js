@@ -1,7 +1,9 @@
 // The plan of the web view. ui.test.js imports these tests, so that all share one browser.
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
-import { count, gang, job, manifest, muster, node, open, screenshot, see, serve, texts } from "./support.js";
+import { count, directory, gang, job, manifest, muster, node, open, pick, screenshot, see, serve, texts } from "./support.js";
 
 const HOUR = 3600;
 const GPU = "nvidia.com/gpu";
@@ -133,4 +135,22 @@ test("the plan merges 2,000 nodes by rack, and a merged row opens", async (t) =>
   assert.equal(await count(page, "#plan-lanes .lane"), 20);
   await page.keyboard.press("Enter");
   assert.equal(await count(page, "#plan-lanes .lane"), 10);
+});
+
+test("a running job shows its risk of eviction", async (t) => {
+  const teams = ["speech", "vision"].map((name) => ({ name, namespaces: [name], guarantee: { [GPU]: 16 }, minRuntime: "3h" }));
+  const queues = join(directory, "risk-queues.json");
+  writeFileSync(queues, JSON.stringify(teams));
+  const jobs = [["speech", "base", "0s"], ["speech", "extra", "0s"], ["vision", "fit", "10m"]].map(([namespace, name, arrival]) => {
+    const object = timedJob(name, 2, 8, 10, arrival);
+    return { ...object, metadata: { ...object.metadata, namespace } };
+  });
+  const { stdout } = muster("simulate", "-f", manifest([..."abcd"].map(node), jobs), "--queues", queues, "--until", "1h", "-o", "json");
+  const stored = manifest(JSON.parse(stdout.replaceAll("simulate.muster/", "past/")).items);
+  const page = await open(t, (await serve(t, "-f", stored, "--queues", queues)).url, DESKTOP);
+  await see(page, "#rows tr:has-text('job/base') .why", "team borrows");
+  await see(page, "#rows tr:has-text('job/extra') .why .bad", "eviction expected in 2h");
+  await pick(page, "job/extra");
+  await see(page, "#detail dd", "job/vision/fit is expected to evict it in 2h");
+  await screenshot(page, "risk", false);
 });
