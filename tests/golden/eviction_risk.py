@@ -91,6 +91,13 @@ class Plan(Case):
             assert "risk     job/b/fit is expected to evict it in 2h1m" in explain(text, target)
             assert json.loads(explain(text, target, "-o", "json"))["risk"] == risk
 
+    def test_a_move_is_not_called_an_eviction(self):
+        movable = job("a/small", gpus=4, at=10, notes={"scheduling.muster/movable": "true"}, **LONG)
+        others = pod("b/fixed", 4, on="n0", **LONG), pod("b/brief", 4, on="n0", run=60), job("b/whole", at=600)
+        run = Run(nodes(2), movable, *others, consolidateAfter="1m", moveMinRuntime="2h")
+        risk = risks(run)["small"]
+        assert "small" in run.evictions and risk["summary"].startswith("move expected in 1h"), risk
+
     def test_a_job_of_standalone_pods_that_a_higher_priority_evicts_at_once(self):
         for grace in 0, 30:
             state = json.loads(dump(Run(nodes(1), job("a/low", grace=grace)), HOUR))
