@@ -61,12 +61,12 @@ class Exposure(Case):
         run = Run(nodes(2), job("a/base", 2), teams=[team("d", 16), team("a", parent="d"), team("b", parent="d")])
         assert "guarantee of a parent queue" in risks(run)["base"]["text"]
 
-    def test_a_share_can_move_the_cover_to_a_larger_teammate(self):
+    def test_a_share_that_fits_a_larger_teammate_ends_no_protection(self):
         jobs = pod("a/large", on="n0"), pod("a/small", 4, on="n1", at=60), pod("b/claim", on="n1", at=2 * HOUR)
-        for mode, verdict, evictions in ("Guarantee", "safe", {}), ("Share", "team borrows", {"small": [2 * HOUR]}):
+        for mode in "Guarantee", "Share":
             run = Run(nodes(2), *jobs, teams=[team("a", 4), team("b", 4)],
                       queues={"reclaim": mode, "protectCovered": True})
-            assert (verdicts(run)["small"], run.evictions) == (verdict, evictions)
+            assert (verdicts(run)["small"], run.evictions) == ("safe", {})
 
     def test_a_passed_time_limit(self):
         run = full(maxRuntime="2h")

@@ -176,7 +176,7 @@ const struct mst_exposure *mst_exposures_of(struct mst_engine *engine, struct ms
     const struct mst_ledger *l = r ? mst_reclaim_ledger(r) : NULL;
     if (!l || !r->shared.n)
         return all;
-    bool bounds_vary = l->args.reclaim == MST_RECLAIM_SHARE;
+    bool bounds_vary = false;
     for (uint32_t team = 0; team < r->leaves.n; team++)
         bounds_vary |= l->accounts[team].overbooked;
     for (uint32_t team = 0; team < r->leaves.n; team++)
