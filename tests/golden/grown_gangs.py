@@ -89,7 +89,7 @@ class Growth(Case):
 
     def test_the_condition_says_why(self):
         run = Run(nodes(3), ray(2), ray(4, HOUR), **RELEASE)
-        assert "3 of 5 required members are live; no member is known to be lost" in run.text
+        assert "2 of 4 required members are live; no member is known to be lost" in run.text
 
     def test_the_gang_grows_once_it_fits(self):
         self.expect(Run(nodes(3), node("n3", at=5 * HOUR), ray(2), ray(4, HOUR), **RELEASE), j=[0, 5 * HOUR])

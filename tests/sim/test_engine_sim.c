@@ -454,11 +454,31 @@ static void test_campaign_failures(struct mst_test *t)
     t_ok(t, !outcome.unsafe && !outcome.flaws);
 }
 
+static void test_elastic_failures(struct mst_test *t)
+{
+    static const uint64_t seeds[] = {
+        12610203, /* The model charged a released pod until its eviction was sent. */
+        12610304, /* A hold below a missing group was assigned anew in every review. */
+        12610305, /* Ray's workers returned to another zone than that of their head. */
+        12610474, /* A PyTorchJob started without rank 0. */
+        12610536, /* A bound on the victims did not know that a head takes its gang along. */
+    };
+    struct sim_outcome outcome = { 0 };
+    common = (struct sim_options){ 0 };
+    feature_flags[0] = '\0';
+    t_ok(t, take_option("--with", "adapters") && take_option("--with", "owners"));
+    t_ok(t, take_option("--with", "elastic") && take_option("--with", "queues"));
+    for (size_t i = 0; i < MST_COUNT(seeds); i++)
+        run_seed(seeds[i], MUSTER, &outcome);
+    t_ok(t, !outcome.unsafe && !outcome.flaws);
+}
+
 int main(int argc, char **argv)
 {
-    static const struct mst_test_entry tests[] = { T(test_engine_sim), T(test_scenarios),
-                                                   T(test_past_failures), T(test_campaign_failures),
-                                                   T(test_campaign_verdict) };
+    static const struct mst_test_entry tests[] = {
+        T(test_engine_sim),        T(test_scenarios),        T(test_past_failures),
+        T(test_campaign_failures), T(test_elastic_failures), T(test_campaign_verdict)
+    };
     const size_t count = argc >= 3 ? 1 : MST_COUNT(tests); /* options choose the seeds */
     (void)setvbuf(stdout, NULL, _IOLBF, 0); /* an assertion must not lose the trace */
     (void)signal(SIGABRT, say_seed);

@@ -35,7 +35,7 @@ struct mst_followers {
 };
 
 enum { MST_NO_RANK = -1 };
-/* Only a JobSet's pods have a `role`, which is the number of Jobs before theirs, and a `job` in it. */
+/* In a JobSet, `role` counts the Jobs of earlier roles, and `job` those of the pod's own. */
 struct mst_member_rank {
     int32_t role, job, index;
 };

@@ -186,7 +186,7 @@ static bool awaits_zero(struct mst_foreign_gang *gang, struct mst_layout *l)
     return false;
 }
 
-/* Rank 0 stays below its leaf if that has a topology, which the job's other masters need not meet. */
+/* Rank 0 stays below its leaf if that has a topology, which other masters need not meet. */
 static void make_master(const struct mst_foreign_gang *gang, struct mst_layout *l, uint32_t leaf,
                         int64_t count, int64_t zero)
 {

@@ -40,10 +40,20 @@ static struct mst_gang_member *only_head(const struct mst_layout *l)
     return head;
 }
 
+/* Outside the gang, such a head would not keep returning workers in its domain. */
+static bool is_confined(const struct mst_layout *l, uint32_t part)
+{
+    while (part && !l->parts.v[part].required.n)
+        part = l->parts.v[part].parent;
+    return l->parts.v[part].required.n > 0;
+}
+
 bool mst_gang_detach_head(const struct mst_foreign_gang *gang, struct mst_layout *l)
 {
     struct mst_gang_member *head = only_head(l);
-    if (!head || head->works || mst_gang_owning(head) != gang || l->disruption == MST_DISRUPT_ALL)
+    if (!head || head->works || mst_gang_owning(head) != gang)
+        return false;
+    if (l->disruption == MST_DISRUPT_ALL || is_confined(l, head->part))
         return false;
     if (!head->bound) {
         l->uses_bindings = true;

@@ -111,7 +111,8 @@ static struct mst_domain_bound walk_levels(struct mst_domain_bounder *b,
 static bool any_member(const struct mst_units *units)
 {
     for (uint32_t i = 0; i < units->n; i++)
-        if (units->v[i].minimum || units->v[i].rank == MST_UNIT_MEMBER)
+        if (units->v[i].minimum || units->v[i].rank == MST_UNIT_MEMBER ||
+            mst_unit_is_head(&units->v[i]))
             return true;
     return false;
 }

@@ -318,7 +318,7 @@ static bool settle_heads(const struct mst_preempt *x, struct mst_units *victims)
     bool any = false;
     for (uint32_t i = 0; i < victims->n; i++) {
         const struct mst_unit *unit = &victims->v[i];
-        if (unit->rank != MST_UNIT_COMPOSITE || unit->group != MST_ROW_NONE)
+        if (!mst_unit_is_head(unit))
             continue;
         const uint32_t root = running_gang_of(x->fw->view.cluster, unit->pods[0]);
         if (root == MST_ROW_NONE)

@@ -163,6 +163,11 @@ struct mst_minimum *mst_minimum_lost(const struct mst_unit *unit);
 const struct mst_unit *mst_minimum_whole(const struct mst_preempt *x, struct mst_minimum *m);
 /* It would go whole, but has a pod that the preemptor may not evict. */
 bool mst_minimum_protected(const struct mst_preempt *x, struct mst_minimum *m);
+/* Whether the unit is a standalone head, to which its gang has not been added. */
+static inline bool mst_unit_is_head(const struct mst_unit *unit)
+{
+    return unit->rank == MST_UNIT_COMPOSITE && unit->group == MST_ROW_NONE;
+}
 /* Whether the preemptor may also evict the gang that goes with this standalone head. */
 bool mst_head_may_go(const struct mst_preempt *x, struct mst_ref preemptor, uint32_t head);
 

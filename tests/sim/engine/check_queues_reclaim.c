@@ -202,8 +202,11 @@ static void note_release(struct sim *s, const struct sim_group *g)
 static void effect(struct sim *s, const struct mst_effect *e)
 {
     struct sim_world *w = &s->world;
-    if (e->kind == MST_EFFECT_EVENT && mst_str_is(e->reason, "GangReleased"))
+    if (e->kind == MST_EFFECT_EVENT && mst_str_is(e->reason, "GangReleased")) {
         note_release(s, sim_group_of(s, e));
+        if (e->object_kind == MST_KIND_POD && w->pods[sim_index(e->name)].group == SIM_NONE)
+            s->attempts[sim_index(e->name)].released = true;
+    }
     /* A victim whose binding is cancelled gets this Event, and no eviction. */
     const bool preempts = e->kind == MST_EFFECT_EVENT && mst_str_is(e->reason, "Preempted") &&
                           mst_str_contains(e->note, "scheduler memory");

@@ -105,7 +105,7 @@ static void shape_pod(struct sim *s, int i, bool odd)
     p->never = odd && sim_chance(w, 2);
     p->extras = g->extras;
     p->role = g->roles ? draw_role(w, i) : 0;
-    if (g->roles && !p->role)
+    if (g->roles && !p->role && !sim_has_ranks(w, p->group)) /* Ranks share a template. */
         p->extras.device = SIM_NO_DEVICE;
 }
 
