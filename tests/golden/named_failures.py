@@ -326,7 +326,9 @@ class BackoffLimit(Case):
             items[-1]["metadata"]["annotations"]["batch.kubernetes.io/job-index-failure-count"] = used
             with cluster(items) as flag:
                 live = muster("doctor", "-A", "-o", "json", flag, code=0).stdout
-            for answer in live, self.ask(items, "doctor", code=0):
+                snapshot = muster("snapshot", "--redact", flag, code=0).stdout
+            redacted = muster("doctor", "-A", "-o", "json", text=snapshot, code=0).stdout
+            for answer in live, redacted, self.ask(items, "doctor", code=0):
                 self.assertEqual("index 1 has used up its backoffLimitPerIndex of 6" in answer, warned)
                 self.assertEqual("recreate the job" in answer, warned)
 
@@ -345,6 +347,9 @@ class BackoffLimit(Case):
             one["metadata"]["labels"] |= {f"jobset.sigs.k8s.io/{key}": value for key, value in labels.items()}
         found = self.findings([node(), node("n2"), parent, child, *pods], code=0)
         self.assertIn("used up its maxRestarts of 2", found["backoff-limit"])
+        with cluster([node(), node("n2"), parent, child, *pods]) as flag:
+            snapshot = muster("snapshot", "--redact", flag, code=0).stdout
+        self.assertIn("maxRestarts of 2", muster("doctor", "-A", "-o", "json", text=snapshot, code=0).stdout)
 
     def test_the_guides_job_at_any_size(self):
         manifest = re.search(r"# job.yaml\n(.*?)```", GUIDE.read_text(), re.S)[1].replace(": 4\n", ": 64\n")

@@ -31,6 +31,7 @@ static const char *const kept_annotations[] = {
     "resource.kubernetes.io/pod-claim-name",
     "resource.kubernetes.io/extended-resource-claim",
     "batch.kubernetes.io/job-completion-index",
+    "batch.kubernetes.io/job-index-failure-count",
     "batch.kubernetes.io/job-index-ignored-failure-count",
     "deployment.kubernetes.io/",
     "scheduling.k8s.io/group-name",

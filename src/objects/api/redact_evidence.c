@@ -33,11 +33,18 @@ SELECT(event, KEEP("involvedObject"), KEEP("type"), KEEP("reason"), KEEP("messag
 SELECT(workload_spec, KEEP("replicas"), KEEP("selector"), KEEP("strategy"), KEEP("paused"),
        KEEP("podManagementPolicy"), KEEP("ordinals"), KEEP("completionMode"), KEEP("managedBy"),
        KEEP("scheduling"), KEEP("activeDeadlineSeconds"), KEEP("backoffLimit"),
-       KEEP("backoffLimitPerIndex"), KEEP("podFailurePolicy"), KEEP("podReplacementPolicy"),
-       INLINE(mst_schema_pod, "template"), INLINE(mst_schema_pvc, "volumeClaimTemplates"));
+       KEEP("backoffLimitPerIndex"), KEEP("maxFailedIndexes"), KEEP("successPolicy"),
+       KEEP("podFailurePolicy"), KEEP("podReplacementPolicy"), INLINE(mst_schema_pod, "template"),
+       INLINE(mst_schema_pvc, "volumeClaimTemplates"));
 SELECT(workload_status, KEEP("replicas"), KEEP("active"), KEEP("failed"), KEEP("terminating"),
        INLINE(condition, "conditions"));
 SELECT(workload, INLINE(workload_spec, "spec"), INLINE(workload_status, "status"));
+
+SELECT(replicated_job, INLINE(workload, "template"));
+SELECT(job_set_spec, KEEP("failurePolicy"), KEEP("successPolicy"),
+       INLINE(replicated_job, "replicatedJobs"));
+SELECT(job_set_status, KEEP("restartsCountTowardsMax"));
+SELECT(job_set, INLINE(job_set_spec, "spec"), INLINE(job_set_status, "status"));
 
 SELECT(pod_set, KEEP("name"), KEEP("count"), KEEP("minCount"), KEEP("topologyRequest"),
        KEEP("flavors"), KEEP("resourceUsage"), INLINE(mst_schema_pod, "template"));
@@ -71,6 +78,7 @@ const struct mst_schema *mst_evidence_schema(struct mst_str group, struct mst_st
         { "", "LimitRange", &limit_range },
         { "apps", "Deployment ReplicaSet StatefulSet DaemonSet", &workload },
         { "batch", "Job", &workload },
+        { "jobset.x-k8s.io", "JobSet", &job_set },
         { "node.k8s.io", "RuntimeClass", &runtime_class },
         { "karpenter.sh", "NodeClaim", &reporting },
         { "scheduling.volcano.sh", "PodGroup", &reporting },
