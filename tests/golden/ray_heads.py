@@ -73,6 +73,12 @@ class Evictions(Case):
         parts = nodes(3), pod("brief", run=60, on="n2"), ray(at=1, on="n2"), claim
         self.expect(Run(*parts, teams=[team("a", 16), team("owner", 8)]), ray=[1], claim=[])
 
+    def test_a_head_beyond_the_guarantee_does_not_hide_behind_its_workers(self):
+        o = ray(on="c")
+        o["spec"]["headGroupSpec"]["template"]["spec"]["containers"][0]["resources"]["limits"]["cpu"] = 60
+        teams = [team("a", {"cpu": 2, GPU: 16}), team("b", {"cpu": 150})]
+        assert steps(Run(node("c", gpus=0), nodes(2), o, pod("b/claim", 0, 30, at=HOUR, on="c"), teams=teams)) == END
+
     def test_head_and_workers_are_one_running_job(self):
         self.check(PAUSE, nodes(2), ray(), own=team("a", maxRunningJobs=1), run=HOUR)
         row = next(line for line in Run(nodes(2), ray(), teams=[team("a")]).at(9).splitlines() if line[:2] == "a ")
