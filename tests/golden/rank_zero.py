@@ -65,7 +65,7 @@ class Returns(Case):
         for notes in None, RACK:
             for rank, teams in (None, [team("owner", 16)]), ("high", []):
                 run = Run(nodes(3), training(form, notes=notes), claims(rank=rank), teams=teams)
-                assert ranks(run, "bind") == {0: {0, 1, 2}, 3 * HOUR + 30: {0, 1}, 5 * HOUR + 30: {2}}, ranks(run, "bind")
+                assert ranks(run, "bind") == {0: {0, 1, 2}, 3 * HOUR + 30: {0, 1}, 5 * HOUR + 30: {2}}
                 assert 0 not in ranks(run, "delete")[HOUR]
 
     @each(*FORMS)
@@ -77,6 +77,12 @@ class Returns(Case):
     def test_a_pytorch_job_with_a_master_also_needs_its_first_worker(self):
         run = Run(nodes(3), elastic("master", "j", 2, 4), claims(rank="high"))
         assert ranks(run, "bind")[3 * HOUR + 30] == {-1, 0}
+
+    def test_a_coordinator_without_gpus_does_not_replace_rank_zero(self):
+        o, coordinator = training("jobset", 3), indexed(1, 3, gpus=0)
+        o["spec"]["replicatedJobs"].insert(0, {"name": "master", "template": {"spec": coordinator["spec"]}})
+        run = Run(nodes(2), node("m", at=HOUR + 5), o, pod("urgent", at=HOUR, rank="high"))
+        assert [started >= {-1, 0} for started in ranks(run, "bind").values()] == [True, True]
 
     def test_the_topology_still_leaves_out_a_master_without_gpus(self):
         o = elastic("master", "j", 2, 4)
@@ -122,7 +128,9 @@ class Sweeps(Case):
 
     def test_disruption_mode_single_keeps_the_other_tasks(self):
         o = indexed(4, 1, {"scheduling.muster/disruption-mode": "single"})
-        assert ranks(Run(nodes(4), o, pod("urgent", at=HOUR, rank="high", on="n0")), "delete") == {HOUR: {0}}
+        for teams in [], [team("default")]:
+            run = Run(nodes(4), o, pod("urgent", at=HOUR, rank="high", on="n0"), teams=teams, releaseBrokenAfter="10m")
+            assert ranks(run, "delete") == {HOUR: {0}}
 
     def test_the_wait_for_a_pod_of_rank_zero_ends(self):
         dump = Run(node("c", gpus=0), indexed(4, 2)).snapshot(1)

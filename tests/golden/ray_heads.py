@@ -111,6 +111,13 @@ class Starts(Case):
     def test_that_holds_without_a_minimum_of_workers(self):
         self.expect(Run(nodes(2), node("c", gpus=0, at=HOUR), ray("autoscaling", 0, on="c")), ray=[HOUR])
 
+    def test_an_optional_worker_without_gpus_is_no_minimum(self):
+        o = ray("rack", 0, 1)
+        huge = {"spec": pod("p", 0, 99)["spec"]}
+        o["spec"]["enableInTreeAutoscaling"] = True
+        o["spec"]["workerGroupSpecs"].append({"groupName": "cpu", "replicas": 1, "maxReplicas": 1, "template": huge})
+        self.expect(Run(node("c", gpus=0), node("n", at=60), o), ray=[0, 60])
+
     def stream(self):
         return [pod(f"small-{i}", 4, at=900 * i, run=1800) for i in range(40)]
 
@@ -122,7 +129,8 @@ class Starts(Case):
         without_gpus(o["spec"]["tasks"][0]["template"])
         for task in o["spec"]["tasks"]:
             del task["minAvailable"]
-        self.expect(Run(nodes(1), self.stream(), o), j=[1000, 2700])
+        self.expect(Run(nodes(1), self.stream(), o), j=[2700])
+        assert len(Run(nodes(1), o, teams=[team("default", maxRunningJobs=1)]).nodes["j"]) == 2
 
     def test_the_only_worker_is_not_evicted_before_a_younger_job(self):
         parts = ray("autoscaling", 0, 1), job("young", at=60), pod("urgent", at=HOUR, rank="high")

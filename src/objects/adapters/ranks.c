@@ -110,6 +110,12 @@ static bool has_rank(const struct mst_gang_member *m)
     return m->rank.index != MST_NO_RANK && !m->succeeded;
 }
 
+/* A role without accelerators, such as a coordinator, may precede that of the ranks. */
+static bool is_lower(const struct mst_gang_member *a, const struct mst_gang_member *b)
+{
+    return a->works != b->works ? a->works : order_of(a->rank) < order_of(b->rank);
+}
+
 /* Returns NULL unless all members with a rank belong to one workload. */
 static const struct mst_gang_member *lowest_rank(const struct mst_layout *l)
 {
@@ -120,7 +126,7 @@ static const struct mst_gang_member *lowest_rank(const struct mst_layout *l)
             continue;
         if (lowest && !mst_str_eq(m->workload.name, lowest->workload.name))
             return NULL;
-        if (!lowest || order_of(m->rank) < order_of(lowest->rank))
+        if (!lowest || is_lower(m, lowest))
             lowest = m;
     }
     return lowest;
@@ -142,12 +148,14 @@ static struct mst_member_rank rank_zero(const struct mst_foreign_gang *gang,
 
 struct census {
     bool has_spare, has_zero, has_success;
-    int64_t masters; /* of a PyTorchJob, if they share the leaf of its workers */
+    int64_t masters; /* by their role, if they share the leaf of rank 0 */
 };
 
-static bool is_master_by_role(const struct mst_gang_member *m)
+static bool is_master_by_role(const struct mst_gang_member *m, struct mst_member_rank zero)
 {
-    return m->workload.kind == MST_KIND_PYTORCH_JOB && m->rank.index == MST_NO_RANK;
+    if (m->workload.kind == MST_KIND_PYTORCH_JOB)
+        return m->rank.index == MST_NO_RANK;
+    return has_rank(m) && m->rank.role < zero.role && !m->rank.job && !m->rank.index;
 }
 
 static struct census count_leaf(const struct mst_layout *l, const struct mst_gang_member *lowest,
@@ -163,7 +171,7 @@ static struct census count_leaf(const struct mst_layout *l, const struct mst_gan
         if (m->succeeded || m->part != lowest->part)
             continue;
         present += mst_gang_member_counts(m);
-        census.masters += is_master_by_role(m) && mst_gang_member_counts(m);
+        census.masters += is_master_by_role(m, zero) && mst_gang_member_counts(m);
         if (!has_rank(m))
             continue;
         const int64_t pods_up_to_it = (int64_t)(m->rank.job - zero.job + 1) * (m->rank.index + 1);
@@ -188,7 +196,7 @@ static bool awaits_zero(struct mst_foreign_gang *gang, struct mst_layout *l)
 
 /* Rank 0 stays below its leaf if that has a topology, which other masters need not meet. */
 static void make_master(const struct mst_foreign_gang *gang, struct mst_layout *l, uint32_t leaf,
-                        int64_t count, int64_t zero)
+                        int64_t count, struct mst_member_rank zero)
 {
     const struct mst_gang_part before = l->parts.v[leaf];
     uint32_t masters = MST_PART_NONE, workers = leaf;
@@ -204,8 +212,8 @@ static void make_master(const struct mst_foreign_gang *gang, struct mst_layout *
         struct mst_gang_member *m = l->members[i];
         if (m->part != leaf)
             continue;
-        const bool is_zero = m->rank.index != MST_NO_RANK && order_of(m->rank) == zero;
-        m->part = is_zero || is_master_by_role(m) ? masters : workers;
+        const bool is_zero = m->rank.index != MST_NO_RANK && order_of(m->rank) == order_of(zero);
+        m->part = is_zero || is_master_by_role(m, zero) ? masters : workers;
     }
 }
 
@@ -228,7 +236,8 @@ void mst_ranks_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
     gang->ranks.workload = id;
     mst_map_set(&a->ranked_gangs, gang->key, (uintptr_t)gang);
     const bool is_pytorch = lowest->workload.kind == MST_KIND_PYTORCH_JOB;
-    const bool has_tasks = census.has_success || !mst_map_has(&a->ranked_jobs, MST_KEY(id));
+    const bool has_tasks = census.has_success || l->disruption == MST_DISRUPT_SINGLE ||
+                           !mst_map_has(&a->ranked_jobs, MST_KEY(id));
     if (has_tasks && !is_pytorch)
         return;
     for (uint32_t i = 0; i < l->member_count; i++)
@@ -243,5 +252,5 @@ void mst_ranks_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
         if (!l->awaits_master)
             return;
     }
-    make_master(gang, l, lowest->part, census.masters + 1, order_of(zero));
+    make_master(gang, l, lowest->part, census.masters + 1, zero);
 }

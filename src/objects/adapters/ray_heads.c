@@ -9,20 +9,27 @@
  */
 #include "adapters/store_internal.h"
 
+static bool is_needed_before(const struct mst_gang_member *a, const struct mst_gang_member *b)
+{
+    return a->works != b->works ? a->works : a->part < b->part;
+}
+
 /* Without a minimum, the first worker would be spare, and would never reserve a node. */
 static void require_worker(struct mst_layout *l)
 {
-    uint32_t first = MST_PART_NONE;
+    const struct mst_gang_member *first = NULL;
     MST_EACH_ITEM (part, l->parts)
         if (!part->composite && part->min)
             return;
     for (uint32_t i = 0; i < l->member_count; i++) {
         const struct mst_gang_member *m = l->members[i];
-        if (!m->detached && !m->succeeded && !l->parts.v[m->part].composite)
-            first = MST_MIN(first, m->part);
+        if (m->detached || m->succeeded || l->parts.v[m->part].composite)
+            continue;
+        if (!first || is_needed_before(m, first))
+            first = m;
     }
-    if (first != MST_PART_NONE)
-        l->parts.v[first].min = 1;
+    if (first)
+        l->parts.v[first->part].min = 1;
 }
 
 /* Returns NULL if the gang has several, as one that spans Ray clusters does. */

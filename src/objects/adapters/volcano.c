@@ -294,15 +294,6 @@ static void await_other_pods(struct mst_layout *l, int64_t min_member)
     MST_HOLD(l, MST_HOLD_FOR_WAVE " for the other pods of its Volcano Job");
 }
 
-/* A master without accelerators would be the whole minimum, and every worker would be spare. */
-static bool all_do_the_work(const struct mst_layout *l)
-{
-    for (uint32_t i = 0; i < l->member_count; i++)
-        if (!l->members[i]->succeeded && l->members[i]->works != l->newest->works)
-            return false;
-    return true;
-}
-
 static void lay_out(struct mst_layout *l)
 {
     static const char *const ignored[] = {
@@ -319,8 +310,8 @@ static void lay_out(struct mst_layout *l)
     read_topology(l, 0, l->spec);
     add_parts(l, min_member);
     await_other_pods(l, min_member);
-    l->elastic = is_volcano_job(l) && all_do_the_work(l) &&
-                 (l->member_count > min_member || sum_of_roles(l) > min_member);
+    l->elastic =
+        is_volcano_job(l) && (l->member_count > min_member || sum_of_roles(l) > min_member);
     for (uint32_t i = 0; i < l->member_count; i++)
         l->members[i]->marked =
             mst_str_is(mst_member_text(l->syms, l->members[i], "volcano.sh/preemptable"), "false");
