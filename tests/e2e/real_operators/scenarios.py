@@ -34,10 +34,10 @@ def runs(env, name, count):
     return [p["status"]["phase"] for p in env.live(name)] == ["Running"] * count
 
 
-def waits(env, name, workload):
-    """All pods that its operator creates at first exist, none is bound, and one has the reason."""
+def waits(env, name, workload, staying=frozenset()):
+    """All pods that its operator creates at first exist, only `staying` are bound, and one has the reason."""
     pods = env.live(name)
-    return (len(pods) == (1 if workload.follows else workload.pods) and not env.placed(name)
+    return (len(pods) == (1 if workload.follows else workload.pods) and env.placed(name).keys() == staying
             and any(condition(pod, "PodScheduled")[0] == "False" for pod in pods))
 
 
@@ -122,11 +122,12 @@ def restart(env, workload):
 
 
 def preemption(env, workload):
-    """is preempted whole, binds nothing meanwhile, and runs again"""
+    """is preempted whole except for a Ray head, binds nothing meanwhile, and runs again"""
     start(env, workload, "one")
+    heads = {p["metadata"]["uid"] for p in env.live("one") if p["metadata"]["labels"].get("ray.io/node-type") == "head"}
     urgent = env.submit(workload.urgent().render(env, "urgent"))
     env.rest("the preemptor runs and the victim waits",
-             lambda: runs(env, "urgent", workload.pods) and waits(env, "one", workload))
+             lambda: runs(env, "urgent", workload.pods) and waits(env, "one", workload, heads))
     assert len(audit.binds(env.plane.audit()[env.audit_start:], env.ns).done) == 2 * workload.pods
     env.api.delete(urgent)
     env.rest("the victim runs again", lambda: runs(env, "one", workload.pods))
