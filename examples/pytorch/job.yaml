@@ -18,8 +18,8 @@ spec:
   parallelism: 4  # pods
   completions: 4  # pods
   completionMode: Indexed
-  # Each pod may fail six times, and its own evictions do not count.
-  backoffLimitPerIndex: 6
+  # A pod's own evictions do not count, but each drain of a peer uses one retry.
+  backoffLimitPerIndex: 10  # retries
   maxFailedIndexes: 0
   podFailurePolicy:
     rules:

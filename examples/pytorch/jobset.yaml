@@ -6,8 +6,9 @@ metadata:
     scheduling.muster/gang: "true"
 spec:
   # The first pod to fail restarts all ranks. If that pod was evicted, the restart does not count.
+  # In a drain, a peer can fail first.
   failurePolicy:
-    maxRestarts: 10
+    maxRestarts: 10  # retries
     rules:
     - name: evicted
       action: RestartJobSetAndIgnoreMaxRestarts
