@@ -69,7 +69,7 @@ def train(checkpoint: Path, steps: int, device: torch.device) -> bool:
 
     terminated = threading.Event()
     signal.signal(signal.SIGTERM, lambda *_: terminated.set())
-    report(f"starting after step {step} with {distributed.get_world_size()} ranks")
+    report(f"starting after step {step} with {distributed.get_world_size()} ranks on {device.type}")
     stopping = False
     while step < steps and not stopping:
         inputs, targets = batch(step, device)

@@ -8,6 +8,7 @@ from timeline import HOUR, Case, main, pod, team
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "examples/pytorch"
 MANIFESTS = (EXAMPLE / "job.yaml", EXAMPLE / "jobset.yaml")
+ELASTIC = EXAMPLE / "elastic.yaml"
 
 
 def borrowing(command, manifest, nodes, *flags):
@@ -24,8 +25,13 @@ class Manifests(Case):
                 self.assertIn("pods: 4 bound, 0 pending", borrowing("simulate", manifest, 4))
                 self.assertIn("pods: 0 bound, 4 pending", borrowing("simulate", manifest, 3))
 
+    def test_the_elastic_job_starts_at_the_minimum_of_torchrun(self):
+        self.assertIn("--nnodes=2:", ELASTIC.read_text())
+        self.assertIn("pods: 2 bound, 2 pending", borrowing("simulate", ELASTIC, 2))
+        self.assertIn("pods: 0 bound, 4 pending", borrowing("simulate", ELASTIC, 1))
+
     def test_doctor_is_content(self):
-        for manifest in MANIFESTS:
+        for manifest in (*MANIFESTS, ELASTIC):
             with self.subTest(manifest.name):
                 self.assertIn("0 blockers, 0 warnings", borrowing("doctor", manifest, 4))
 
@@ -40,10 +46,11 @@ class Manifests(Case):
                 self.assertTrue(HOUR < binds[-1] <= HOUR + 120 + 10, binds)  # the grace period and one back-off
 
     def test_marked_sizes_agree(self):
-        for manifest in MANIFESTS:
+        for manifest in (*MANIFESTS, ELASTIC):
             with self.subTest(manifest.name):
                 self.assertEqual(re.findall(r"(\d+)  # pods", manifest.read_text()), ["4"] * 3)
                 self.assertEqual(re.findall(r"(\d+)}?  # GPUs", manifest.read_text()), ["8"] * 2)
+                self.assertEqual(re.findall(r"(\d+)  # retries", manifest.read_text()), [str(6 + 4)])
 
 
 if __name__ == "__main__":
