@@ -176,8 +176,8 @@ class Overrun(Case):
         return sum(json.loads(effect).get("op") == "bind" for effect in effects.splitlines()) / 4
 
     def test_the_deadline_alone_causes_retries(self):
-        read(OVERRUN, "seven times")
-        self.assertEqual(self.runs(), 7)
+        read(OVERRUN, "eleven times")
+        self.assertEqual(self.runs(), 11)
 
     def test_the_rule_ends_the_job_after_a_timeout_but_not_after_a_crash(self):
         (seconds,) = read(OVERRUN, r'command: \[timeout, "(\d+)"')
