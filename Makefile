@@ -155,7 +155,7 @@ containers: dist deps-oci deps-e2e deps-containers ## test muster as a pod on re
 	@MUSTER=$(DIST)/muster exec tests/e2e/containers --archive $(DIST).tar.gz $(ARGS)
 
 .PHONY: training
-training: $(if $(MUSTER),,release) deps-e2e deps-containers ## train examples/pytorch in those containers, through evictions and faults (MUSTER=PROGRAM, ARGS=WORD)
+training: $(if $(MUSTER),,release) deps-e2e deps-containers ## run examples/pytorch and examples/ray in those containers, through evictions and faults (MUSTER=PROGRAM, ARGS=WORD)
 	@MUSTER='$(or $(MUSTER),$(abspath $(BUILD))/release/muster)' exec tests/e2e/training $(ARGS)
 
 kueue: release deps-e2e ## test muster under the real Kueue and JobSet controllers (builds them once)

@@ -98,10 +98,11 @@ def start_mpi(one):
     one.start("Started workers", "--lock-namespace=kube-system")
 
 
-def start_ray(one):
+def start_ray(one, *flags):
     """KubeRay's webhooks are off by default."""
     one.install_crds("-f", "config/crd/bases")
-    one.start("Starting workers", "--metrics-addr=0", "--health-probe-bind-address=0", "--enable-leader-election=false")
+    one.start("Starting workers", "--metrics-addr=0", "--health-probe-bind-address=0", "--enable-leader-election=false",
+              *flags)
 
 
 OPERATORS = {"jobset": start_jobset, "lws": start_lws, "trainer": start_trainer, "mpi": start_mpi, "ray": start_ray}

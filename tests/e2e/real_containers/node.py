@@ -139,6 +139,11 @@ class Node:
         """The pod's peers get no answer and no reset, as from a machine that has died."""
         ip("link set eth0 down", prefix=(*self.enter, "nsenter", "-t", self._pid(pod), "-n"))
 
+    def unroutable(self, pod: dict) -> int:
+        """How often the pod has tried an IPv4 address outside the cluster."""
+        names, values = (self.root / f"proc/{self._pid(pod)}/net/snmp").read_text().splitlines()[:2]
+        return int(values.split()[names.split().index("OutNoRoutes")])
+
     def fail_gpu(self, number: int) -> None:
         """The device plugin reports the GPU as unhealthy, which the Node shows up to 10 s later."""
         (self.root / f"run/failed-gpus/gpu-{number}").touch()

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import NamedTuple, TextIO
 
 from harness import conda, controllers, plane_programs, suite
-from harness.env import PODS, condition
+from harness.env import PODS, SCHEDULER, condition
 
 from . import images, machine
 from .cluster import GPU, GPUS, JOBS, Cluster
@@ -21,17 +21,35 @@ PACKAGES = (f"pytorch={VERSION}=cpu_generic*", "numpy", "python=3.12")
 # conda-forge's programs expect these of the system.
 GLIBC = ("libm.so.6", "libpthread.so.0", "libdl.so.2", "librt.so.1", "libutil.so.1", "libresolv.so.2")
 JOBSETS = "/apis/jobset.x-k8s.io/v1alpha2/namespaces/{}/jobsets"
-JOB, JOBSET = "job", "jobset"
+JOB, JOBSET, ELASTIC = "job", "jobset", "elastic"
 OWNER = "owner"  # the namespace and queue of the team with a guarantee
 RANKS, STEPS = 2, 80
-# What a user changes in the manifests: the image and the sizes.
-EDITS = {
-    f"example.com/pytorch:{VERSION}": f"{images.DOMAIN}/pytorch:1",
-    "4  # pods": str(RANKS),
-    "--nproc-per-node=8": "--nproc-per-node=1",
-    "--steps=1200": f"--steps={STEPS}",
-    "cpu: 16, memory: 64Gi": "cpu: 1, memory: 1Gi",
-}
+
+
+def edits(pods: int, steps: int) -> dict[str, str]:
+    """What a user changes in the manifests: the image and the sizes."""
+    return {
+        f"example.com/pytorch:{VERSION}": f"{images.DOMAIN}/pytorch:1",
+        "4  # pods": f"{pods}  # pods",
+        "10  # retries": str(6 + pods),
+        "--nproc-per-node=8": "--nproc-per-node=1",
+        "--steps=1200": f"--steps={steps}",
+        "cpu: 16, memory: 64Gi": "cpu: 1, memory: 1Gi",
+    }
+
+
+def system_files(*libraries: str) -> list[Path]:
+    """A shell, glibc and the further `libraries`, for an image."""
+    shell = Path("/bin/sh")
+    libc = next(Path(path) for path in images.libraries(shell) if "libc.so" in path)
+    return [shell, *map(libc.with_name, (*GLIBC, *libraries))]
+
+
+def mount(pod: dict, name: str, folder: Path) -> None:
+    """Gives the only container of a pod's spec a folder of the machine, at the same path."""
+    [container] = pod["containers"]
+    pod.setdefault("volumes", []).append({"name": name, "hostPath": {"path": str(folder)}})
+    container.setdefault("volumeMounts", []).append({"name": name, "mountPath": str(folder), "readOnly": True})
 
 
 class LocalController(controllers.Controller):
@@ -43,7 +61,7 @@ class LocalController(controllers.Controller):
 class TrainingCluster(Cluster):
     patience = 600
     drivers = ("device-plugin",)
-    chart_values = {"queues": {"list": [{"name": OWNER, "namespaces": [OWNER], "guarantee": {GPU: GPUS}}]}}
+    chart_values = {"queues": {"list": [{"name": OWNER, "namespaces": [OWNER], "guarantee": {GPU: 2 * GPUS}}]}}
 
     @classmethod
     def programs(cls) -> plane_programs.Programs:
@@ -61,10 +79,8 @@ class TrainingCluster(Cluster):
 
     def _images(self, runtime: Path) -> list[bytes]:
         """The pods mount PyTorch from the machine, which saves a copy of 1 GB for each node."""
-        shell = Path("/bin/sh")
-        libc = next(Path(path) for path in images.libraries(shell) if "libc.so" in path)
         variables = [f"PATH={self.torch}/bin:/bin", "USER=root", "OMP_NUM_THREADS=1"]
-        image = images.pack("pytorch:1", {}, [shell, *map(libc.with_name, GLIBC)], Env=variables)
+        image = images.pack("pytorch:1", {}, system_files(), Env=variables)
         return [*super()._images(runtime), image]
 
     def begin(self) -> None:
@@ -78,24 +94,38 @@ class TrainingCluster(Cluster):
         self.plane.kubectl("-n", self.ns, "create", "configmap", "train-code", f"--from-file={EXAMPLE}/train.py")
         self.plane.kubectl("-n", self.ns, "apply", "-f", f"{EXAMPLE}/volume.yaml")
 
-    def submit(self, kind: str, command: list[str] | None = None) -> "Training":
-        text = (EXAMPLE / f"{kind}.yaml").read_text()
-        for old, new in EDITS.items():
-            assert old in text, f"{kind}.yaml no longer has {old!r}"
+    def edited(self, example: Path, changes: dict[str, str]) -> list[dict]:
+        text = example.read_text()
+        for old, new in changes.items():
+            assert old in text, f"{example.name} no longer has {old!r}"
             text = text.replace(old, new)
-        manifest = Path(self.plane.path(f"{kind}.yaml"))
+        manifest = Path(self.plane.path(example.name))
         manifest.write_text(text)
-        objects = list(controllers.manifests(self, "-n", self.ns, "-f", manifest))
-        job = objects[-1] if kind == JOB else objects[-1]["spec"]["replicatedJobs"][0]["template"]
-        pod = job["spec"]["template"]["spec"]
-        [container] = pod["containers"]
-        pod["volumes"].append({"name": "torch", "hostPath": {"path": str(self.torch)}})
-        container["volumeMounts"].append({"name": "torch", "mountPath": str(self.torch), "readOnly": True})
-        if command:
-            container["command"] = command
+        return list(controllers.manifests(self, "-n", self.ns, "-f", manifest))
+
+    def apply(self, objects: list[dict]) -> None:
         self.plane.kubectl("apply", "-f", "-", input="\n".join(map(json.dumps, objects)))
-        self.trainings.append(Training(self, kind))
+
+    def submit(self, kind: str, command: list[str] | None = None, pods: int = RANKS, steps: int = STEPS) -> "Training":
+        objects = self.edited(EXAMPLE / f"{kind}.yaml", edits(pods, steps))
+        job = objects[-1]["spec"]["replicatedJobs"][0]["template"] if kind == JOBSET else objects[-1]
+        pod = job["spec"]["template"]["spec"]
+        mount(pod, "torch", self.torch)
+        if command:
+            pod["containers"][0]["command"] = command
+        self.apply(objects)
+        self.trainings.append(Training(self, kind, steps))
         return self.trainings[-1]
+
+    def take_node(self, name: str) -> None:
+        """The team with the guarantee runs a pod of that name on all GPUs of a node."""
+        pods = PODS.format(OWNER)
+        self.api.create(pods, {"metadata": {"name": name}, "spec": {"schedulerName": SCHEDULER, "containers": [
+            {"name": "c", "image": f"{images.DOMAIN}/pause:1", "resources": {"limits": {GPU: GPUS}}}]}})
+        self.until(f"{OWNER}/{name} runs", lambda: self.api.get(f"{pods}/{name}")["status"]["phase"] == "Running")
+
+    def return_node(self, name: str) -> None:
+        self.api.delete(f"{PODS.format(OWNER)}/{name}", grace=1)
 
     def evidence(self) -> Iterator[str]:
         yield from super().evidence()
@@ -120,19 +150,20 @@ class Step(NamedTuple):
 
 
 class Attempt(NamedTuple):
-    """What one pod of rank 0 has logged."""
+    """What one process of rank 0 has logged."""
 
     steps: list[Step]
     saved: list[int]
+    ranks: int
 
 
 class Training:
     """A submitted Job or JobSet of the example."""
 
-    def __init__(self, env: TrainingCluster, kind: str) -> None:
-        self.env, self.name = env, f"torch-{kind}"
-        self.job = self.name if kind == JOB else f"{self.name}-workers-0"
-        self.url = f"{(JOBS if kind == JOB else JOBSETS).format(env.ns)}/{self.name}"
+    def __init__(self, env: TrainingCluster, kind: str, steps: int) -> None:
+        self.env, self.name, self.steps = env, f"torch-{kind}", steps
+        self.job = f"{self.name}-workers-0" if kind == JOBSET else self.name
+        self.url = f"{(JOBSETS if kind == JOBSET else JOBS).format(env.ns)}/{self.name}"
         self.files: dict[Path, TextIO] = {}
 
     def logs(self) -> Iterator[str]:
@@ -152,11 +183,13 @@ class Training:
     def attempts(self) -> list[Attempt]:
         """The attempts that have trained, in order."""
         found = []
-        for log in self.logs():
+        for log in "\n".join(self.logs()).split("stdout F starting after ")[1:]:
             lines = re.findall(r"^(\S{19})\S* stdout F step (\d+): loss (\S+)\n", log, re.M)
             steps = [Step(datetime.fromisoformat(time), int(number), float(loss)) for time, number, loss in lines]
             if steps:
-                found.append(Attempt(steps, [int(number) for number in re.findall(r"saved step (\d+)\n", log)]))
+                saved = [int(number) for number in re.findall(r"saved step (\d+)\n", log)]
+                [ranks] = re.findall(r"with (\d+) ranks on cpu\n", log)
+                found.append(Attempt(steps, saved, int(ranks)))
         return sorted(found)
 
     def wait_step(self, number: int) -> list[dict]:
@@ -167,8 +200,16 @@ class Training:
         self.env.until(f"{self.name} reaches step {number}", reached)
         return self.wait_running()
 
-    def wait_running(self) -> list[dict]:
-        self.env.until(f"the pods of {self.name} run", lambda: len(self.env.members(self.job, "Running")) == RANKS)
+    def wait_ranks(self, count: int, after: int = 0) -> int:
+        """Waits until `count` ranks train, in a later attempt than number `after`. Returns that attempt's number."""
+        def reached() -> int:
+            assert not self.is_complete(), f"{self.name} has ended too early"
+            attempts = self.attempts()
+            return len(attempts) if len(attempts) > after and attempts[-1].ranks == count else 0
+        return self.env.until(f"{self.name} trains with {count} ranks", reached)
+
+    def wait_running(self, count: int = RANKS) -> list[dict]:
+        self.env.until(f"the pods of {self.name} run", lambda: len(self.env.members(self.job, "Running")) == count)
         return self.env.members(self.job, "Running")
 
     def status(self) -> dict:
@@ -183,7 +224,7 @@ class Training:
         """Waits for the end. Returns a digest of the checkpoint's tensors: the weights and the optimizer's state."""
         self.env.until(f"{self.name} is complete", self.is_complete)
         saved = self.attempts()[-1].saved
-        assert saved[-1] == STEPS, f"{self.name} is complete after saving the steps {saved}"
+        assert saved[-1] == self.steps, f"{self.name} is complete after saving the steps {saved}"
         with zipfile.ZipFile(self.env.volume / f"{self.name}.pt") as checkpoint:
             tensors = [checkpoint.read(name) for name in sorted(checkpoint.namelist()) if "/data/" in name]
         assert tensors, "the checkpoint has no tensors"
