@@ -135,7 +135,7 @@ class BehindTheLack(Case):
     def test_free_nodes_without_another_device(self):
         for listed in {"rdma/ib": 0}, {}:
             machines, jobs = nodes(2), [task("a/run"), task("a/fit", at=9)]
-            for o, amount in zip(machines, ({"rdma/ib": 1}, listed)):
+            for o, amount in zip(machines, ({"rdma/ib": 1}, listed), strict=True):
                 o["status"] = dict.fromkeys(("capacity", "allocatable"), o["status"]["allocatable"] | amount)
             for o in jobs:
                 o["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"]["rdma/ib"] = 1

@@ -65,7 +65,8 @@ class Waiting(unittest.TestCase):
     def test_a_stop_comes_first_if_it_costs_fewer_gpu_hours(self):
         for limit in 0, 8:
             for gpus, hours, first in (1, 47, "free"), (1, 49, "wait"), (8, 5, "free"), (8, 7, "wait"):
-                verbs = [text.split()[0] for text in self.remedies(self.behind_own(gpus, hours * HOUR, 6 * HOUR, limit))]
+                cluster = self.behind_own(gpus, hours * HOUR, 6 * HOUR, limit)
+                verbs = [text.split()[0] for text in self.remedies(cluster)]
                 self.assertEqual(next(v for v in verbs if v in ("free", "wait")), first, (limit, gpus, hours))
 
     def test_a_new_notebook_may_go_to_save_an_unknown_wait(self):

@@ -237,8 +237,8 @@ static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
     const struct mst_pod_set *set = state->set;
     struct mst_slot *slot = &state->slots.v[place.slot];
     const bool disrupted = is_disrupted(pod) || lost_its_node(r, pod);
-    const struct mst_pod_exit end =
-        disrupted ? (struct mst_pod_exit){ .disrupted = true } : slot->exit;
+    const struct mst_pod_exit disruption = { .disrupted = true };
+    const struct mst_pod_exit end = disrupted ? disruption : slot->exit;
     const mst_failure_action action = mst_failure_action_for(set->failure_rules, end);
     struct mst_workload_state *workload = &r->workloads[state->workload];
     if (set->backoff_limit_per_index.set)
