@@ -8,6 +8,7 @@
 
 #include "adapters/owners_internal.h"
 #include "api/operator_labels.h"
+#include "codec/doc.h"
 
 #define REPLICA_INDEX "training.kubeflow.org/replica-index"
 #define REPLICA_TYPE "training.kubeflow.org/replica-type"
@@ -21,16 +22,10 @@ static uint64_t workload_id(mst_kind kind, mst_sym ns, struct mst_str name)
     return mst_hash_mix(mst_hash(name.p, name.n), (uint64_t)kind << 32 | ns) | 1;
 }
 
-static int64_t number_at(const struct mst_value *from, const char *path, int64_t absent)
-{
-    const struct mst_value *value = mst_value_at(from, path);
-    int64_t n;
-    return value && mst_value_int(value, &n) ? n : absent;
-}
-
 static bool has_waves(const struct mst_value *job)
 {
-    return number_at(job, "spec.completions", 0) > number_at(job, "spec.parallelism", 1);
+    return mst_value_int_at(job, "spec.completions", 0) >
+           mst_value_int_at(job, "spec.parallelism", 1);
 }
 
 /* A Job with waves, or one that outlives an index, has independent tasks. */
@@ -38,8 +33,8 @@ static bool runs_ranks(const struct mst_object *workload)
 {
     const struct mst_value *source = workload->source;
     if (workload->kind == MST_KIND_JOB)
-        return number_at(source, "spec.parallelism", 1) > 1 && !has_waves(source) &&
-               !number_at(source, "status.succeeded", 0) &&
+        return mst_value_int_at(source, "spec.parallelism", 1) > 1 && !has_waves(source) &&
+               !mst_value_int_at(source, "status.succeeded", 0) &&
                !mst_value_text(source, "status.failedIndexes").n;
     const struct mst_value *roles = mst_value_at(source, "spec.replicatedJobs");
     if (!roles || roles->type != MST_ARRAY)
