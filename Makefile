@@ -217,7 +217,7 @@ first-run: deps-first-run ## test `make run` and the Debian package in a minimal
 	@tests/first-run
 
 .PHONY: platforms
-platforms: deps-first-run deps-e2e ## build and test on Debian 12 and 13, and with old and new versions (as root; two hours; ARGS=--help)
+platforms: deps-first-run deps-e2e ## build and test on Debian 12, 13 and testing, and with old and new versions (as root; over two hours; ARGS=--help)
 	@tests/first-run $(or $(ARGS),--all)
 
 other-builds: deps-build deps-tests deps-lint ## build with clang; run the threaded tests under ThreadSanitizer, and the long ones under AddressSanitizer

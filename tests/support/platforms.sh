@@ -14,6 +14,7 @@ select_platform() {
     host) release='' user=0 ;;
     debian-12) user=0 ;;
     debian-13) release=trixie ;;
+    debian-testing) release=testing ;;
     oldest) conda='s/>=/=/; s/^- make$/&=4.3/; s/^- xxhash=0.8$/&.0/' cflags=-D_FORTIFY_SOURCE=2 ;;
     like-ubuntu-24.04)
         cflags=-D_FORTIFY_SOURCE=3

@@ -23,6 +23,13 @@ static const char *const BUNDLES[] = {
 };
 static const char DIRECTORIES[] = "/etc/ssl/certs:/etc/pki/tls/certs";
 static const char BEGIN[] = "-----BEGIN CERTIFICATE-----", END[] = "-----END CERTIFICATE-----";
+/*
+ * An empty revocation list, which names no authority. libcurl refuses a blob without any object, and
+ * without a blob, version 8.22 reads its built-in bundle even if CURLOPT_CAINFO is NULL.
+ */
+static const char NO_AUTHORITY[] = "-----BEGIN X509 CRL-----\n"
+                                   "MCQwGDAFBgMrZXAwABcNNzAwMTAxMDAwMDAwWjAFBgMrZXADAQA=\n"
+                                   "-----END X509 CRL-----\n";
 
 /* libcurl would refuse all certificates for one that is damaged. */
 static void add_certificate(struct mst_buf *pem, struct mst_str block)
@@ -104,25 +111,25 @@ struct mst_str mst_authorities_pem(struct mst_authorities *system)
     return mst_buf_span(&system->pem);
 }
 
-/* A client has a handle for each request in flight, so the handles share the text. */
+/* The handles of a client share the text. A blob takes the place of libcurl's built-in bundle. */
 static void lend(struct mst_authorities *system, CURL *curl, CURLoption option)
 {
-    const struct mst_str pem = mst_authorities_pem(system);
+    struct mst_str pem = mst_authorities_pem(system);
+    if (!pem.n)
+        pem = mst_str_of(NO_AUTHORITY);
     struct curl_blob blob = { .data = (void *)pem.p, .len = pem.n, .flags = CURL_BLOB_NOCOPY };
-    MST_CURL_SET(curl, option, pem.n ? &blob : NULL);
+    MST_CURL_SET(curl, option, &blob);
 }
 
 void mst_authorities_trust_for_server(struct mst_authorities *system, CURL *curl)
 {
-    MST_CURL_SET(curl, CURLOPT_CAINFO, NULL);
-    MST_CURL_SET(curl, CURLOPT_CAPATH, NULL);
+    mst_curl_only_given_authority(curl);
     lend(system, curl, CURLOPT_CAINFO_BLOB);
 }
 
 void mst_authorities_trust_for_proxy(struct mst_authorities *system, CURL *curl)
 {
-    MST_CURL_SET(curl, CURLOPT_PROXY_CAINFO, NULL);
-    MST_CURL_SET(curl, CURLOPT_PROXY_CAPATH, NULL);
+    MST_CURL_SET(curl, CURLOPT_PROXY_CAPATH, MST_CURL_NO_DIRECTORY);
     lend(system, curl, CURLOPT_PROXY_CAINFO_BLOB);
 }
 

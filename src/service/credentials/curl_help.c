@@ -26,7 +26,7 @@ void mst_curl_set_blob(CURL *curl, CURLoption option, struct mst_str bytes)
 
 void mst_curl_only_given_authority(CURL *curl)
 {
-    MST_CURL_SET(curl, CURLOPT_CAPATH, NULL);
+    MST_CURL_SET(curl, CURLOPT_CAPATH, MST_CURL_NO_DIRECTORY);
 }
 
 void mst_curl_only_http(CURL *curl)

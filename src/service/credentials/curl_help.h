@@ -15,6 +15,9 @@
         mst_assert(set_code_ == CURLE_OK);                                                         \
     } while (0)
 
+/* A CURLOPT_CAPATH without authorities. In libcurl 8.22, NULL restores the built-in directory. */
+#define MST_CURL_NO_DIRECTORY "/dev/null"
+
 /* An option that is text; libcurl keeps its own copy. Absent text sets NULL. */
 void mst_curl_set_text(CURL *curl, CURLoption option, struct mst_str text);
 /* An option that is bytes; libcurl keeps its own copy. Absent bytes set NULL. */
