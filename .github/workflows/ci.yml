@@ -43,15 +43,17 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        runner: [ubuntu-22.04, ubuntu-24.04]
-    runs-on: ${{ matrix.runner }}
+        release: ["22.04", "24.04"]
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
+    # A container outlives the hosted runner of its release.
+    container: {image: "ubuntu:${{ matrix.release }}", options: --init}
     steps:
+    - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with:
         persist-credentials: false
-    # Without a terminal, make does not offer to use sudo.
-    - run: sudo tools/deps --install build tests package dist oci
+    - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
     - run: make run
     - run: make test
     - run: make package image
