@@ -109,6 +109,12 @@ class Batch(Case):
         Path("config.yaml").write_text(json.dumps(config))
         assert len(set(bound_nodes(run.at(9, "-o", "effects")))) == 3
 
+    def test_neuron_chips_are_not_booked_twice_if_all_pods_request_cores(self):
+        cores = "aws.amazon.com/neuroncore"
+        machines = [with_amounts(node(name, gpus=0), {"aws.amazon.com/neuron": 6, cores: 12}) for name in "ab"]
+        server = with_amounts(pod("server", 0, 8, on="a"), {cores: 1})
+        assert Run(machines, server, with_amounts(pod("score", 0, 32, at=9), {cores: 12})).nodes["score"] == ["b"]
+
     def test_a_stated_strategy_also_applies_beside_accelerators(self):
         for strategy, count in ("LeastAllocated", 3), ("MostAllocated", 1):
             run = Run(nodes(3), self.tasks())

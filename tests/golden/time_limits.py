@@ -78,6 +78,12 @@ class OneTeam(Case):
         self.expect(run(3, *parts), c=[8000])
         assert run(2, *parts).evictions == {"a": [8000]}
 
+    def test_one_small_job_restarts_each_expired_job_once(self):
+        trainings = [job(f"t/{name}", 2, at=i) for i, name in enumerate("abc")]
+        result = run(6, trainings, pod("t/small", gpus=1, at=9000, run=1200), until=9000 + LIMIT - 600)
+        assert sorted(result.evictions) == list("abc"), result.evictions
+        assert all(len(times) == 1 and times[0] < 9300 for times in result.evictions.values()), result.evictions
+
     def test_inheritance(self):
         for own, evicted in (({}, {"a": [LIMIT]}), ({"maxRuntime": "Never"}, {})):
             teams = [timed("p"), team("t", parent="p", **own)]
