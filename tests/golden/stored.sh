@@ -1,6 +1,6 @@
 #!/bin/sh
 # stored.sh - files written by the releases ade1a56, ebe6682 (v3), ac255a2 (v4), 0fbdecaa (0.3.0), c5d3d8c5 (0.4.0),
-# 0d8e9b4f (0.5.0), a299657f (0.6.0) and 97bda02e (0.7.0) still open. Never regenerate them.
+# 0d8e9b4f (0.5.0), a299657f (0.6.0), 97bda02e (0.7.0) and 28653233 (0.8.0) still open. Never regenerate them.
 set -eu
 stored=$PWD/tests/golden/stored
 . tests/support/expect.sh
@@ -17,6 +17,8 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 4 of 44 steps differ" simulate --replay "$recording" ;;
     *0.6.0-reclaim*) # Its Events WaitingToStart had a time and other causes, and its Event Evicted no run time.
         expect 1 "replayed to the end: 14 of 195 steps differ" simulate --replay "$recording" ;;
+    *0.8.0-elastic*) # Its Event Evicted had no run time.
+        expect 1 "replayed to the end: 1 of 49 steps differ" simulate --replay "$recording" ;;
     *) expect 0 "same effects" simulate --replay "$recording" ;;
     esac
 done
@@ -68,4 +70,13 @@ check "the suspension lasts until 00:13:40" grep -Eq '"at":"520[.s].*"op":"delet
 # The values of gpuSeconds in the log of that timeline add up to 68,960.
 expect 0 '9 jobs, 19.16 GPU hours' history -f "$stored/0.7.0-decisions.log"
 check "refused pods and their retry are one job" grep -Eq 'job/refused .* 8.00 +0 +Completed' out
+
+# Here a node is closed for containers that do not start, and a gang with a minimum of one has lost a spare member.
+expect 0 'nodes unhealthy' jobs -A -f "$stored/0.8.0-elastic.yaml"
+check "the node stays closed until 00:31:45" grep -Eq 'pod/t2 .* 20m +nodes unhealthy' out
+check "the gang keeps two members" grep -Eq 'labels:grow .* 16 +Running' out
+
+# A second leader finds that gang, and does not know its evicted pod. The gang has 24 GPUs for 10 minutes, and 16 for 50.
+expect 0 '5 jobs, 24.10 GPU hours' history -f "$stored/0.8.0-decisions.log" --until 2026-06-01T01:00:00Z
+check "the found job keeps its past" grep -Eq 'labels:grow .* 17.33 +1 +Unfinished' out
 finish
