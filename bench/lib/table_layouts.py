@@ -170,7 +170,7 @@ def gains(stream: Lines, unreserved: Lines, week: Lines, cards: Lines, *draws: L
     used = {line["configuration"]: f"{line['allocated_pct']:.1f} %" for line in where(cards, list="multigpu50")}
     return [["In simulations", "muster", "Compared with"],
             [link("Mean wait when 15 teams lend each other idle GPUs", "team-queues"), mean_wait(draws, "borrowing"),
-             f"{mean_wait(draws, 'partitions')} in fixed partitions"],
+             f"{mean_wait(draws, 'partitions')} in fixed partitions, or {mean_wait(draws, 'shared')} without queues"],
             [link("Wait of a job that needs half of a cluster full of short jobs", "a-full-cluster"),
              gang_wait(stream), f"{gang_wait(unreserved)} without reservations"],
             [link("Share of the time that a large job runs while nodes fail", "restarts"), runs["default"],
