@@ -50,7 +50,8 @@ def staged_job_set(env, path, after_event=False):
         "spec": {"replicatedJobs": [
             {"name": "load", "template": {"spec": {"template": TEMPLATE}}},
             {"name": "node", "dependsOn": [{"name": "load", "status": "Complete"}],
-             "template": {"spec": {"parallelism": 3, "template": TEMPLATE}}}]}})
+             "template": {"spec": {"parallelism": 3, "template": TEMPLATE}}}]},
+        "status": {"restarts": 0}})  # Without a status, commands that read a snapshot would create its pods.
 
 
 def batch_job(env, name, annotations):

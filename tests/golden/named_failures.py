@@ -334,7 +334,9 @@ class BackoffLimit(Case):
 
     def test_the_last_restart_of_a_running_job_set(self):
         child, pods = job(backoffLimit=0), [rank(0), rank(1, "n2")]
-        parent = stored("jobset.x-k8s.io/v1alpha2", "JobSet", "set", status={"restartsCountTowardsMax": 2}, spec={
+        used = {"restartsCountTowardsMax": 1,
+                "replicatedJobsStatus": [{"name": "w", "jobRestartsCountTowardsMax": [1]}]}
+        parent = stored("jobset.x-k8s.io/v1alpha2", "JobSet", "set", status=used, spec={
             "failurePolicy": {"maxRestarts": 2},
             "replicatedJobs": [{"name": "w", "template": {"spec": child["spec"]}}]})
         parent["metadata"]["annotations"] = child["metadata"].pop("annotations")

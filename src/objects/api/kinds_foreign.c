@@ -99,7 +99,7 @@ SELECT(job_spec, KEEP("podFailurePolicy"), KEEP("backoffLimit"), KEEP("backoffLi
 
 /*
  * A replicated job that waits gets placeholders, which need these fields (follower_model.c).
- * With an image, a redacted JobSet would pass for a whole one, and commands would expand it.
+ * A recording needs no more. A redacted snapshot has the whole templates (redact_evidence.c).
  */
 SELECT(late_container, KEEP("name"), KEEP("ports"), KEEP("restartPolicy"), KEEP("resources"));
 SELECT(late_spec, KEEP("schedulerName"), PRESENCE("schedulingGroup"), KEEP("priorityClassName"),

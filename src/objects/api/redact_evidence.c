@@ -43,7 +43,9 @@ SELECT(workload, INLINE(workload_spec, "spec"), INLINE(workload_status, "status"
 SELECT(replicated_job, INLINE(workload, "template"));
 SELECT(job_set_spec, KEEP("failurePolicy"), KEEP("successPolicy"),
        INLINE(replicated_job, "replicatedJobs"));
-SELECT(job_set_status, KEEP("restartsCountTowardsMax"));
+SELECT(role_status, KEEP("jobRestartsCountTowardsMax"));
+SELECT(job_set_status, KEEP("restartsCountTowardsMax"),
+       INLINE(role_status, "replicatedJobsStatus"));
 SELECT(job_set, INLINE(job_set_spec, "spec"), INLINE(job_set_status, "status"));
 
 SELECT(pod_set, KEEP("name"), KEEP("count"), KEEP("minCount"), KEEP("topologyRequest"),
