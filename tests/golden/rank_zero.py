@@ -126,8 +126,9 @@ class Sweeps(Case):
         o["spec"]["completions"] = 8
         assert ranks(Run(nodes(4), o, pod("urgent", at=HOUR, rank="high", on="n0")), "delete") == {HOUR: {0}}
 
-    def test_disruption_mode_single_keeps_the_other_tasks(self):
-        o = indexed(4, 1, {"scheduling.muster/disruption-mode": "single"})
+    @each(*FORMS)
+    def test_disruption_mode_single_keeps_the_other_tasks(self, form):
+        o = training(form, 1, {"scheduling.muster/disruption-mode": "single"})
         for teams in [], [team("default")]:
             run = Run(nodes(4), o, pod("urgent", at=HOUR, rank="high", on="n0"), teams=teams, releaseBrokenAfter="10m")
             assert ranks(run, "delete") == {HOUR: {0}}

@@ -79,6 +79,14 @@ class Evictions(Case):
         teams = [team("a", {"cpu": 2, GPU: 16}), team("b", {"cpu": 150})]
         assert steps(Run(node("c", gpus=0), nodes(2), o, pod("b/claim", 0, 30, at=HOUR, on="c"), teams=teams)) == END
 
+    @each(*FORMS)
+    def test_another_teams_guarantee_of_cpus_leaves_the_workers_covered(self, form):
+        teams = [team("a", 16), team("b", 8), team("idle", {"cpu": 16})]
+        for queues in {}, {"protectCovered": True}:
+            run = Run(nodes(2), node("m"), pod("b/small", 1, on="m"), ray(form, on="n0"),
+                      pod("b/claim", 7, at=HOUR, nodeSelector={"model": "N"}), teams=teams, queues=queues)
+            assert steps(run) == START, steps(run)
+
     def test_head_and_workers_are_one_running_job(self):
         self.check(PAUSE, nodes(2), ray(), own=team("a", maxRunningJobs=1), run=HOUR)
         row = next(line for line in Run(nodes(2), ray(), teams=[team("a")]).at(9).splitlines() if line[:2] == "a ")
@@ -124,11 +132,22 @@ class Starts(Case):
     def test_the_first_worker_reserves_a_node(self):
         self.expect(Run(nodes(1), self.stream(), ray("autoscaling", 0, 1, at=1000)), ray=[1000, 2700])
 
-    def test_so_does_that_of_a_volcano_job_whose_master_has_no_gpus(self):
-        o = elastic("tasks", "j", 1, 2, 1000)
+    def volcano(self, at=0, **master):
+        o = elastic("tasks", "j", 1, 2, at)
         without_gpus(o["spec"]["tasks"][0]["template"])
+        o["spec"]["tasks"][0]["template"]["spec"] |= master
         for task in o["spec"]["tasks"]:
             del task["minAvailable"]
+        return o
+
+    def test_a_volcano_job_with_a_minimum_of_one_does_not_need_its_task_without_gpus(self):
+        o = self.volcano(nodeSelector={"model": "C"})
+        self.expect(Run(nodes(1), node("c", gpus=0, at=HOUR), o), j=[0, HOUR])
+        run = Run(nodes(1), node("c", gpus=0), o, pod("urgent", 0, 64, at=HOUR, rank="high", on="c"))
+        assert run.evictions == {"j": [HOUR]} and run.text.count('"op":"delete"') == 1, run.evictions
+
+    def test_the_first_worker_of_such_a_job_reserves_a_node_too(self):
+        o = self.volcano(1000)
         self.expect(Run(nodes(1), self.stream(), o), j=[2700])
         assert len(Run(nodes(1), o, teams=[team("default", maxRunningJobs=1)]).nodes["j"]) == 2
 

@@ -231,9 +231,8 @@ void mst_ranks_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
     gang->ranks.workload = id;
     mst_map_set(&a->ranked_gangs, gang->key, (uintptr_t)gang);
     const bool is_pytorch = lowest->workload.kind == MST_KIND_PYTORCH_JOB;
-    const bool has_tasks = census.has_success || l->disruption == MST_DISRUPT_SINGLE ||
-                           !mst_map_has(&a->ranked_jobs, MST_KEY(id));
-    if (has_tasks && !is_pytorch)
+    const bool has_tasks = census.has_success || !mst_map_has(&a->ranked_jobs, MST_KEY(id));
+    if (l->disruption == MST_DISRUPT_SINGLE || (has_tasks && !is_pytorch))
         return;
     for (uint32_t i = 0; i < l->member_count; i++)
         if (has_rank(l->members[i]))

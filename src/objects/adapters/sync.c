@@ -142,15 +142,15 @@ static void await_name(const struct mst_adapters *a, const struct mst_foreign_ga
                  adapter->annotation);
 }
 
-/* A master without accelerators would be the whole minimum, and every worker would be spare. */
-static void require_worker_too(struct mst_layout *l)
+/* A pod without accelerators must not be the whole minimum, or every worker would be spare. */
+static void make_worker_the_minimum(struct mst_layout *l)
 {
     bool mixed = false;
     for (uint32_t i = 0; i < l->member_count; i++)
         mixed |= !l->members[i]->succeeded && l->members[i]->works != l->newest->works;
     if (!mixed || !mst_gang_members_agree(l))
         return;
-    const uint32_t masters = mst_layout_add(l, 0, MST_STR(MST_PART_MASTERS), 1);
+    const uint32_t masters = mst_layout_add(l, 0, MST_STR(MST_PART_MASTERS), 0);
     const uint32_t workers = mst_layout_add(l, 0, MST_STR(MST_PART_WORKERS), 1);
     for (uint32_t i = 0; i < l->member_count; i++)
         l->members[i]->part = l->members[i]->works ? workers : masters;
@@ -170,7 +170,7 @@ static void lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, struc
         mst_adapter_list[gang->adapter]->lay_out(l);
     const bool needs_any_one = l->elastic && l->parts.n == 1 && l->parts.v[0].min == 1;
     if (needs_any_one && !gang->owner && !a->o.no_trees)
-        require_worker_too(l);
+        make_worker_the_minimum(l);
     if (l->needs_name)
         await_name(a, gang, l);
     else if (l->needs_object)
