@@ -34,8 +34,9 @@ PAST_FAILURES = (34, 37, 68)
 # In seed 8, a replica with a claim reserves a round earlier.
 # In seed 26, a lost node cuts the shares below the guarantees. The order of victims counts a department's guarantee
 # only within its team's share, so another job goes.
-# Of the forms, a reservation and a start swap places in seeds 66 and 216, and seed 192 has other reservations.
-EXCUSED = {"claims": (8, 31, 185), "departments": (26, 46), "forms": (66, 192, 216)}
+# Of the forms, seed 192 has other reservations. In seed 256, a spare worker is nominated to another of three equal
+# nodes, which no binding shows until later jobs have chosen other victims.
+EXCUSED = {"claims": (8, 31, 185), "departments": (26, 46), "forms": (192, 256)}
 ATTEMPTS_RATIO_MAX, ATTEMPTS_SLACK = 1.5, 20
 COMPARED_MIN = 0.75
 

@@ -1,4 +1,4 @@
-"""Compares a timeline in one form (job_forms.py) with its baseline, in which labels make each job a flat gang.
+"""Compares a timeline in one form (job_forms.py) with its baseline, in which labels make each job a gang.
 
 Both have the same workloads, and so the same controllers. docs/spec/testing.md says what must agree.
 """
@@ -43,7 +43,7 @@ class Verdict(NamedTuple):
 def run(t: Timeline, form: str, folder: Path, baseline: bool = False, salt: int = 0) -> list[Step]:
     """A `salt` gives the jobs other names."""
     folder.mkdir(parents=True, exist_ok=True)
-    objects = manifests(t, FORMS[form], "labels" if baseline else form, salt)
+    objects = manifests(t, form, baseline, salt)
     (folder / "timeline.json").write_text("\n".join(map(json.dumps, objects)))
     (folder / "config.json").write_text(json.dumps(configuration(t)))
     flags = f"-f timeline.json --config config.json --until {t.until}s --max-attempts 99999 -o effects"

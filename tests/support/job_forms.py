@@ -148,13 +148,23 @@ def form_of(t: Timeline, j: Job, form: str) -> str:
     return form
 
 
-def manifests(t: Timeline, kind: str, form: str, salt: int = 0) -> Iterator[Json]:
+def without_rank_zero(pytorch_job: Json) -> None:
+    for role in pytorch_job["spec"]["pytorchReplicaSpecs"].values():
+        role["template"]["metadata"].setdefault("annotations", {})["scheduling.muster/disruption-mode"] = "single"
+
+
+def manifests(t: Timeline, form: str, baseline: bool = False, salt: int = 0) -> Iterator[Json]:
+    """An elastic native group does not need its rank 0, so its baseline must not either."""
     yield from cluster(t)
     rng = random.Random(salt)
     for j in t.jobs:
-        name, own = f"{rng.choice('abcdefghijklmnopqrstuvwxyz') if salt else 'j'}{j.number:02}", form_of(t, j, form)
+        name = f"{rng.choice('abcdefghijklmnopqrstuvwxyz') if salt else 'j'}{j.number:02}"
+        own = form_of(t, j, "labels" if baseline else form)
         yield from groups(j, name, own)
-        yield workload(j, name, "PyTorchJob" if own == "single" else kind, own)
+        made = workload(j, name, "PyTorchJob" if own == "single" else FORMS[form], own)
+        if baseline and j.least < j.most and form_of(t, j, form) in ("podgroup", "composite"):
+            without_rank_zero(made)
+        yield made
 
 
 def configuration(t: Timeline) -> Json:
