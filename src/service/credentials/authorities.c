@@ -24,8 +24,8 @@ static const char *const BUNDLES[] = {
 static const char DIRECTORIES[] = "/etc/ssl/certs:/etc/pki/tls/certs";
 static const char BEGIN[] = "-----BEGIN CERTIFICATE-----", END[] = "-----END CERTIFICATE-----";
 /*
- * An empty revocation list, which names no authority. libcurl refuses a blob without any object, and
- * without a blob, version 8.22 reads its built-in bundle even if CURLOPT_CAINFO is NULL.
+ * An empty revocation list, which names no authority. libcurl refuses a blob without any object.
+ * Without a blob, version 8.22 reads its built-in bundle even if CURLOPT_CAINFO is NULL.
  */
 static const char NO_AUTHORITY[] = "-----BEGIN X509 CRL-----\n"
                                    "MCQwGDAFBgMrZXAwABcNNzAwMTAxMDAwMDAwWjAFBgMrZXADAQA=\n"
