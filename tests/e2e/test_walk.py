@@ -51,6 +51,6 @@ def getting_started(env):
 
 @test("docs/getting-started.md works to its end on the compiled control plane")
 def getting_started_compiled(env):
-    variables = {"PATH": path_with(helm_program(env)), "K8S_BIN": env.binaries}
+    variables = {"PATH": path_with(helm_program(env.binaries)), "K8S_BIN": env.binaries}
     printed = follow(env, "walk-compiled", TUTORIAL.read_text(), variables, "--compile")
     assert "lacks" not in printed, printed

@@ -2,6 +2,7 @@
 import contextlib
 import os
 import shutil
+from pathlib import Path
 
 from . import conda, procs
 from .process_pods import PodProcess
@@ -10,12 +11,15 @@ NAMESPACE = "scheduling"
 ADOPT = "scheduling.muster/adopt"
 
 
-def helm_program(env):
-    return os.environ.get("HELM") or shutil.which("helm") or conda.program(env, "helm", "kubernetes-helm", "helm")
+def helm_program(binaries):
+    """Installs Helm beside the control plane's folder if need be."""
+    given = os.environ.get("HELM") or shutil.which("helm")
+    return given or str(conda.install(Path(binaries).parent / "helm", ["kubernetes-helm"], ["helm"]) / "helm")
 
 
 def helm(env, *arguments, **options):
-    return procs.run([helm_program(env), "--kubeconfig", env.plane.kubeconfig, "-n", NAMESPACE, *arguments], **options)
+    command = [helm_program(env.binaries), "--kubeconfig", env.plane.kubeconfig, "-n", NAMESPACE]
+    return procs.run([*command, *arguments], **options)
 
 
 def chart(env, *values):
