@@ -71,9 +71,12 @@ def pod_group(api, name, **spec):
 
 
 def add_node(env, gang, index):
+    """Returns a name that no other test uses. The node controller would taint a reused one early."""
+    name = f"{gang}-{index}-{env.ns}"
     env.api.create("/api/v1/nodes", {
-        "metadata": {"name": f"{gang}-{index}", "labels": {"pool": gang}},
+        "metadata": {"name": name, "labels": {"pool": gang}},
         "status": {"allocatable": {"cpu": "2", "pods": "9"}}})
+    return name
 
 
 def add_pod(env, gang, index, metadata, scheduler="muster"):

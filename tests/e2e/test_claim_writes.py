@@ -90,10 +90,10 @@ def claim_write_failure_stops_preemption(env):
 def claim_status_dropped(outer):
     with old_cluster(outer, "dropped-status") as env:
         install_chart(env)
-        add_node(env, "n", 0)
+        node = add_node(env, "n", 0)
         env.api.create(f"{RESOURCE}/deviceclasses", {"metadata": {"name": "gpu"}, "spec": {}})
         env.api.create(f"{RESOURCE}/resourceslices", {"metadata": {"name": "s"}, "spec": {
-            "driver": "gpu.test", "nodeName": "n-0", "devices": [{"name": "d"}],
+            "driver": "gpu.test", "nodeName": node, "devices": [{"name": "d"}],
             "pool": {"name": "p", "generation": 1, "resourceSliceCount": 1}}})
         env.api.create(PODS.format(env.ns), {"metadata": {"name": "p"}, "spec": {
             "schedulerName": SCHEDULER, "containers": [{"name": "c", "image": "pause", "resources": {
