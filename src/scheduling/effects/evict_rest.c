@@ -35,6 +35,14 @@ static bool is_broken(const struct mst_eviction *e, uint32_t unit)
     return false;
 }
 
+/* A PodGroup that was created after its pods were chosen one by one may join them to a unit. */
+static void find_new_units(const struct mst_engine *engine, struct mst_eviction *e)
+{
+    for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++)
+        if (v->unit == MST_ROW_NONE && !v->foreign && mst_eviction_same_pod(engine, v))
+            v->unit = mst_pod_victim_unit(&engine->cluster, v->pod);
+}
+
 /* Leaves those that have to go yet; the next try is after a pause. */
 static bool wait_with(struct mst_engine *engine, struct mst_eviction *e)
 {
@@ -90,6 +98,7 @@ void mst_eviction_move_add(struct mst_engine *engine, struct mst_eviction *e, ui
 bool mst_eviction_keep_rest(struct mst_engine *engine, struct mst_eviction *e)
 {
     struct mst_eviction_victim *left = MST_NEW_N(&e->arena, struct mst_eviction_victim, e->n);
+    find_new_units(engine, e);
     const bool *orphans = mst_eviction_orphans(engine, e);
     uint32_t n = 0;
     for (uint32_t i = 0; i < e->n; i++)
