@@ -255,6 +255,10 @@ register_test(test_daemon_sim sim test_daemon_sim)
 
 file(GLOB engine_sim_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/sim/engine/*.c)
 target_sources(test_engine_sim PRIVATE ${engine_sim_sources})
+# These seeds of `make hold-seeds` reach states that the default seeds do not.
+set(with_holds --with queues --with pools --with moves --without no_holds --without racks)
+register_test(sim_class_comes_back sim test_engine_sim ${with_holds} --from 12811777 --seeds 1)
+register_test(sim_group_joins_victims sim test_engine_sim ${with_holds} --from 12812820 --seeds 1)
 
 file(GLOB scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/golden/*.sh)
 foreach(script IN LISTS scripts)
