@@ -654,6 +654,31 @@ static void test_a_broken_unit_heals(struct mst_test *t)
     host_free(h);
 }
 
+static void test_a_late_group_goes_whole(struct mst_test *t)
+{
+    for (int removed = 0; removed < 2; removed++) {
+        struct host *h = host_new(false);
+        host_node(h, "n1", "cpu: 2", NULL);
+        host_add(h, (struct host_pod_spec){ .name = "v0", .group = "job", .more = "nodeName: n1" });
+        host_add(h, (struct host_pod_spec){ .name = "v1", .group = "job", .more = "nodeName: n1" });
+        h->evictions = HOST_BINDS_HANG;
+        want(h, "2");
+        host_run(h);
+        t_int(t, host_count(h, "evict default/v0"), 1);
+        host_delete(h, "v0");
+        if (removed)
+            host_remove(h, MST_KIND_POD, "v0");
+        host_answer(h, h->last_eviction, NULL);
+        host_run(h);
+        host_gang(h, "job", 2, "disruptionMode: {all: {}}");
+        host_remove(h, MST_KIND_POD, "high");
+        host_answer(h, h->last_eviction, "the server said no");
+        host_wait(h, 2);
+        t_int(t, host_count(h, "evict default/v1"), 2);
+        host_free(h);
+    }
+}
+
 /* The pod may be a member again a moment later. */
 static void test_a_broken_foreign_gang_goes_on_without_its_group(struct mst_test *t)
 {
@@ -729,5 +754,6 @@ MST_TEST_MAIN(T(test_the_last_victim_goes_last), T(test_one_victim_is_the_last),
               T(test_sync_failure), T(test_sync_failure_of_a_group), T(test_the_group_is_marked),
               T(test_lone_pods_mark_nothing), T(test_a_broken_unit_goes_on),
               T(test_a_broken_unit_heals), T(test_a_whole_unit_stays),
+              T(test_a_late_group_goes_whole),
               T(test_a_broken_foreign_gang_goes_on_without_its_group),
               T(test_the_hints_of_a_hidden_rejecter_count))

@@ -194,6 +194,7 @@ struct mst_eviction_victim mst_eviction_victim_of(struct mst_engine *engine, str
                                           .name = mst_arena_str(&e->arena, v->name),
                                           .uid = mst_arena_str(&e->arena, v->uid),
                                           .pod = pod,
+                                          .group = v->group,
                                           .unit = mst_pod_victim_unit(&engine->cluster, pod) };
     victim.foreign = v->group != MST_ROW_NONE && engine->cluster.groups.v[v->group].adapted;
     victim.job = mst_evicted_job_of(engine, e, pod);

@@ -12,6 +12,7 @@ struct mst_eviction_victim {
     struct mst_str why;       /* likewise; of a moved or expired pod */
     struct mst_evicted_job *job; /* likewise; NULL with profile upstream */
     uint32_t pod;
+    uint32_t group;     /* row of its PodGroup when it was chosen */
     uint32_t unit;      /* row of the group that it goes with, MST_ROW_NONE: it goes alone */
     uint64_t effect_id; /* 0: not sent */
     bool marked;        /* counted in the pod row, to be undone unless it is evicted */

@@ -38,9 +38,13 @@ static bool is_broken(const struct mst_eviction *e, uint32_t unit)
 /* A PodGroup that was created after its pods were chosen one by one may join them to a unit. */
 static void find_new_units(const struct mst_engine *engine, struct mst_eviction *e)
 {
-    for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++)
-        if (v->unit == MST_ROW_NONE && !v->foreign && mst_eviction_same_pod(engine, v))
-            v->unit = mst_pod_victim_unit(&engine->cluster, v->pod);
+    for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++) {
+        if (v->unit != MST_ROW_NONE || v->foreign || v->group == MST_ROW_NONE)
+            continue;
+        const struct mst_group_row *g = &engine->cluster.groups.v[v->group];
+        if (g->live) /* The pod itself may be gone. */
+            v->unit = g->tree.victim_unit;
+    }
 }
 
 /* Leaves those that have to go yet; the next try is after a pause. */
