@@ -116,6 +116,12 @@ class Starts(Case):
     def test_no_worker_starts_before_the_head_can(self, form):
         self.expect(Run(nodes(2), node("c", gpus=0, at=HOUR), ray(form, on="c")), ray=[HOUR])
 
+    @each(*FORMS)
+    def test_the_workers_guarantee_reclaims_the_heads_cpus(self, form):
+        teams = [team("a", 16), team("b"), team("idle", {"cpu": 16})]
+        run = Run(nodes(2), node("c", gpus=0), pod("b/x", 0, 64, on="c"), ray(form, at=HOUR, on="c"), teams=teams)
+        assert steps(run) == {(HOUR + 1, "bind", "head"): 1, (HOUR + 1, "bind", "worker"): 2}, steps(run)
+
     def test_that_holds_without_a_minimum_of_workers(self):
         self.expect(Run(nodes(2), node("c", gpus=0, at=HOUR), ray("autoscaling", 0, on="c")), ray=[HOUR])
 
