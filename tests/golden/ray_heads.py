@@ -1,5 +1,6 @@
 """A Ray head without accelerators starts with its workers, and outlives their eviction."""
 
+import copy
 import json
 from collections import Counter
 
@@ -131,6 +132,36 @@ class Starts(Case):
         o["spec"]["enableInTreeAutoscaling"] = True
         o["spec"]["workerGroupSpecs"].append({"groupName": "cpu", "replicas": 1, "maxReplicas": 1, "template": huge})
         self.expect(Run(node("c", gpus=0), node("n", at=60), o), ray=[0, 60])
+
+    def test_the_first_worker_does_not_wait_for_an_old_head_to_terminate(self):
+        o = ray("autoscaling", 0, 1)
+        without_gpus(o["spec"]["workerGroupSpecs"][0]["template"])
+        found = [o for o in Run(nodes(1), o).snapshot(60) if o["kind"] != "PriorityClass"]
+        head, worker = (next(o for o in found if role in o["metadata"]["name"]) for role in ("head", "worker"))
+        old = {"name": "ray-head-old", "uid": "old", "deletionTimestamp": "2026-06-01T01:00:00Z"}
+        del worker["spec"]["nodeName"], worker["status"]
+        run = Run(found, head | {"metadata": head["metadata"] | old})
+        assert steps(run)[0, "bind", "worker"] == 1, steps(run)
+
+    @each("w", "x")
+    def test_optional_groups_of_workers_do_not_wait_for_each_other(self, late):
+        o = ray("autoscaling", 0, 1)
+        del o["metadata"]["annotations"]["scheduling.muster/gang"]
+        groups = o["spec"]["workerGroupSpecs"]
+        groups.append(copy.deepcopy(groups[0]) | {"groupName": "x"})
+        subgroups = []
+        for group in o["spec"]["headGroupSpec"], *groups:
+            name = group.get("groupName", "head")
+            subgroups.append({"name": name, "minMember": int(name == "head")})
+            group["template"]["metadata"] = {"annotations": {"pod-group-name": "g"},
+                                             "labels": {"kai.scheduler/subgroup-name": name}}
+            group["template"]["spec"] |= {"nodeSelector": {"model": "L"}} if name == late else {}
+        kai = {"apiVersion": "scheduling.run.ai/v2alpha2", "kind": "PodGroup",
+               "metadata": {"name": "g", "namespace": "a"}, "spec": {"minMember": 1, "subGroups": subgroups}}
+        for at, starts in (0, [0, HOUR]), (600, [0, 600, HOUR]):
+            run = Run(node("c", gpus=0), node("n", at=at), node("l", at=HOUR), o, kai)
+            self.expect(run, ray=starts)
+            assert "Broken" not in run.text
 
     def stream(self):
         return [pod(f"small-{i}", 4, at=900 * i, run=1800) for i in range(40)]

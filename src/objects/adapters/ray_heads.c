@@ -9,27 +9,26 @@
  */
 #include "adapters/store_internal.h"
 
-static bool is_needed_before(const struct mst_gang_member *a, const struct mst_gang_member *b)
-{
-    return a->works != b->works ? a->works : a->part < b->part;
-}
-
-/* Without a minimum, the first worker would be spare, and would never reserve a node. */
+/*
+ * Without a minimum, the first worker would be spare, and would never reserve a node. Among several
+ * groups of workers none is required, since the others would wait for that one.
+ */
 static void require_worker(struct mst_layout *l)
 {
-    const struct mst_gang_member *first = NULL;
+    uint32_t leaf = MST_PART_NONE;
     MST_EACH_ITEM (part, l->parts)
         if (!part->composite && part->min)
             return;
     for (uint32_t i = 0; i < l->member_count; i++) {
         const struct mst_gang_member *m = l->members[i];
-        if (m->detached || m->succeeded || l->parts.v[m->part].composite)
+        if (m->detached || m->succeeded || !mst_gang_member_counts(m))
             continue;
-        if (!first || is_needed_before(m, first))
-            first = m;
+        if (leaf != MST_PART_NONE && leaf != m->part)
+            return;
+        leaf = m->part;
     }
-    if (first)
-        l->parts.v[first->part].min = 1;
+    if (leaf != MST_PART_NONE && !l->parts.v[leaf].composite)
+        l->parts.v[leaf].min = 1;
 }
 
 /* Returns NULL if the gang has several, as one that spans Ray clusters does. */
