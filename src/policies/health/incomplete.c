@@ -10,6 +10,7 @@
 
 #include "cluster/tree.h"
 #include "effects/effects.h"
+#include "effects/failure.h"
 #include "health/health.h"
 #include "queue/queue_backlog.h"
 
@@ -141,6 +142,24 @@ static void take_over(struct mst_engine *engine)
     }
 }
 
+/*
+ * A gang has had its turn when a binding fails, so it goes first in the same way. Behind a
+ * reservation that waits for its bound members to end, it would never become whole.
+ */
+static void note_failure(struct mst_engine *engine, uint32_t pod, const struct mst_failure *failure,
+                         struct mst_pod_report *report)
+{
+    (void)report;
+    const struct mst_cluster *c = &engine->cluster;
+    const bool binding_failed = failure->error && failure->nominated == MST_NNN_SET;
+    const uint32_t root = mst_pod_root(c, pod);
+    if (!binding_failed || root == MST_ROW_NONE || !mst_queue_group(engine->queue, root).queued)
+        return;
+    const struct mst_group_row *g = &c->groups.v[c->pods.v[pod].group];
+    if (g->policy == MST_POLICY_GANG && g->scheduled_count < g->min_count)
+        mst_queue_put_ahead(engine->queue, root);
+}
+
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
     (void)now_ns;
@@ -166,6 +185,7 @@ const struct mst_policy mst_incomplete_policy = {
     .init = init,
     .done = done,
     .deadline = deadline,
+    .pod_failing = note_failure,
     .pod_unscheduled = watch,
     .take_over = take_over,
     .poll = poll,
