@@ -9,6 +9,7 @@
 #include "check.h"
 #include "daemon/collector.h"
 #include "daemon/process.h"
+#include "effects/job_log.h"
 #include "heap.h"
 #include "loop.h"
 #include "plugins/registry.h"
@@ -62,6 +63,14 @@ static void print_log(void *ctx, const char *line, size_t n)
         printf("%9.4f %u: log: %.*s", (double)sim.now_ns / SECOND, loop_instance(), (int)n, line);
 }
 
+/* A trace must show the run that a campaign had. */
+static int log_level(void)
+{
+    if (!sim.logs_jobs)
+        return MST_JOB_LOG_LEVEL - 1;
+    return sim.verbose ? 4 : MST_JOB_LOG_LEVEL;
+}
+
 static int64_t log_clock(void *ctx)
 {
     (void)ctx;
@@ -92,8 +101,7 @@ static void start(void *ctx)
     for (uint32_t i = 0; i < PERMANENT_SYMBOLS; i++)
         (void)mst_sym_of(syms, (struct mst_str){ (const char *)&i, sizeof(i) });
     configure(it, syms);
-    it->log =
-        (struct mst_log){ .level = sim.verbose ? 4 : 0, .write = print_log, .clock = log_clock };
+    it->log = (struct mst_log){ .level = log_level(), .write = print_log, .clock = log_clock };
     it->options = (struct mst_process_options){ .connection = &connection,
                                                 .syms = syms,
                                                 .config = &it->config,

@@ -28,6 +28,7 @@ enum {
     SEEDS_DEFAULT = 50,
     REPEAT_EVERY = 20, /* these seeds run twice */
     QUEUES_EVERY = 3,  /* these have team queues */
+    JOB_LOG_EVERY = 2, /* these write the log of decisions */
     LONG_RUN = 200,    /* so many seeds must have seen everything that is counted */
     PROCESSES_MAX = 256,
 };
@@ -68,8 +69,10 @@ static void run_phases(void)
 
 static void run_seed(uint64_t seed, bool verbose)
 {
-    sim =
-        (struct sim){ .faulty = true, .has_queues = seed % QUEUES_EVERY == 0, .verbose = verbose };
+    sim = (struct sim){ .faulty = true,
+                        .has_queues = seed % QUEUES_EVERY == 0,
+                        .logs_jobs = seed % JOB_LOG_EVERY == 0,
+                        .verbose = verbose };
     mst_rng_init(&sim.rng, seed);
     loop_init(instance_exited);
     network_init();

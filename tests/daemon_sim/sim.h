@@ -65,6 +65,7 @@ struct sim {
     int64_t now_ns;
     bool faulty;            /* faults are being injected */
     bool has_queues;        /* see queues.h */
+    bool logs_jobs;         /* The log of decisions is on, which adds requests. */
     bool verbose;           /* the trace is printed */
     uint64_t hash;          /* of the trace */
     struct mst_arena arena; /* of the world, until the seed ends */
