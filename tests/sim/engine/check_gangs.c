@@ -218,6 +218,9 @@ static bool may_run(struct sim *s, int group, struct tally t)
         return true;
     if (sim_suffice(g, placed) || (g->led && t.binds && leader_may_run(s, group, m, t)))
         return true;
+    /* Ranks share a template, so a second pod with index 0 counts like any other. */
+    if (sim_has_ranks(&s->world, group) && placed.n[0] && sim_total(placed) >= g->min)
+        return true;
     if (t.binds && sim_excuse(s, SIM_EXCUSE_HEADLESS, may_run_singly(&s->world, group)))
         return true;
     /* Successes make up for absent members, not for pending ones. */

@@ -72,13 +72,13 @@ static void wish(struct sim *s, struct sim_pod *p)
               p->by_zone ? "zone" : "host", p->skew);
 }
 
-/* Role 0 is the first member's, and now and then a surplus one's. No job has rank 0 twice. */
+/* Role 0 is the first member's, and now and then a surplus one's. */
 static int draw_role(struct sim_world *w, int self)
 {
     for (int i = 0; i < SIM_PODS; i++)
         if (i != self && w->pods[i].live && w->pods[i].group == w->pods[self].group &&
             !w->pods[i].deleting && w->pods[i].role == 0)
-            return sim_chance(w, 90) || sim_has_ranks(w, w->pods[self].group);
+            return sim_chance(w, 90);
     return 0;
 }
 
