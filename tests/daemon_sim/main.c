@@ -26,7 +26,7 @@
 
 enum {
     SEEDS_DEFAULT = 50,
-    REPEAT_EVERY = 20, /* these seeds run twice */
+    REPEAT_EVERY = 19, /* these seeds run twice; a prime, so that they meet every other choice */
     QUEUES_EVERY = 3,  /* these have team queues */
     JOB_LOG_EVERY = 2, /* these write the log of decisions */
     LONG_RUN = 200,    /* so many seeds must have seen everything that is counted */
