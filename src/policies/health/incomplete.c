@@ -2,7 +2,8 @@
  * incomplete.c - reports gangs that have some members bound, too few to run, and others pending.
  *
  * A binding cannot be undone, so such a gang wastes its nodes until an operator acts. One without
- * pending members is not reported: it looks the same as a job that is finishing.
+ * pending members is not reported: it looks the same as a job that is finishing. After a failed
+ * binding or a failover, an incomplete gang has had its turn, and counts as the oldest job.
  *
  * Invariants: engine->incomplete->check_ns is no later than that of any watched root group.
  */
@@ -10,7 +11,6 @@
 
 #include "cluster/tree.h"
 #include "effects/effects.h"
-#include "effects/failure.h"
 #include "health/health.h"
 #include "queue/queue_backlog.h"
 
@@ -89,6 +89,24 @@ static void report(struct mst_engine *engine, uint32_t group)
     mst_effect_group_event(engine, group, true, "GangIncomplete", "Scheduling", note);
 }
 
+static void set_ahead(struct mst_engine *engine, uint32_t root, bool ahead)
+{
+    const struct mst_queued_group queued = mst_queue_group(engine->queue, root);
+    if (!queued.queued || queued.ahead == ahead)
+        return;
+    mst_queue_set_ahead(engine->queue, root, ahead);
+    if (queued.parked) /* Other reservations count against the gang now. */
+        mst_queue_group_changed(engine->queue, root, engine->now_ns);
+}
+
+/* A watched gang is judged again, because its other bindings may still be in flight. */
+static void judge_failed_binding(struct mst_engine *engine, uint32_t root)
+{
+    struct mst_group_row *g = &engine->cluster.groups.v[root];
+    set_ahead(engine, root, find_incomplete(&engine->cluster, root) != MST_ROW_NONE);
+    g->binding_failed = g->incomplete_check_ns != 0;
+}
+
 /* Emits the event GangIncomplete for watched gangs that are due. O(1) when none is. */
 static void poll(struct mst_engine *engine)
 {
@@ -105,6 +123,8 @@ static void poll(struct mst_engine *engine)
             if (g->incomplete_reported)
                 report(engine, gang);
         }
+        if (g->binding_failed)
+            judge_failed_binding(engine, root);
         if (g->incomplete_check_ns)
             engine->incomplete->check_ns =
                 MST_MIN(engine->incomplete->check_ns, g->incomplete_check_ns);
@@ -136,28 +156,32 @@ static void take_over(struct mst_engine *engine)
             find_incomplete(&engine->cluster, root) == MST_ROW_NONE)
             continue;
         mst_queue_set_since(engine->queue, root, oldest_ns - 1);
-        mst_queue_put_ahead(engine->queue, root);
+        mst_queue_set_ahead(engine->queue, root, true);
         if (engine->cluster.victim_rule)
             mst_queue_set_first(engine->queue, root, true);
     }
 }
 
-/*
- * A gang has had its turn when a binding fails, so it goes first in the same way. Behind a
- * reservation that waits for its bound members to end, it would never become whole.
- */
-static void note_failure(struct mst_engine *engine, uint32_t pod, const struct mst_failure *failure,
-                         struct mst_pod_report *report)
+/* The next poll judges the gang once, however many of its bindings have failed. */
+static void binding_failed(struct mst_engine *engine, uint32_t pod)
 {
-    (void)report;
-    const struct mst_cluster *c = &engine->cluster;
-    const bool binding_failed = failure->error && failure->nominated == MST_NNN_SET;
-    const uint32_t root = mst_pod_root(c, pod);
-    if (!binding_failed || root == MST_ROW_NONE || !mst_queue_group(engine->queue, root).queued)
+    const uint32_t root = mst_pod_root(&engine->cluster, pod);
+    if (root == MST_ROW_NONE)
         return;
-    const struct mst_group_row *g = &c->groups.v[c->pods.v[pod].group];
-    if (g->policy == MST_POLICY_GANG && g->scheduled_count < g->min_count)
-        mst_queue_put_ahead(engine->queue, root);
+    engine->cluster.groups.v[root].binding_failed = true;
+    engine->incomplete->check_ns = MST_MIN(engine->incomplete->check_ns, engine->now_ns);
+}
+
+/* A new member has not had its turn. */
+static void pod_set(struct mst_engine *engine, uint32_t pod, const struct mst_object *object,
+                    bool added)
+{
+    (void)object;
+    const uint32_t root = added ? mst_pod_root(&engine->cluster, pod) : (uint32_t)MST_ROW_NONE;
+    if (root == MST_ROW_NONE || !engine->cluster.groups.v[root].binding_failed)
+        return;
+    engine->cluster.groups.v[root].binding_failed = false;
+    set_ahead(engine, root, false);
 }
 
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
@@ -185,7 +209,8 @@ const struct mst_policy mst_incomplete_policy = {
     .init = init,
     .done = done,
     .deadline = deadline,
-    .pod_failing = note_failure,
+    .pod_set = pod_set,
+    .binding_failed = binding_failed,
     .pod_unscheduled = watch,
     .take_over = take_over,
     .poll = poll,

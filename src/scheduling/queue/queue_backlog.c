@@ -28,6 +28,7 @@ struct mst_queued_group mst_queue_entity(const struct mst_queue *queue, struct m
                                       .stopped = e->stopped,
                                       .priority = e->priority,
                                       .tracked = e->tracked,
+                                      .ahead = e->ahead,
                                       .keeps_turn = e->keeps_turn,
                                       .sent_back = e->attempts && !e->keeps_turn,
                                       .since_ns = e->since_ns,
@@ -169,9 +170,9 @@ void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_
     mst_q_reorder(queue, mst_q_group_id(group));
 }
 
-void mst_queue_put_ahead(struct mst_queue *queue, uint32_t group)
+void mst_queue_set_ahead(struct mst_queue *queue, uint32_t group, bool ahead)
 {
-    queue->groups.v[group].e.ahead = true;
+    queue->groups.v[group].e.ahead = ahead;
     mst_q_reorder(queue, mst_q_group_id(group));
 }
 
