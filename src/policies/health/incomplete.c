@@ -2,23 +2,25 @@
  * incomplete.c - reports gangs that have some members bound, too few to run, and others pending.
  *
  * A binding cannot be undone, so such a gang wastes its nodes until an operator acts. One without
- * pending members is not reported: it looks the same as a job that is finishing. After a failed
- * binding or a failover, an incomplete gang has had its turn, and counts as the oldest job.
+ * pending members is not reported: it looks the same as a job that is finishing.
  *
  * Invariants: engine->incomplete->check_ns is no later than that of any watched root group.
+ * Not here:   the place in line of a gang whose start was interrupted (interrupted.h).
  */
 #include "health/incomplete.h"
 
 #include "cluster/tree.h"
 #include "effects/effects.h"
 #include "health/health.h"
+#include "health/interrupted.h"
 #include "queue/queue_backlog.h"
 
 #define GRACE_NS INT64_C(10000000000) /* the first retries of a binding fit in */
 #define REPEAT_NS (30 * GRACE_NS)
 
 struct mst_incomplete {
-    int64_t check_ns; /* INT64_MAX: no gang is watched */
+    int64_t check_ns;          /* INT64_MAX: no gang is watched */
+    MST_VEC(uint32_t) changed; /* roots that may have become or ceased to be interrupted */
 };
 
 /* The first pending member, or rather one that failed with an error. NULL: none is pending. */
@@ -89,26 +91,8 @@ static void report(struct mst_engine *engine, uint32_t group)
     mst_effect_group_event(engine, group, true, "GangIncomplete", "Scheduling", note);
 }
 
-static void set_ahead(struct mst_engine *engine, uint32_t root, bool ahead)
-{
-    const struct mst_queued_group queued = mst_queue_group(engine->queue, root);
-    if (!queued.queued || queued.ahead == ahead)
-        return;
-    mst_queue_set_ahead(engine->queue, root, ahead);
-    if (queued.parked) /* Other reservations count against the gang now. */
-        mst_queue_group_changed(engine->queue, root, engine->now_ns);
-}
-
-/* A watched gang is judged again, because its other bindings may still be in flight. */
-static void judge_failed_binding(struct mst_engine *engine, uint32_t root)
-{
-    struct mst_group_row *g = &engine->cluster.groups.v[root];
-    set_ahead(engine, root, find_incomplete(&engine->cluster, root) != MST_ROW_NONE);
-    g->binding_failed = g->incomplete_check_ns != 0;
-}
-
 /* Emits the event GangIncomplete for watched gangs that are due. O(1) when none is. */
-static void poll(struct mst_engine *engine)
+static void report_due(struct mst_engine *engine)
 {
     if (engine->now_ns < engine->incomplete->check_ns)
         return;
@@ -123,13 +107,31 @@ static void poll(struct mst_engine *engine)
             if (g->incomplete_reported)
                 report(engine, gang);
         }
-        if (g->binding_failed)
-            judge_failed_binding(engine, root);
         if (g->incomplete_check_ns)
             engine->incomplete->check_ns =
                 MST_MIN(engine->incomplete->check_ns, g->incomplete_check_ns);
     }
     mst_arena_reset(&engine->arena);
+}
+
+static void poll(struct mst_engine *engine)
+{
+    MST_EACH_ITEM (root, engine->incomplete->changed) {
+        if (!engine->cluster.groups.v[*root].live)
+            continue;
+        mst_focus_on(engine, mst_group_ref(&engine->cluster, *root));
+        mst_interrupted_judge(engine, *root, find_incomplete(&engine->cluster, *root));
+    }
+    engine->incomplete->changed.n = 0;
+    report_due(engine);
+}
+
+/* The next poll judges the gang once for a whole burst of events. */
+static void note_change(struct mst_engine *engine, uint32_t root)
+{
+    struct mst_incomplete *all = engine->incomplete;
+    if (root != MST_ROW_NONE && (!all->changed.n || all->changed.v[all->changed.n - 1] != root))
+        mst_vec_push(&all->changed, root);
 }
 
 uint32_t mst_incomplete_count(const struct mst_cluster *cluster)
@@ -155,6 +157,8 @@ static void take_over(struct mst_engine *engine)
         if (!mst_queue_group(engine->queue, root).queued ||
             find_incomplete(&engine->cluster, root) == MST_ROW_NONE)
             continue;
+        mst_interrupted_recall(engine, root);
+        note_change(engine, root);
         mst_queue_set_since(engine->queue, root, oldest_ns - 1);
         mst_queue_set_ahead(engine->queue, root, true);
         if (engine->cluster.victim_rule)
@@ -162,32 +166,41 @@ static void take_over(struct mst_engine *engine)
     }
 }
 
-/* The next poll judges the gang once, however many of its bindings have failed. */
 static void binding_failed(struct mst_engine *engine, uint32_t pod)
 {
-    const uint32_t root = mst_pod_root(&engine->cluster, pod);
-    if (root == MST_ROW_NONE)
-        return;
-    engine->cluster.groups.v[root].binding_failed = true;
-    engine->incomplete->check_ns = MST_MIN(engine->incomplete->check_ns, engine->now_ns);
+    engine->cluster.pods.v[pod].had_turn = true;
+    note_change(engine, mst_pod_root(&engine->cluster, pod));
 }
 
-/* A new member has not had its turn. */
+static void group_changing(struct mst_engine *engine, uint32_t group)
+{
+    const uint32_t root = mst_group_root(&engine->cluster, group);
+    if (engine->cluster.groups.v[root].interrupted)
+        note_change(engine, root);
+}
+
+static void pod_changing(struct mst_engine *engine, uint32_t pod)
+{
+    struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    if (p->had_turn) {
+        note_change(engine, mst_pod_root(&engine->cluster, pod));
+        p->had_turn = !p->assigned;
+    } else if (p->group != MST_ROW_NONE) {
+        group_changing(engine, p->group);
+    }
+}
+
 static void pod_set(struct mst_engine *engine, uint32_t pod, const struct mst_object *object,
                     bool added)
 {
     (void)object;
-    const uint32_t root = added ? mst_pod_root(&engine->cluster, pod) : (uint32_t)MST_ROW_NONE;
-    if (root == MST_ROW_NONE || !engine->cluster.groups.v[root].binding_failed)
-        return;
-    engine->cluster.groups.v[root].binding_failed = false;
-    set_ahead(engine, root, false);
+    (void)added;
+    pod_changing(engine, pod);
 }
 
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
-    (void)now_ns;
-    return engine->incomplete->check_ns;
+    return engine->incomplete->changed.n ? now_ns : engine->incomplete->check_ns;
 }
 
 static bool init(struct mst_engine *engine)
@@ -202,6 +215,7 @@ static bool init(struct mst_engine *engine)
 
 static void done(struct mst_engine *engine)
 {
+    mst_vec_done(&engine->incomplete->changed);
     mst_free(engine->incomplete);
 }
 
@@ -210,6 +224,8 @@ const struct mst_policy mst_incomplete_policy = {
     .done = done,
     .deadline = deadline,
     .pod_set = pod_set,
+    .pod_removed = pod_changing,
+    .group_changing = group_changing,
     .binding_failed = binding_failed,
     .pod_unscheduled = watch,
     .take_over = take_over,

@@ -1,5 +1,7 @@
 /* The place in line of a gang that a failed binding has left incomplete. Each pod fills a node. */
+#include "context/context.h"
 #include "engine_helper.h"
+#include "queue/queue_backlog.h"
 #include "tap.h"
 
 #define TEXT(h, ...) mst_arena_printf(&(h)->arena, __VA_ARGS__).p
@@ -105,6 +107,26 @@ static void test_no_reservation_keeps_the_member_out(struct mst_test *t)
     }
 }
 
+static void test_a_spare_member_counts_only_if_the_minimum_rises(struct mst_test *t)
+{
+    for (size_t i = 0; i < 2 * MST_COUNT(SITES); i++) {
+        const bool rises = i & 1;
+        t_case(t, SITES[i / 2].name);
+        struct host *h = start(&SITES[i / 2]);
+        host_bind(h, "a", "n1");
+        fail_b(h);
+        host_wait(h, 60);
+        add_member(h, "g", "c", ANN);
+        host_run(h);
+        if (rises)
+            host_gang(h, "g", 3, NULL);
+        host_wait(h, 600);
+        t_bool(t, mst_queue_group(h->engine->queue, host_group(h, "g")).ahead, !rises);
+        t_bool(t, starts_when_n2_is_free(h, "b"), !rises);
+        host_free(h);
+    }
+}
+
 static void test_a_new_member_respects_the_reservation(struct mst_test *t)
 {
     for (size_t i = 0; i < MST_COUNT(SITES); i++) {
@@ -155,4 +177,5 @@ static void test_a_gang_without_a_bound_member_is_not_ahead(struct mst_test *t)
 MST_TEST_MAIN(T(test_no_reservation_keeps_the_member_out),
               T(test_a_new_member_respects_the_reservation),
               T(test_a_new_member_respects_another_team_after_a_failover),
+              T(test_a_spare_member_counts_only_if_the_minimum_rises),
               T(test_a_gang_without_a_bound_member_is_not_ahead))
