@@ -5,7 +5,7 @@
  * resized, deleted and replaced. The garbage collector removes the pods of an earlier one late.
  */
 #include "api/availability.h"
-#include "sim.h"
+#include "members.h"
 
 #define OWNER_WAIT_NS (30 * SIM_SECOND)
 #define FAILURE_TARGET ",'status':{'conditions':[{'type':'FailureTarget','status':'True'}]}"
@@ -23,21 +23,27 @@ static const struct {
 };
 
 /* A job that has started is annotated, because the checks do not model one that is spared. */
-static bool rests_on_evidence(const struct sim_world *w, int group)
+static bool rests_on_evidence(const struct sim *s, int group)
 {
+    const struct sim_world *w = &s->world;
     bool started = false;
-    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
-        started |= p->group == group &&
-                   (p->succeeded || (p->live && (p->node != SIM_NONE || p->ownerless ||
-                                                 p->owner_life != w->groups[group].life)));
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &w->pods[i];
+        if (p->group != group)
+            continue;
+        const bool placed = sim_node_of(s, i) != SIM_NONE || s->attempts[i].preparing;
+        const bool stranger = p->ownerless || p->owner_life != w->groups[group].life;
+        started |= p->succeeded || (p->live && (placed || stranger));
+    }
     return !started && w->groups[group].owner_kind == SIM_BATCH_JOB && w->groups[group].min > 1;
 }
 
-struct mst_object *sim_owner_object(struct sim_world *w, int i)
+struct mst_object *sim_owner_object(struct sim *s, int i)
 {
+    struct sim_world *w = &s->world;
     const struct sim_group *g = &w->groups[i];
     const int k = g->owner_kind;
-    w->groups[i].unasked = rests_on_evidence(w, i);
+    w->groups[i].unasked = rests_on_evidence(s, i);
     struct mst_object *o =
         g->unasked
             ? sim_object(

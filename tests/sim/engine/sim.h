@@ -493,7 +493,7 @@ struct mst_object *sim_foreign_object(struct sim_world *w, int i);
 /* Adds the annotations that every form of foreign gang takes. */
 void sim_annotate_foreign(struct sim_world *w, const struct sim_group *g, struct mst_meta *meta);
 /* gen_owners.c: the workload of an inferred group; whether its pods need not wait for it. */
-struct mst_object *sim_owner_object(struct sim_world *w, int i);
+struct mst_object *sim_owner_object(struct sim *s, int i);
 bool sim_owner_is_overdue(const struct sim *s, const struct sim_group *g);
 /* gen_elastic.c: the workload of an elastic group. */
 struct mst_object *sim_elastic_object(struct sim_world *w, int i);

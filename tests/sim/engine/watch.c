@@ -187,14 +187,15 @@ void sim_refuse_pod(struct sim *s, int i)
 
 /* ---- groups ---- */
 
-static struct mst_object *group_object(struct sim_world *w, int i)
+static struct mst_object *group_object(struct sim *s, int i)
 {
+    struct sim_world *w = &s->world;
     if (w->groups[i].led)
         return sim_replica_object(w, i);
     if (w->groups[i].elastic)
         return sim_elastic_object(w, i);
     if (w->groups[i].form == SIM_OWNER)
-        return sim_owner_object(w, i);
+        return sim_owner_object(s, i);
     return w->groups[i].form == SIM_NATIVE ? sim_group_object(w, i) : sim_foreign_object(w, i);
 }
 
@@ -204,7 +205,7 @@ void sim_send_group(struct sim *s, int i)
     sim_trace(s, "  set g%d\n", i);
     w->groups[i].dirty = false;
     if (sim_has_object(&w->groups[i])) {
-        sim_send(s, MST_EVENT_SET, group_object(w, i));
+        sim_send(s, MST_EVENT_SET, group_object(s, i));
         return;
     }
     for (int pod = 0; pod < SIM_PODS; pod++)
@@ -215,7 +216,7 @@ void sim_send_group(struct sim *s, int i)
 void sim_send_group_gone(struct sim *s, int i)
 {
     sim_trace(s, "  remove g%d\n", i);
-    sim_send(s, MST_EVENT_REMOVE, group_object(&s->world, i));
+    sim_send(s, MST_EVENT_REMOVE, group_object(s, i));
 }
 
 /* ---- everything ---- */
