@@ -4,6 +4,7 @@
  * Invariants: a claim with a user on a node is never released. The API server refuses a release if
  *             a consumer was added meanwhile, because reservedFor requires an allocation.
  */
+#include "base/sort.h"
 #include "dra/allocator_internal.h"
 #include "dra/binding.h"
 
@@ -265,24 +266,45 @@ static struct mst_str being_released(struct mst_devices *d, mst_unplaced_pods po
     const struct mst_claim *claim;
     if (!nominated || !d->may_release)
         return MST_STR_NONE;
+    struct mst_str first = MST_STR_NONE; /* by name, because trials can reorder the claims */
     d->may_release = false;
     for (uint32_t at = 0; (claim = mst_dra_next(&d->claims, &at));) {
         d->may_release |= claim->releasing;
+        if (first.p && mst_str_cmp(first, claim->key) < 0)
+            continue;
         for (uint32_t i = 0; claim->releasing && mst_claim_grant(claim) && i < pods.n; i++) {
             const struct mst_pod_row *p = &d->cluster->pods.v[pods.v[i].pod];
             const struct mst_class *klass = mst_cluster_class(d->cluster, p->class_id);
             if (p->status_nominated != MST_SYM_NONE && mst_devices_needed(d, klass) &&
-                is_useful(mst_device_query(d, klass, arena), claim, p->status_nominated))
-                return claim->key;
+                is_useful(mst_device_query(d, klass, arena), claim, p->status_nominated)) {
+                first = claim->key;
+                break;
+            }
         }
     }
-    return MST_STR_NONE;
+    return first;
+}
+
+static int by_key(const void *a, const void *b, void *ctx)
+{
+    const struct mst_claim *const *x = a, *const *y = b;
+    (void)ctx;
+    return mst_str_cmp((*x)->key, (*y)->key);
+}
+
+/* Trials reorder the idle claims, and an explanation's trials must decide nothing. */
+static void sort_idle(struct mst_devices *d)
+{
+    mst_sort(d->idle.v, d->idle.n, sizeof(struct mst_claim *), by_key, NULL);
+    for (uint32_t i = 0; i < d->idle.n; i++)
+        d->idle.v[i]->idle_at = i + 1;
 }
 
 struct mst_str mst_devices_awaited(struct mst_devices *d, mst_unplaced_pods pods,
                                    struct mst_writes *out)
 {
     struct mst_str awaited = MST_STR_NONE;
+    sort_idle(d);
     for (uint32_t i = 0; d->idle.n && i < pods.n; i++) {
         const struct mst_pod_row *p = &d->cluster->pods.v[pods.v[i].pod];
         const struct mst_class *klass = mst_cluster_class(d->cluster, p->class_id);
