@@ -259,6 +259,8 @@ target_sources(test_engine_sim PRIVATE ${engine_sim_sources})
 set(with_holds --with queues --with pools --with moves --without no_holds --without racks)
 register_test(sim_class_comes_back sim test_engine_sim ${with_holds} --from 12811777 --seeds 1)
 register_test(sim_group_joins_victims sim test_engine_sim ${with_holds} --from 12812820 --seeds 1)
+register_test(sim_trial_reorders_claims sim test_engine_sim ${with_holds} --from 13221451 --seeds 1)
+register_test(sim_update_closes_pools sim test_engine_sim ${with_holds} --from 13222239 --seeds 1)
 
 file(GLOB scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/golden/*.sh)
 foreach(script IN LISTS scripts)

@@ -297,6 +297,7 @@ static void make_teams(struct mst_share *s)
     for (uint32_t r = 0; r < n; r++)
         s->supplies[r].uncounted_min = INT64_MAX;
     s->held_ns = s->sweep_ns = s->review_ns = INT64_MAX;
+    s->bounded_holders = 0; /* The new jobs do not know yet to whom they yield. */
     if (l->tree)
         read_tree(s);
 }
