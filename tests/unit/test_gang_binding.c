@@ -47,6 +47,27 @@ static void test_failed_member_keeps_its_capacity(struct mst_test *t)
     host_free(h);
 }
 
+/* The larger gang has waited longer, and reserves both nodes in case "a" ends. */
+static void test_no_reservation_keeps_a_failed_member_out(struct mst_test *t)
+{
+    struct host *h = binding_pair(false, 2);
+    host_gang(h, "large", 2, NULL);
+    ADD(h, .name = "l1", .group = "large");
+    ADD(h, .name = "l2", .group = "large");
+    host_wait(h, 5);
+    host_bind(h, "a", "n1");
+    h->binds = HOST_BINDS_WORK;
+    host_answer(h, h->last_bind.id, "conflict");
+    ADD(h, .name = "urgent", .priority = 9);
+    host_wait(h, 600);
+    t_ok(t, host_saw(h, "bind default/urgent n2"));
+    host_forget(h);
+    host_remove(h, MST_KIND_POD, "urgent");
+    host_wait(h, 12);
+    t_ok(t, host_saw(h, "bind default/b n2"));
+    host_free(h);
+}
+
 static void test_withdrawals(struct mst_test *t)
 {
     static const struct {
@@ -77,4 +98,5 @@ static void test_withdrawals(struct mst_test *t)
     }
 }
 
-MST_TEST_MAIN(T(test_failed_member_keeps_its_capacity), T(test_withdrawals))
+MST_TEST_MAIN(T(test_failed_member_keeps_its_capacity), T(test_withdrawals),
+              T(test_no_reservation_keeps_a_failed_member_out))
