@@ -297,12 +297,12 @@ static bool take_option(const char *flag, const char *value)
 {
     char *end;
     const uint64_t n = strtoull(value, &end, 10);
-    uint32_t *set = !strcmp(flag, "--with")      ? &common.with
+    uint64_t *set = !strcmp(flag, "--with")      ? &common.with
                     : !strcmp(flag, "--without") ? &common.without
                                                  : NULL;
     for (int f = 0; sim_features[f] && set; f++)
         if (!strcmp(value, sim_features[f]->name)) {
-            *set |= 1u << f;
+            *set |= UINT64_C(1) << f;
             const size_t used = strlen(feature_flags);
             (void)snprintf(feature_flags + used, sizeof(feature_flags) - used, " %s %s", flag,
                            value);
@@ -383,6 +383,7 @@ static void test_past_failures(struct mst_test *t)
         feature_flags[0] = '\0';
         t_ok(t, take_option("--without", "switches")); /* The failures had all policies on. */
         t_ok(t, take_option("--without", "raises") && take_option("--without", "elastic"));
+        t_ok(t, take_option("--without", "fillers"));
         t_ok(t, !seeds[i].with || take_option("--with", seeds[i].with));
         run_seed(seeds[i].seed, MUSTER, &outcome);
     }
@@ -434,7 +435,8 @@ static void test_campaign_failures(struct mst_test *t)
     struct sim_outcome outcome = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
-    t_ok(t, take_option("--without", "elastic")); /* The failures had no elastic owner. */
+    /* The failures had no elastic owner, and no filler. */
+    t_ok(t, take_option("--without", "elastic") && take_option("--without", "fillers"));
     for (size_t i = 0; i < MST_COUNT(plain); i++)
         run_seed(plain[i], MUSTER, &outcome);
     for (int round = 0; round < CONTESTS; round++) /* The model ranked by start, not by age. */
@@ -468,6 +470,7 @@ static void test_elastic_failures(struct mst_test *t)
     feature_flags[0] = '\0';
     t_ok(t, take_option("--with", "adapters") && take_option("--with", "owners"));
     t_ok(t, take_option("--with", "elastic") && take_option("--with", "queues"));
+    t_ok(t, take_option("--without", "fillers"));
     for (size_t i = 0; i < MST_COUNT(seeds); i++)
         run_seed(seeds[i], MUSTER, &outcome);
     t_ok(t, !outcome.unsafe && !outcome.flaws);

@@ -4,6 +4,8 @@
  * Each pod fills a node, and each victim is recreated. Jobs arrive and end one at a time. After
  * each change the evictions must stop without a suspension, and no job may wait, or lack a spare
  * worker, while its team's guarantee has room for that.
+ *
+ * In some worlds, many jobs are fillers, and a master or rank 0 can be lost for good.
  */
 #include "holds.h"
 #include "script.h"
@@ -44,16 +46,27 @@ static int populate(struct sim *s)
     return teams;
 }
 
-static void add_job(struct sim *s, int group, int team)
+static struct sim_pod draw_shape(struct sim_world *w, int group, int team, int filler_percent)
+{
+    struct sim_pod shape = sim_shape(group, CPU, team);
+    if (filler_percent && sim_chance(w, filler_percent))
+        shape.priority = SIM_FILLER_PRIORITY;
+    return shape;
+}
+
+static void add_job(struct sim *s, struct sim_pod shape)
 {
     struct sim_world *w = &s->world;
+    const int group = shape.group;
     struct sim_group *g = &w->groups[group];
-    struct sim_pod shape = sim_shape(group, CPU, team);
     *g = forms[sim_draw(w, MST_COUNT(forms))];
+    g->priority = shape.priority;
     g->live = g->gang = true;
     g->uid = ++w->uids;
     g->zone = SIM_NONE;
     g->min = sim_chance(w, 50) ? 2 : 1 + sim_draw(w, 3);
+    if (shape.priority < 0 && sim_chance(w, 50))
+        g->min = 1;
     sim_send_group(s, group);
     for (int pods = g->min + (sim_chance(w, 50) ? 1 : sim_draw(w, 5)); pods > 0; pods--) {
         (void)sim_submit(s, shape);
@@ -74,6 +87,28 @@ static void end_job(struct sim *s, int group)
     }
     s->world.groups[group].live = false;
     sim_send_group_gone(s, group);
+}
+
+/* Once its restart hold has ended, a job with a minimum of one has nothing but spare members. */
+static void lose_master(struct sim *s, int group)
+{
+    for (int i = 0; i < SIM_PODS; i++) {
+        const struct sim_pod *p = &s->world.pods[i];
+        if (p->live && p->group == group && !p->role && p->node != SIM_NONE) {
+            s->counts[SIM_COUNT_MASTER_LOST]++;
+            sim_remove_pod(s, i);
+        }
+    }
+    sim_wait(s, 0);
+    sim_wait(s, MST_MAX(s->restart_holds_until_ns - s->now, (int64_t)0));
+}
+
+static bool lacks_master(const struct sim_world *w, int group)
+{
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
+        if (p->live && p->group == group && !p->role)
+            return false;
+    return true;
 }
 
 /* Waits until no pod has been evicted for QUIET_S. A new reservation can cause late evictions. */
@@ -107,7 +142,7 @@ static void check_guarantees(struct sim *s)
             used[p->extras.queue - 1]++;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *p = &w->pods[i];
-        if (!sim_waits(p))
+        if (!sim_waits(p) || lacks_master(w, p->group))
             continue;
         const int team = p->extras.queue - 1;
         int need = 1;
@@ -123,15 +158,17 @@ static void check_guarantees(struct sim *s)
 static void run(struct sim *s)
 {
     struct sim_world *w = &s->world;
-    const int teams = populate(s);
+    const int teams = populate(s), fillers = s->o.seed % 2 ? 60 : 0;
     for (int change = 0, groups = 0; change < CHANGES && !s->failed; change++) {
         const int some = sim_draw(w, SIM_GROUPS);
+        if (fillers && w->groups[some].roles)
+            lose_master(s, some);
         if (change < teams || (groups < SIM_GROUPS && sim_chance(w, 30)))
-            add_job(s, groups++, change % teams);
+            add_job(s, draw_shape(w, groups++, change % teams, fillers));
         else if (w->groups[some].live && sim_chance(w, 30))
             end_job(s, some);
         else
-            (void)sim_submit(s, sim_shape(SIM_NONE, CPU, change % teams));
+            (void)sim_submit(s, draw_shape(w, SIM_NONE, change % teams, fillers));
         if (sim_chance(w, 10)) {
             sim_wait(s, 0);
             w->restarts = true;

@@ -182,6 +182,7 @@ static void effect(struct sim *s, const struct mst_effect *e)
     const int pod = sim_index(e->name);
     const struct sim_pod *p = &w->pods[pod];
     s->counts[SIM_COUNT_EVICTION]++;
+    s->counts[SIM_COUNT_FILLER_EVICTED] += p->priority < 0;
     s->counts[SIM_COUNT_BUDGET] += is_covered(w, p);
     if (!p->live || p->uid != (uint32_t)sim_index(e->uid) || p->deleting)
         sim_fail(s, "p%d is evicted in vain", pod);

@@ -373,6 +373,8 @@ static struct mst_object *sim_any_group_object(struct sim_world *w, const struct
     group->spec.policy = g->gang ? MST_POLICY_GANG : MST_POLICY_BASIC;
     group->spec.min_count = g->min;
     group->spec.priority = (struct mst_opt_int){ g->priority, true };
+    if (g->never)
+        group->spec.preemption_policy = sim_sym(w, "Never");
     group->spec.disruption = g->whole ? MST_DISRUPT_ALL : MST_DISRUPT_SINGLE;
     group->conditions.v = MST_NEW_N(&w->event, struct mst_condition, 5);
     if (g->cond.set)

@@ -218,13 +218,13 @@ struct sim_options {
     unsigned
         reports_off; /* In a steady run, these bits of SIM_NO_REPORTS are not drawn but given. */
     bool trace;
-    uint32_t with, without; /* a bit for each feature that is always on, or stays off */
+    uint64_t with, without; /* a bit for each feature that is always on, or stays off */
 };
 
 struct sim {
     struct sim_options o;
     struct sim_world world;
-    uint32_t features; /* a bit each */
+    uint64_t features; /* a bit each */
     struct mst_registry registry;
     struct mst_config config;
     struct mst_engine *engine;

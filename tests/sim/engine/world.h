@@ -20,7 +20,8 @@ enum {
     SIM_APPS = 3,
     SIM_BUDGETS = 2,
     SIM_ROLES = 2,
-    SIM_FEATURES_MAX = 32,
+    SIM_FEATURES_MAX = 64,
+    SIM_FILLER_PRIORITY = -10,
     SIM_NONE = -1,
 };
 
@@ -166,6 +167,7 @@ struct sim_group {
     uint64_t grown_with; /* a hash of its live members when its minimum last changed */
     bool names_queue;    /* its object has the label, and its pods have another or none */
     bool marked;         /* as non-preemptible */
+    bool never;          /* Its members do not preempt. */
     uint32_t uid;
     int min, priority;
     /* its members' shape */
