@@ -59,6 +59,13 @@ class Starvation(Case):
         self.expect(run, {"late": [4 * HOUR, 8 * HOUR]})
         assert len(run.starts["fit"]) == 2
 
+    def test_one_eviction_does_not_expose_a_large_borrower_to_every_small_claim(self):
+        running = job("a/train", 4, at=1, run=12 * HOUR), sweep("a/notebook", 8, gpus=1, at=HOUR)
+        tests = [pod(f"owner/test-{i}", 1, at=(10 + i) * HOUR, run=1200) for i in range(4)]
+        jobs = *running, job("owner/big", 4, at=8 * HOUR, run=HOUR), tests
+        run = Run(nodes(5), *jobs, teams=[team("a"), team("owner", 32)], until=24 * HOUR)
+        assert run.evictions["train"] == [8 * HOUR], run.evictions
+
     def test_a_guaranteed_job_that_started_last_goes_only_once(self):
         first = pod("a/first", run=5 * HOUR), [pod(f"owner/base-{i}", 5, run=6 * HOUR) for i in range(3)]
         jobs = job("a/fit", at=10, run=6 * HOUR), sweep("a/late", 3, at=20, gpus=3), claims(9 * HOUR)

@@ -22,6 +22,7 @@
 /* What an eviction destroys. */
 struct mst_toll {
     int64_t start_ns; /* The work since then is lost; INT64_MAX: none is. */
+    int64_t aged_ns;  /* the same, as if no restart had happened */
     double size;      /* see mst_unit_fraction */
 };
 
@@ -31,7 +32,9 @@ struct mst_share_unit {
     int64_t expired_ns; /* Its time limit ended then; 0: it has not. */
     int64_t evicted_ns; /* see mst_runtime */
     struct mst_ref job;
-    uint32_t first_pod, last_pod; /* indices into mst_unit_list.members */
+    /* Indices into mst_unit_list.members. A minimum that has lost all members has MST_NO_UNIT. */
+    uint32_t first_pod, last_pod;
+    uint32_t speaker; /* the row of its first pod, or else of one above it, or else MST_ROW_NONE */
     uint32_t size;
     uint32_t needs; /* the minimum that it is above, or MST_NO_UNIT */
     int32_t priority;
@@ -39,6 +42,7 @@ struct mst_share_unit {
     bool stuck;     /* None of its pods does any work. */
     bool waits;     /* some member does not run yet */
     bool reclaimed; /* Pods of another leaf were evicted for it. */
+    bool restarted; /* Its speaker replaces an earlier pod. */
     bool elastic;   /* Other units need it. */
     /* For the users of a list. */
     bool fits;      /* by the latest mst_units_try */
