@@ -60,6 +60,32 @@ static int64_t excess_of(const struct mst_cluster *c, uint32_t group)
     return count - g->min_count;
 }
 
+static struct mst_minimum *highest_lost(struct mst_minimum *m)
+{
+    struct mst_minimum *highest = NULL;
+    for (; m; m = m->parent)
+        if (m->goes_whole && m->excess < 0)
+            highest = m;
+    return highest;
+}
+
+/*
+ * A tree that is broken already goes whole with any victim. If that is not allowed, its intact
+ * groups still give up their spare members. Otherwise a lost master would shield all that they borrow.
+ */
+static void detach_from_broken_tree(const struct mst_preempt *x, struct mst_minimum *m)
+{
+    struct mst_minimum *broken = highest_lost(m->parent);
+    if (m->excess < 0 || !broken)
+        return;
+    if (!mst_minimum_protected(mst_preempt_for(x, m->preemptor), broken))
+        return;
+    m->parent = NULL;
+    m->whole = broken->whole;
+    m->is_protected = broken->is_protected;
+    m->is_guaranteed = broken->is_guaranteed;
+}
+
 /* tidy: allow recursion: has_minimum bounds the depth */
 static struct mst_minimum *minimum_of(struct linking *l, uint32_t group)
 {
@@ -78,6 +104,7 @@ static struct mst_minimum *minimum_of(struct linking *l, uint32_t group)
                                .first_unit = UINT32_MAX,
                                .preemptor = l->preemptor,
                                .arena = l->x->arena };
+    detach_from_broken_tree(l->x, m);
     if (m->parent) {
         m->next = m->parent->first_child;
         m->parent->first_child = m;
@@ -164,11 +191,7 @@ void mst_minimums_count(const struct mst_unit *unit, int sign)
 
 struct mst_minimum *mst_minimum_lost(const struct mst_unit *unit)
 {
-    struct mst_minimum *highest = NULL;
-    for (struct mst_minimum *m = unit->minimum; m; m = m->parent)
-        if (m->goes_whole && m->excess < 0)
-            highest = m;
-    return highest;
+    return highest_lost(unit->minimum);
 }
 
 bool mst_choice_closed(const struct mst_choice *choice, uint32_t decided)

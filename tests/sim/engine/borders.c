@@ -111,6 +111,16 @@ static bool lacks_master(const struct sim_world *w, int group)
     return true;
 }
 
+/* The guarantee goes to a teammate of higher priority first, which may reserve it. */
+static bool is_outranked(const struct sim_world *w, const struct sim_pod *waiter)
+{
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
+        if (sim_waits(p) && p->extras.queue == waiter->extras.queue &&
+            p->priority > waiter->priority)
+            return true;
+    return false;
+}
+
 /* Waits until no pod has been evicted for QUIET_S. A new reservation can cause late evictions. */
 static void settle(struct sim *s)
 {
@@ -142,7 +152,7 @@ static void check_guarantees(struct sim *s)
             used[p->extras.queue - 1]++;
     for (int i = 0; i < SIM_PODS; i++) {
         const struct sim_pod *p = &w->pods[i];
-        if (!sim_waits(p) || lacks_master(w, p->group))
+        if (!sim_waits(p) || lacks_master(w, p->group) || is_outranked(w, p))
             continue;
         const int team = p->extras.queue - 1;
         int need = 1;
