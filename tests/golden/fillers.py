@@ -85,6 +85,23 @@ class Pools(Case):
         run = self.claim(sweep("blue/other", 2, at=60), pod("f/fill", 0, at=60, rank="filler", on="h0"))
         assert losses(run) == {"train": 2}, losses(run)
 
+    def test_a_job_does_not_leave_its_guarantee_for_a_fillers_room(self):
+        """A pod that terminates elsewhere, or a guarantee that is used up there, changes nothing."""
+        pools = [node(name) for name in ("a0", "a1", "h0", "h1", "h2")]
+        ending = pod("blue/ending", 4, on="h2", delete=3590, grace=60)
+        for second, other in itertools.product((0, 4), ([], [ending])):
+            teams = [team("red", {"nvidia.com/gpu@A": 16, "nvidia.com/gpu@H": second}), team("blue"), FILLER_QUEUE[1]]
+            running = job("blue/borrow", 2), pod("red/base", 4, on="h2"), other, sweep("f/fill", 2, at=60, rank="filler")
+            run = Run(CLASSES, pools, *running, job("red/train", 2, at=3600), teams=teams, pools=True, until=3700)
+            assert run.nodes["train"] == ["a0", "a1"], run.nodes
+
+    def test_a_job_that_borrows_anyway_evicts_a_filler_and_not_its_teammate(self):
+        pools = [node(name) for name in ("a0", "a1", "h0")]
+        running = pod("red/first", on="a0", rank="high"), pod("red/mate", on="a1"), pod("f/fill", at=2, rank="filler")
+        teams = [team("red", {"nvidia.com/gpu@A": 8}), FILLER_QUEUE[1]]
+        run = Run(CLASSES, pools, *running, pod("red/new", at=3600, rank="high"), teams=teams, pools=True)
+        self.expect(run, {"fill": [3600]}, new=[3600])
+
 
 if __name__ == "__main__":
     main()

@@ -315,26 +315,54 @@ static void pod_rejected(struct mst_engine *engine, uint32_t pod, const struct m
     mst_pools_release(engine->share);
 }
 
-static bool any_pod_ends_or_fills(struct mst_engine *engine)
+static bool any_pod_ends(const struct mst_ledger *l)
 {
-    const struct mst_ledger *l = &engine->share->ledger;
     for (uint32_t r = 0; r < l->counters.n; r++)
         if (l->counters.v[r].pool && l->accounts[MST_TEAM_ROOT].of[r].terminating)
             return true;
+    return false;
+}
+
+static bool any_pod_fills(struct mst_engine *engine)
+{
+    const struct mst_ledger *l = &engine->share->ledger;
     for (uint32_t team = 0; team < l->tree->teams.n; team++)
         if (mst_is_filler_priority(mst_leaf_priority_min(engine->reclaim, team)))
             return true;
     return false;
 }
 
+static bool evicts_running_pod(const struct mst_cluster *c, const struct mst_preemption *found)
+{
+    for (uint32_t i = 0; i < found->victims.n; i++)
+        if (!c->pods.v[found->victims.pods[i]].deleting)
+            return true;
+    return false;
+}
+
 /* Terminating pods or fillers may make room in a later pool, where no other job has to go. */
+static bool looks_further(struct mst_engine *engine, struct mst_ref job,
+                          const struct mst_preemption *found)
+{
+    struct mst_share *s = engine->share;
+    const bool ordinary = mst_evicts_ordinary_pod(&engine->cluster, found);
+    const bool guaranteed = mst_rights_are_guaranteed(mst_standing_of(engine->reclaim, job).rights);
+    if (engine->pass.awaits == MST_NOT_AWAITING) {
+        s->pools.postpones_guarantee = guaranteed;
+        return ordinary && (any_pod_ends(&s->ledger) || any_pod_fills(engine));
+    }
+    /* A filler's room is no substitute for the guarantee: its owner could reclaim it at once. */
+    if (s->pools.postpones_guarantee && !guaranteed)
+        return evicts_running_pod(&engine->cluster, found);
+    return ordinary;
+}
+
 static void victims_found(struct mst_engine *engine, struct mst_ref entity,
                           struct mst_preemption *found)
 {
-    (void)entity;
     if (!engine->pass.later_pools || engine->pass.awaits == MST_AWAITED)
         return;
-    if (!mst_evicts_ordinary_pod(&engine->cluster, found) || !any_pod_ends_or_fills(engine))
+    if (!looks_further(engine, entity, found))
         return;
     engine->pass.awaits = MST_AWAITING;
     *found = (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };
