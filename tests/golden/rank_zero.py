@@ -2,8 +2,9 @@
 
 import json
 import re
+from pathlib import Path
 
-from builders import make
+from builders import make, muster
 from elastic_jobs import each, elastic, node, nodes
 from timeline import GANG, HOUR, Case, Run, job, job_set, main, pod, team
 from timeline_dumps import ask, dump
@@ -12,8 +13,9 @@ FORMS = ("job", "jobset", "jobs", "trainjob", "pytorch")
 RACK = {"scheduling.muster/topology-key": "model"}
 
 
-def indexed(size, least, notes=None, **how):
+def indexed(size, least, notes=None, subdomain="j", **how):
     o = job("j", size, notes=notes, **how)
+    o["spec"]["template"]["spec"] |= {"subdomain": subdomain} if subdomain else {}
     o["metadata"]["annotations"] = {}
     o["spec"] |= {"completionMode": "Indexed", "backoffLimitPerIndex": 9}
     o["spec"]["template"]["metadata"]["labels"] = {GANG + "name": "j", GANG + "min-available": str(least)}
@@ -120,6 +122,37 @@ class Remedies(Case):
 class Sweeps(Case):
     def test_the_other_tasks_start_once_index_zero_has_succeeded(self):
         self.expect(Run(nodes(2), indexed(6, 2, run=100)), j=[0, 100, 200])
+
+    def test_only_a_job_whose_pods_meet_has_ranks(self):
+        def env(name, value):
+            return {"env": [{"name": name, "value": value}]}
+
+        def script(text):
+            return {"command": ["sh", "-c", text]}
+
+        meeting = [{"args": ["--nnodes=1:4"]}, {"args": ["--nnodes", "$(N)"]}, {"args": ["--num_machines=2"]},
+                   {"args": ["--rdzv-endpoint", "first:29400"]}, env("PET_NNODES", "2:4"), env("MASTER_ADDR", "first"),
+                   script("export MASTER_ADDR=first; train")]
+        apart = [{}, {"args": ["--nnodes=1", "--rdzv-endpoint=$(POD_IP)"]}, {"args": ["--rdzv_endpoint=localhost:0"]},
+                 env("PET_NNODES", "1:1"), env("MASTER_ADDR", "127.0.0.1"), script("MASTER_ADDR='localhost' train"),
+                 script("train # --nnodes=4")]
+        for container in meeting + apart:
+            with self.subTest(container):
+                o = indexed(4, 1, subdomain=None)
+                o["spec"]["template"]["spec"]["containers"][0] |= container
+                victims = {0, 1, 2, 3} if container in meeting else {0}
+                run = Run(nodes(4), o, pod("urgent", at=HOUR, rank="high", on="n0"))
+                assert ranks(run, "delete") == {HOUR: victims}
+                run.at(2 * HOUR, "--record", "run.jsonl")
+                kept = re.findall(r'pods-meet":"(\w+)', Path("run.jsonl").read_text())
+                assert set(kept) == {json.dumps(container in meeting)}
+                assert "same effects" in muster("simulate", "--replay", "run.jsonl")
+
+    def test_a_release_spares_the_healthy_tasks_if_task_zero_is_lost(self):
+        cluster = node("n0", delete=HOUR), [node(f"n{i}") for i in (1, 2, 3)]
+        for subdomain, released in (None, []), ("j", [{1, 2, 3}]):
+            run = Run(*cluster, indexed(4, 2, subdomain=subdomain), releaseBrokenAfter="10m")
+            assert list(ranks(run, "delete").values())[:1] == released, ranks(run, "delete")
 
     def test_a_job_with_waves_has_no_master(self):
         o = indexed(4, 1)

@@ -8,9 +8,11 @@
 
 #include "adapters/inference.h"
 #include "api/device_names.h"
+#include "api/unmodelled.h"
 #include "base/map.h"
 
 #define VERDICT "snapshot.muster/gang-evidence"
+#define PODS_MEET "snapshot.muster/pods-meet"
 #define EXCLUSIVE "alpha.jobset.sigs.k8s.io/exclusive-topology"
 
 enum {
@@ -22,7 +24,10 @@ enum {
     TPU_SLICE,
     EXCLUSIVE_TOPOLOGY,
     SIZE,
-    ROWS
+    ROWS,
+    /* These flags of a command are no evidence of a gang. */
+    ELASTIC_SLICES,
+    MEETING_HOST
 };
 
 /* The manual prints this table, and recordings store its names. The first row that holds counts. */
@@ -46,9 +51,11 @@ enum { LARGE_POD_ACCELERATORS = 4 };
 struct search {
     bool holds[ROWS];
     bool in_waves, elastic, elastic_slices;
-    int64_t pods, large_pods; /* So many have accelerators, and so many have enough for SIZE. */
-    int64_t own_pods;         /* So many of `pods` are of the present replicated job. */
-    int64_t nodes;            /* the lowest count of nodes, or 0 */
+    bool one_node, more_nodes; /* Some count of nodes is exactly 1; some count is not. */
+    bool remote_host;          /* The pods are told to meet at a host other than their own. */
+    int64_t pods, large_pods;  /* So many have accelerators, and so many have enough for SIZE. */
+    int64_t own_pods;          /* So many of `pods` are of the present replicated job. */
+    int64_t nodes;             /* the lowest count of nodes, or 0 */
     int nodes_row;
     struct mst_str name, subdomain;
     const struct mst_map *roles; /* These replicated jobs have accelerators. A Job has NULL. */
@@ -177,6 +184,14 @@ static void read_hosts(struct search *s, struct mst_str text)
     }
 }
 
+static void read_meeting_host(struct search *s, struct mst_str host)
+{
+    (void)take_while(&host, is_filler);
+    const bool is_own = take(&host, MST_STR("localhost")) || take(&host, MST_STR("127.")) ||
+                        take(&host, MST_STR("0.0.0.0")) || take(&host, MST_STR("[::1]"));
+    s->remote_host |= host.n && !is_own;
+}
+
 /* ---- counts of nodes ---- */
 
 struct count {
@@ -246,9 +261,15 @@ static struct count take_range(struct search *s, struct mst_str *rest, struct ms
 static void read_node_count(struct search *s, int row, struct mst_str rest, struct mst_str script)
 {
     const struct count count = take_range(s, &rest, script);
-    if (row == ROWS)
+    if (row == ELASTIC_SLICES) {
         s->elastic_slices |= count.least > 0;
-    if (row == ROWS || !count.least)
+        return;
+    }
+    if (count.least == 1 && !count.range)
+        s->one_node = true;
+    else
+        s->more_nodes = true;
+    if (!count.least)
         return;
     s->elastic |= count.least < (count.range || !s->own_pods ? s->pods : s->own_pods);
     s->holds[row] |= count.least > 1;
@@ -277,14 +298,21 @@ static struct mst_str without_comments(struct mst_str text, struct mst_buf *copy
     return mst_buf_span(copy);
 }
 
-/* The row ROWS stands for the flag that is no evidence. */
 static const struct flag {
     const char *name;
     int row;
-} flags[] = { { "--nnodes", NODE_COUNT },
-              { "--num_machines", MACHINE_COUNT },
-              { "--num-machines", MACHINE_COUNT },
-              { "--num_elastic_slices", ROWS } };
+} flags[] = { { "--nnodes", NODE_COUNT },          { "--num_machines", MACHINE_COUNT },
+              { "--num-machines", MACHINE_COUNT }, { "--num_elastic_slices", ELASTIC_SLICES },
+              { "--rdzv-endpoint", MEETING_HOST }, { "--rdzv_endpoint", MEETING_HOST } };
+
+static void read_flag(struct search *s, const struct flag *flag, struct mst_str value,
+                      struct mst_str script)
+{
+    if (flag->row == MEETING_HOST)
+        read_meeting_host(s, value);
+    else
+        read_node_count(s, flag->row, value, script);
+}
 
 /* `due` is the flag that the previous word ended with, or NULL. Returns that of the last word. */
 static const struct flag *read_words(struct search *s, const struct mst_value *words,
@@ -296,10 +324,12 @@ static const struct flag *read_words(struct search *s, const struct mst_value *w
         if (s->subdomain.n)
             read_hosts(s, text);
         if (due)
-            read_node_count(s, due->row, text, MST_STR_NONE);
+            read_flag(s, due, text, MST_STR_NONE);
+        if (mst_str_find(text, "MASTER_ADDR="))
+            read_meeting_host(s, assignment_of(text, MST_STR("MASTER_ADDR")));
         due = NULL;
         struct mst_str rest = text;
-        for (const char *at; (at = mst_str_find(rest, "--n"));) {
+        for (const char *at; (at = mst_str_find(rest, "--"));) {
             const struct mst_str script = { text.p, (size_t)(at - text.p) };
             const struct flag *flag = flags;
             rest = after(rest, at);
@@ -310,7 +340,7 @@ static const struct flag *read_words(struct search *s, const struct mst_value *w
             else if (!rest.n)
                 due = flag;
             else if (is_filler(*rest.p))
-                read_node_count(s, flag->row, rest, script);
+                read_flag(s, flag, rest, script);
         }
     }
     return due;
@@ -327,11 +357,14 @@ static void read_commands(struct search *s, const struct mst_value *pod)
             const struct flag *due = read_words(s, list_in(container, "command", MST_ARRAY), NULL);
             (void)read_words(s, list_in(container, "args", MST_ARRAY), due);
             MST_EACH_ELEMENT (entry, s->env) {
+                const struct mst_str name = text_of(mst_value_get(entry, "name"));
                 const struct mst_str value = text_of(mst_value_get(entry, "value"));
                 if (s->subdomain.n)
                     read_hosts(s, value);
-                if (mst_str_eq(text_of(mst_value_get(entry, "name")), MST_STR("PET_NNODES")))
+                if (mst_str_eq(name, MST_STR("PET_NNODES")))
                     read_node_count(s, NODE_VARIABLE, value, MST_STR_NONE);
+                if (mst_word_in(name, "MASTER_ADDR PET_MASTER_ADDR PET_RDZV_ENDPOINT"))
+                    read_meeting_host(s, value);
             }
         }
     }
@@ -505,6 +538,27 @@ struct mst_gang_evidence mst_gang_evidence_find(mst_kind kind, const struct mst_
     return (struct mst_gang_evidence){ 0 };
 }
 
+static struct mst_str kept_meeting(const struct mst_value *manifest)
+{
+    return text_in(mst_value_get(manifest, "metadata"), "annotations", PODS_MEET);
+}
+
+bool mst_job_pods_meet(const struct mst_value *manifest)
+{
+    const struct mst_str kept = kept_meeting(manifest);
+    const struct mst_value *pod = mst_value_at(manifest, "spec.template.spec");
+    if (kept.n)
+        return mst_str_is(kept, "true");
+    /* Recordings of 0.9.0 have neither containers nor a verdict. A doubt must not cost rank 0. */
+    if (!list_in(pod, "containers", MST_ARRAY)->n)
+        return true;
+    struct search s = { 0 };
+    read_commands(&s, pod);
+    if (s.one_node || s.more_nodes)
+        return s.more_nodes;
+    return s.remote_host || mst_value_text(pod, "subdomain").n;
+}
+
 void mst_gang_evidence_keep(mst_kind kind, const struct mst_value *manifest,
                             struct mst_arena *arena, struct mst_doc *redacted)
 {
@@ -514,4 +568,10 @@ void mst_gang_evidence_keep(mst_kind kind, const struct mst_value *manifest,
                         VERDICT,
                         e.pods ? mst_arena_printf(arena, "%s=%lld", e.name, (long long)e.pods)
                                : mst_str_of(e.name));
+    if (kind != MST_KIND_JOB)
+        return;
+    const bool is_indexed = mst_str_is(mst_value_text(manifest, "spec.completionMode"), "Indexed");
+    if (is_indexed || kept_meeting(manifest).n)
+        mst_doc_set_str(arena, mst_doc_at(arena, redacted, "metadata.annotations", MST_OBJECT),
+                        PODS_MEET, mst_str_of(mst_job_pods_meet(manifest) ? "true" : "false"));
 }

@@ -18,9 +18,14 @@ struct mst_gang_evidence {
 
 /* The time is linear in the size of the manifest, which may be malformed. */
 struct mst_gang_evidence mst_gang_evidence_find(mst_kind kind, const struct mst_value *manifest);
+/*
+ * Returns whether the pods of a Job meet at one of them, however few it needs. Otherwise they are
+ * independent tasks. Source: spec/adapters.md 1.9.
+ */
+bool mst_job_pods_meet(const struct mst_value *manifest);
 /* Returns the chips of a TPU topology such as 2x2x4, or 0. */
 int64_t mst_tpu_chips(struct mst_str topology);
-/* Annotates the redacted copy of a manifest, so that it gets the same verdict. */
+/* Annotates the redacted copy of a manifest, so that it gets the same verdicts. */
 void mst_gang_evidence_keep(mst_kind kind, const struct mst_value *manifest,
                             struct mst_arena *arena, struct mst_doc *redacted);
 

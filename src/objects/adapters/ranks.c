@@ -6,6 +6,7 @@
  */
 #include "adapters/ranks.h"
 
+#include "adapters/gang_evidence.h"
 #include "adapters/owners_internal.h"
 #include "api/operator_labels.h"
 #include "codec/doc.h"
@@ -28,14 +29,14 @@ static bool has_waves(const struct mst_value *job)
            mst_value_int_at(job, "spec.parallelism", 1);
 }
 
-/* A Job with waves, or one that outlives an index, has independent tasks. */
+/* A Job has independent tasks if it has waves, outlives an index, or its pods do not meet. */
 static bool runs_ranks(const struct mst_object *workload)
 {
     const struct mst_value *source = workload->source;
     if (workload->kind == MST_KIND_JOB)
         return mst_value_int_at(source, "spec.parallelism", 1) > 1 && !has_waves(source) &&
                !mst_value_int_at(source, "status.succeeded", 0) &&
-               !mst_value_text(source, "status.failedIndexes").n;
+               !mst_value_text(source, "status.failedIndexes").n && mst_job_pods_meet(source);
     const struct mst_value *roles = mst_value_at(source, "spec.replicatedJobs");
     if (!roles || roles->type != MST_ARRAY)
         return false;
