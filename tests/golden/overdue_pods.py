@@ -77,6 +77,30 @@ class OneStuckPod(Case):
         self.expect(run, gang=[2 * HOUR])
 
 
+class LatePod(Case):
+    """The gang needs all four nodes. The pod on n0 ends when that node is reachable again."""
+
+    def cluster(self, stuck_s, back_s):
+        return [hanging("n0", stuck_s), *([node("n0", at=back_s)] if back_s else []), *(node(f"n{i}") for i in (1, 2, 3))]
+
+    def reserving(self, back_s):
+        last = pod("a/last", on="n0", delete=3 * HOUR, deadline=4 * HOUR, grace=30, **TOLERANT)
+        old = [pod(f"a/old-{i}", at=1, run=2 * HOUR, deadline=2 * HOUR) for i in range(3)]
+        small = [pod(f"a/small-{i}", at=1800, run=9 * HOUR) for i in range(3)]
+        return Run(self.cluster(3 * HOUR - 5, back_s), last, old, job("a/big", 4, 600, run=HOUR, **TOLERANT), small)
+
+    def test_a_gang_keeps_its_reserved_nodes(self):
+        self.expect(self.reserving(3 * HOUR + 480), big=[3 * HOUR + 480])
+
+    def test_a_gang_keeps_the_nodes_that_it_has_cleared(self):
+        later = pod("a/next", at=HOUR + 60, rank="high")
+        run = Run(self.cluster(HOUR + 5, HOUR + 480), running(4, **TOLERANT), urgent(4), later)
+        self.expect(run, {f"low{i}": [HOUR] for i in range(4)}, urgent=[HOUR + 480], next=[])
+
+    def test_the_nodes_idle_for_two_hours_if_it_never_ends(self):
+        self.expect(self.reserving(None), big=[], small=[5 * HOUR])
+
+
 class HungStorage(Case):
     def test_a_job_evicts_twice_and_then_waits(self):
         for teams, size in itertools.product(SETUPS, (1, 3)):
