@@ -179,6 +179,24 @@ OCI = "failed to create containerd task: OCI runtime create failed: "
 RUNC = OCI + "runc create failed: unable to start container process: "
 INIT = RUNC + "error during container init: "
 NOT_FOUND = ": executable file not found in $PATH"
+HOOK = INIT + "error running prestart hook #0: exit status 1, stdout: , stderr: Auto-detected mode as 'legacy'\n"
+CDI = (OCI + "could not apply required modification to OCI specification: error modifying OCI spec: "
+       'failed to create the automatic CDI modifier: failed to generate CDI spec for mode "auto": ')
+DEVICES = CDI + "failed to construct device spec generators: "
+BROKEN_DRIVER = (
+    DEVICES + "failed to initialize NVML: Driver/library version mismatch",
+    DEVICES + "failed to get full GPU device editors: error getting device handle for index '3': Unknown Error",
+    CDI + "failed to create discoverer for common entities: failed to create discoverer for driver files",
+    OCI + "failed to create NVIDIA Container Runtime: failed to construct OCI spec modifier: "
+    "failed to get driver version",
+    HOOK + "nvidia-container-cli: initialization error: nvml error: driver not loaded: unknown",
+    HOOK + "nvidia-container-cli.real: initialization error: load library failed: libnvidia-ml.so.1",
+    HOOK + "nvidia-container-cli: detection error: nvml error: unknown error",
+    OCI + "container_linux.go:380: starting container process caused: process_linux.go:545: container init caused: "
+    "Running hook #0:: error running hook: exit status 1, stdout: , stderr: nvidia-container-cli: detection error",
+    INIT + "error running createContainer hook #2: fork/exec /bin/nvidia-ctk: no such file or directory",
+    OCI + "unable to retrieve OCI runtime error (open /run/task/log.json: no such file or directory): "
+    'exec: "nvidia-container-runtime"' + NOT_FOUND)
 
 
 class Mistakes(Case):
@@ -214,6 +232,43 @@ class Mistakes(Case):
                         'exec: "nvidia-container-runtime-hook"' + NOT_FOUND):
             with self.subTest(message):
                 self.expect(self.course(message), sound=[185 + 1800])
+
+    def closes_on_retries(self, message, reason="StartError"):
+        """Two Jobs fail with this message, and one of them twice."""
+        state = {"terminated": {"exitCode": 128, "reason": reason, "message": message}}
+        end = {"status": {"phase": "Failed", "containerStatuses": [{"name": "c", "state": state}]}}
+        pods = []
+        for at, ns in (60, "a"), (120, "b"), (180, "a"):
+            for one in pod(f"{ns}/p{at}", 1, at=at), pod(f"{ns}/p{at}", 1, at=at + 5) | end:
+                one["metadata"]["ownerReferences"] = [
+                    {"apiVersion": "batch/v1", "kind": "Job", "name": "j", "uid": ns, "controller": True}]
+                pods.append(one)
+        return closings(Run(full(), node("x0"), pods)) == [("x0", 185)]
+
+    def test_retries_count_with_each_message_of_a_broken_driver(self):
+        for message in BROKEN_DRIVER:
+            with self.subTest(message):
+                assert self.closes_on_retries(message)
+
+    def test_retries_do_not_count_if_the_pod_may_be_at_fault(self):
+        for message in (HOOK + "nvidia-container-cli: requirement error: unsatisfied condition: cuda>=13.0",
+                        HOOK + "nvidia-container-cli: device error: 9: unknown device",
+                        HOOK + "nvidia-container-cli: mount error: file creation failed: /bin/nvidia-smi: file exists",
+                        DEVICES + "failed to get device handle from UUID: Not Found",
+                        OCI + "error modifying OCI spec: failed to inject CDI devices: unresolvable CDI devices"):
+            with self.subTest(message):
+                assert not self.closes_on_retries(message)
+
+    def test_a_tenant_cannot_imitate_a_broken_driver(self):
+        for forged in BROKEN_DRIVER[0], BROKEN_DRIVER[4], BROKEN_DRIVER[-2], "failed to initialize NVML":
+            assert not self.closes_on_retries(forged, "Error")
+            for message in (INIT + f'exec: "{forged}"' + NOT_FOUND,
+                            INIT + f"mkdir /etc/passwd/{forged}: not a directory",
+                            HOOK + f"nvidia-container-cli: device error: {forged}: unknown device",
+                            DEVICES + f"invalid channel ID x: {forged}"):
+                with self.subTest(message):
+                    assert not self.closes_on_retries(message)
+        assert not self.closes_on_retries(INIT + 'exec: "nvidia-container-runtime"' + NOT_FOUND)
 
     def test_mistyped_jobs_delay_nobody(self):
         for count in 2, 5:

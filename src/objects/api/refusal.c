@@ -63,16 +63,88 @@ static bool is_bad_command(const struct mst_container_status *container)
     return mst_str_has_prefix(message, "exec: \"") && !mst_str_contains(message, "-hook\"");
 }
 
-/* Other errors of the hook can be the pod's, such as an image that needs a newer CUDA. */
+/* Returns the length of the first step of an error, if that only passes the next one on. Else 0. */
+static size_t wrapper_length(struct mst_str error)
+{
+    static const char *const wrappers[] = {
+        /* containerd and Docker */
+        "failed to create containerd task",
+        "failed to create shim",
+        "failed to create task for container",
+        "OCI runtime create failed",
+        "unable to retrieve OCI runtime error",
+        "no such file or directory)",
+        /* runc */
+        "runc create failed",
+        "unable to start container process",
+        "error during container init",
+        "container_linux.go:",
+        "starting container process caused",
+        "process_linux.go:",
+        "container init caused",
+        "Running hook #",
+        "error running ",
+        "exit status ",
+        ", stderr",
+        /* NVIDIA's hook, in the mode legacy */
+        "Auto-detected mode as '",
+        "Using requested mode '",
+        "nvidia-container-cli",
+        /* NVIDIA's runtime, in the mode jit-cdi */
+        "failed to create NVIDIA Container Runtime",
+        "failed to construct OCI spec modifier",
+        "could not apply required modification to OCI specification",
+        "error modifying OCI spec",
+        "failed to create the automatic CDI modifier",
+        "failed to construct CDI library for mode \"auto\"",
+        "failed to generate CDI spec for mode \"auto\"",
+        "failed to construct device spec generators",
+    };
+    for (size_t i = 0; i < MST_COUNT(wrappers); i++) {
+        if (!mst_str_has_prefix(error, wrappers[i]))
+            continue;
+        size_t n = strlen(wrappers[i]);
+        while (n < error.n && !strchr(":'", error.p[n]))
+            n++;
+        while (n < error.n && strchr(":' \n", error.p[n]))
+            n++;
+        return n;
+    }
+    return 0;
+}
+
+/*
+ * An error may quote the pod's paths and variables, in which a tenant can write any phrase. So a
+ * fault counts only if known wrappers lead up to it. Other errors of the toolkit can be the pod's,
+ * such as an unknown device or an image that needs a newer CUDA.
+ */
 static bool is_bad_driver(const struct mst_container_status *container)
 {
-    const struct mst_str message = container->terminated_message;
-    if (!is_start_error(container))
+    static const char *const faults[] = {
+        /* A hook or runtime is missing. */
+        "fork/exec ",
+        "exec: \"nvidia-container-runtime",
+        "error constructing low-level runtime",
+        /* legacy */
+        "initialization error",
+        "detection error",
+        /* jit-cdi */
+        "failed to initialize NVML",
+        "failed to initialize nvml",
+        "failed to get driver version",
+        "failed to get full GPU device editors",
+        "failed to get MIG device editors",
+        "failed to create discoverer for common entities",
+    };
+    if (!is_start_error(container) || is_bad_command(container))
         return false;
-    if (mst_str_contains(message, "hook #") && mst_str_contains(message, ": fork/exec "))
-        return true;
-    return mst_str_contains(message, "nvidia-container-cli: initialization error") ||
-           mst_str_contains(message, "exec: \"nvidia-container-runtime");
+    struct mst_str cause = container->terminated_message;
+    for (size_t n = wrapper_length(cause); n; n = wrapper_length(cause))
+        cause = (struct mst_str){ cause.p + n, cause.n - n };
+    for (size_t i = 0; i < MST_COUNT(faults); i++)
+        if (mst_str_has_prefix(cause, faults[i]))
+            return true;
+    return false;
 }
 
 static bool any_container(const struct mst_pod *pod,

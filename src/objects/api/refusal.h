@@ -2,7 +2,8 @@
  * refusal.h - recognises the pods that a kubelet has refused to admit, and their replacements.
  *
  * Source: kubernetes v1.37 pkg/kubelet/lifecycle/predicate.go, cm/topologymanager; containerd's
- *         container_start.go; runc's libcontainer/standard_init_linux.go; crun's find_executable.
+ *         container_start.go; runc's libcontainer/standard_init_linux.go; crun's find_executable;
+ *         nvidia-container-toolkit v1.20 (internal/modifier, pkg/nvcdi).
  */
 #ifndef MST_API_REFUSAL_H
 #define MST_API_REFUSAL_H
