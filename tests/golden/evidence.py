@@ -22,14 +22,15 @@ class Evidence(unittest.TestCase):
             self.assertIn(text, " ".join(out.split()))
         return out
 
-    def everywhere(self, items, *texts):
-        """The dump, the cluster and both of its snapshots give one answer."""
+    def everywhere(self, items, *texts, unknown=None):
+        """The dump, the cluster and both of its snapshots give one answer. Redaction drops the `unknown` message."""
         out = self.says(items, *texts)
         with cluster(items) as live:
             self.assertEqual(muster("explain", "-A", live).stdout, out)
             for flags in ([], ["--redact"]):
                 snapshot = muster("snapshot", live, *flags, code=0).stdout
-                self.assertEqual(muster("explain", text=snapshot).stdout, out)
+                wanted = out.replace(unknown, "no message") if unknown and flags else out
+                self.assertEqual(muster("explain", text=snapshot).stdout, wanted)
                 self.assertEqual("PRIVATE" in snapshot, not flags)
         return out
 
@@ -60,7 +61,8 @@ class Evidence(unittest.TestCase):
     def test_newest_warning_of_any_reason(self):
         self.everywhere([node(), bound(waits("ContainerCreating")),
                          event("Pod/p", "NoFabric", "link down") | {"lastTimestamp": present()},
-                         event("Pod/p", "FailedMount", "slow", 3)], "ContainerCreating: NoFabric: link down")
+                         event("Pod/p", "FailedMount", "slow", 3)], "ContainerCreating: NoFabric: link down",
+                        unknown="link down")
 
     def test_gang_quotes_the_member_that_fails(self):
         member = {"states": waits("PodInitializing"), "schedulingGroup": {"podGroupName": "g"}}
@@ -161,7 +163,8 @@ class Evidence(unittest.TestCase):
     def test_owner(self):
         items = [node(gpus=1), pod(owner=("Job", "fit")), event("Job/fit", "OddSpec", "two leaders"),
                  event("Job/other", "OddSpec", "elsewhere")]
-        self.assertNotIn("elsewhere", self.everywhere(items, "evidence Job fit reports OddSpec: two leaders"))
+        out = self.everywhere(items, "evidence Job fit reports OddSpec: two leaders", unknown="two leaders")
+        self.assertNotIn("elsewhere", out)
 
     def test_deployment_without_pods(self):
         labels = {"app": "web"}

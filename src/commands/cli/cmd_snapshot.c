@@ -54,7 +54,7 @@ static void write_object(struct printing *p, const struct mst_value *list,
     mst_doc_remove(doc, "kind");
     mst_redact_noise(doc);
     if (p->redact) {
-        mst_redact_with_evidence(doc, api_version(typed), item_kind(typed), p->messages);
+        mst_redact_with_evidence(doc, api_version(typed), item_kind(typed), p->messages, &p->arena);
         mst_gang_evidence_keep(mst_owner_kind(api_version(typed), item_kind(typed)), item,
                                &p->arena, doc);
     }
@@ -182,7 +182,7 @@ static int run(const struct mst_args *args)
         code = print_all(&p, live.snapshot);
     if (!code && p.redact && p.messages)
         mst_print_error(
-            "muster snapshot: the messages of Events, containers and conditions are included, and "
+            "muster snapshot: some messages of Events, containers and conditions are included, and "
             "can name Secrets or cloud accounts; --no-messages leaves them out\n");
     mst_map_done(&p.pods);
     mst_buf_done(&p.out);
@@ -200,7 +200,7 @@ static const struct mst_flag flags[] = {
       .help = "output format (default yaml); json has one object per line" },
     { .name = "redact",
       .help = "keep only the fields and annotations that scheduling reads\n"
-              "(names, labels, images, volume identifiers and Events' messages remain)" },
+              "(names, labels, images, volume identifiers and some messages remain)" },
     { .name = "no-messages",
       .help = "with --redact: leave out the messages of Events, containers and conditions,\n"
               "except those of conditions about scheduling" },

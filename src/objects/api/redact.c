@@ -107,7 +107,13 @@ struct task {
     const struct mst_schema *extra; /* It adds fields that `schema` drops, and may be NULL. */
     bool evidence;                  /* The value is within such a field. */
 };
-typedef MST_VEC(struct task) tasks;
+
+struct redaction {
+    struct mst_str kind;
+    bool messages;           /* whether the evidence keeps its messages */
+    struct mst_arena *arena; /* NULL: no evidence is kept */
+    MST_VEC(struct task) todo;
+};
 
 /* A row whose name ends in '.' stands for all properties with that prefix. */
 static const struct mst_field *field_named(const struct mst_schema *schema, struct mst_str name)
@@ -144,21 +150,23 @@ static bool is_kept_annotation(struct mst_str key)
     return false;
 }
 
-/* Free text is decoded, but only the scheduler's own messages are needed in a snapshot. */
-static bool is_free_text(const struct task *task, struct mst_str key)
+/* A reason is one word by convention, but not every API enforces that. */
+static bool is_word(struct mst_str text)
 {
-    if (mst_str_is(key, "message") && mst_evidence_is_private(task->doc))
-        return true;
-    if (mst_str_is(key, "message") && mst_str_is(task->doc->key, "terminated"))
-        return true;
-    if (task->schema != &mst_schema_condition || !mst_str_is(key, "message"))
-        return mst_str_is(key, "description");
-    const struct mst_doc *type = mst_doc_get(task->doc, "type");
-    if (!type || !type->text.n)
-        return true;
-    return !memmem(type->text.p, type->text.n, "Scheduled", strlen("Scheduled")) &&
-           !mst_str_is(type->text, "DisruptionTarget") &&
-           !mst_str_has_prefix(type->text, "scheduling.muster/");
+    for (size_t i = 0; i < text.n; i++)
+        if (strchr(" \t\n=\"'", text.p[i]))
+            return false;
+    return true;
+}
+
+/* Returns whether anything is left of the message. */
+static bool reduce_message(const struct redaction *r, const struct task *task,
+                           struct mst_doc *message)
+{
+    if (message->type != MST_STRING)
+        return false;
+    message->text = mst_safe_message(task->doc, r->kind, r->arena);
+    return message->text.n > 0;
 }
 
 /* The schema for the contents of a field that is kept; NULL keeps all of them. */
@@ -181,16 +189,18 @@ static const struct mst_field *kept_field(const struct mst_schema *schema, struc
 }
 
 /* Whether the member stays; its contents are reduced, or queued for that. */
-static bool reduce_member(const struct task *task, struct mst_doc *member, bool messages,
-                          tasks *todo)
+static bool reduce_member(struct redaction *r, const struct task *task, struct mst_doc *member)
 {
     const struct mst_field *own = kept_field(task->schema, member->key);
     const struct mst_field *extra = kept_field(task->extra, member->key);
     const struct mst_field *field = own ? own : extra;
     const bool evidence = task->evidence || !own;
-    if (!field || is_free_text(task, member->key) ||
-        (evidence && !messages && mst_str_is(member->key, "message")))
+    if (!field || mst_str_is(member->key, "description"))
         return false;
+    if (mst_str_is(member->key, "message"))
+        return (r->messages || !evidence) && reduce_message(r, task, member);
+    if (mst_str_is(member->key, "reason"))
+        return member->type == MST_STRING && is_word(member->text);
     if (field->kind == MST_FIELD_ANNOTATIONS) {
         for (struct mst_doc **link = &member->first; *link;)
             link = filter(member, link, is_kept_annotation((*link)->key));
@@ -199,22 +209,23 @@ static bool reduce_member(const struct task *task, struct mst_doc *member, bool 
     const struct mst_schema *schema = contents_of(field);
     if (field->hook == mst_decode_map)
         for (struct mst_doc *entry = member->first; entry; entry = entry->next)
-            mst_vec_push(todo, (struct task){ entry, schema, NULL, evidence });
+            mst_vec_push(&r->todo, (struct task){ entry, schema, NULL, evidence });
     else if (schema)
-        mst_vec_push(todo,
+        mst_vec_push(&r->todo,
                      (struct task){ member, schema, own && extra ? extra->sub : NULL, evidence });
     return true;
 }
 
-static void reduce(const struct task *task, bool messages, tasks *todo)
+static void reduce(struct redaction *r, const struct task *task)
 {
     struct mst_doc *doc = task->doc;
     if (doc->type == MST_ARRAY)
         for (struct mst_doc *element = doc->first; element; element = element->next)
-            mst_vec_push(todo, (struct task){ element, task->schema, task->extra, task->evidence });
+            mst_vec_push(&r->todo,
+                         (struct task){ element, task->schema, task->extra, task->evidence });
     else if (doc->type == MST_OBJECT)
         for (struct mst_doc **link = &doc->first; *link;)
-            link = filter(doc, link, reduce_member(task, *link, messages, todo));
+            link = filter(doc, link, reduce_member(r, task, *link));
     else
         doc->type = MST_NULL;
 }
@@ -226,29 +237,28 @@ void mst_redact_noise(struct mst_doc *object)
         mst_doc_remove(metadata, "managedFields");
 }
 
-static void redact(struct mst_doc *object, struct mst_str api_version, struct mst_str kind,
-                   bool evidence, bool messages)
+static void redact(struct redaction *r, struct mst_doc *object, struct mst_str api_version)
 {
     const char *slash = api_version.n ? memchr(api_version.p, '/', api_version.n) : NULL;
     const struct mst_str group = { api_version.p, slash ? (size_t)(slash - api_version.p) : 0 };
-    const struct mst_schema *schema = mst_kind_info(mst_kind_find(group, kind))->schema;
-    tasks todo = { 0 };
-    mst_vec_push(&todo, (struct task){ object, schema ? schema : &unknown_kind,
-                                       evidence ? mst_evidence_schema(group, kind) : NULL, false });
-    while (todo.n) {
-        const struct task task = todo.v[--todo.n];
-        reduce(&task, messages, &todo);
+    const struct mst_schema *schema = mst_kind_info(mst_kind_find(group, r->kind))->schema;
+    const struct mst_schema *extra = r->arena ? mst_evidence_schema(group, r->kind) : NULL;
+    mst_vec_push(&r->todo, (struct task){ object, schema ? schema : &unknown_kind, extra, false });
+    while (r->todo.n) {
+        const struct task task = r->todo.v[--r->todo.n];
+        reduce(r, &task);
     }
-    mst_vec_done(&todo);
+    mst_vec_done(&r->todo);
 }
 
 void mst_redact(struct mst_doc *object, struct mst_str api_version, struct mst_str kind)
 {
-    redact(object, api_version, kind, false, false);
+    redact(&(struct redaction){ .kind = kind }, object, api_version);
 }
 
 void mst_redact_with_evidence(struct mst_doc *object, struct mst_str api_version,
-                              struct mst_str kind, bool messages)
+                              struct mst_str kind, bool messages, struct mst_arena *arena)
 {
-    redact(object, api_version, kind, true, messages);
+    redact(&(struct redaction){ .kind = kind, .messages = messages, .arena = arena }, object,
+           api_version);
 }

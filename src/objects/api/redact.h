@@ -15,11 +15,15 @@ void mst_redact_noise(struct mst_doc *object);
 void mst_redact(struct mst_doc *object, struct mst_str api_version, struct mst_str kind);
 /* Also keeps what the diagnosis reads, with or without its messages. Only snapshots use it. */
 void mst_redact_with_evidence(struct mst_doc *object, struct mst_str api_version,
-                              struct mst_str kind, bool messages);
+                              struct mst_str kind, bool messages, struct mst_arena *arena);
 
 /* Returns the further fields of a kind, or NULL. */
 const struct mst_schema *mst_evidence_schema(struct mst_str group, struct mst_str kind);
-/* Tells if its message may quote a probe or hook, or is about a kind that muster does not read. */
-bool mst_evidence_is_private(const struct mst_doc *report);
+/*
+ * Returns what is known to quote no program or command, of the `message` in an Event, condition or
+ * status of an object of that kind. Without an arena, only schedulers' messages are known.
+ */
+struct mst_str mst_safe_message(const struct mst_doc *report, struct mst_str kind,
+                                struct mst_arena *arena);
 
 #endif

@@ -95,15 +95,3 @@ const struct mst_schema *mst_evidence_schema(struct mst_str group, struct mst_st
             return rows[i].schema;
     return NULL;
 }
-
-bool mst_evidence_is_private(const struct mst_doc *report)
-{
-    const struct mst_doc *reason = mst_doc_get(report, "reason");
-    const struct mst_doc *subject = mst_doc_get(report, "involvedObject");
-    const struct mst_doc *kind = subject ? mst_doc_get(subject, "kind") : NULL;
-    if (reason && mst_str_contains(reason->text, "Hook"))
-        return true;
-    return subject && (!kind || mst_doc_get(subject, "fieldPath") ||
-                       (mst_kind_named(kind->text) == MST_KIND_UNKNOWN &&
-                        !mst_word_in(kind->text, "Deployment DaemonSet NodeClaim")));
-}
