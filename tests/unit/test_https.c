@@ -434,6 +434,49 @@ static void test_client_certificates(struct mst_test *t)
     files_done(&f);
 }
 
+static struct test_cert intermediate_make(const char *name, const struct test_cert *root)
+{
+    struct test_cert ca = test_cert_make(name, NULL, NULL);
+    X509_set_issuer_name(ca.cert, X509_get_subject_name(root->cert));
+    X509_sign(ca.cert, root->key, EVP_sha256());
+    return ca;
+}
+
+static void test_intermediate_ca(struct mst_test *t)
+{
+    struct files f;
+    files_init(&f);
+    struct test_cert root = test_cert_make("root", NULL, NULL);
+    struct test_cert ca = intermediate_make("ca", &root);
+    struct test_cert sibling = intermediate_make("sibling", &root);
+    test_cert_write(&ca, f.ca, NULL);
+    const struct {
+        const char *name;
+        const struct test_cert *issuer;
+        const char *want;
+    } cases[] = {
+        { "the intermediate", &ca, "GET / cn=alice proxy=alice cert\n" },
+        { "its root", &root, "GET / cert\n" },
+        { "another intermediate", &sibling, "GET / cert\n" },
+    };
+    struct world w;
+    start(t, &w, (struct mst_https_options){ .client_ca_file = f.ca, .proxy_ca_file = f.ca });
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        t_case(t, cases[i].name);
+        struct test_cert alice = test_cert_make("alice", NULL, cases[i].issuer);
+        struct test_client c = { .cert = &alice, .send = MST_STR(GET("/")), .answers = 1 };
+        ask(&w, &c);
+        saw(t, &w, cases[i].want);
+        mst_buf_done(&c.got);
+        test_cert_done(&alice);
+    }
+    stop(&w);
+    test_cert_done(&root);
+    test_cert_done(&ca);
+    test_cert_done(&sibling);
+    files_done(&f);
+}
+
 static void test_cas_of_the_cluster(struct mst_test *t)
 {
     struct mst_err err;
@@ -584,5 +627,5 @@ MST_TEST_MAIN(T(test_tls_keep_alive), T(test_parts_of_a_request), T(test_head_ha
               T(test_bad_requests), T(test_limits), T(test_garbage_instead_of_tls),
               T(test_slow_peers), T(test_idle_peers), T(test_idle_peers_make_room),
               T(test_later_answer), T(test_answer_to_nobody), T(test_client_certificates),
-              T(test_cas_of_the_cluster), T(test_files_are_read_again),
+              T(test_intermediate_ca), T(test_cas_of_the_cluster), T(test_files_are_read_again),
               T(test_address_of_version_6), T(test_bad_options), T(test_version_13_only))

@@ -148,6 +148,8 @@ static mst_rc make_store(struct mst_str a, struct mst_str b, X509_STORE **out, s
         return MST_OK;
     X509_STORE *store = X509_STORE_new();
     mst_assert(store);
+    /* As in Go, an intermediate CA is trusted without its root. */
+    X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
     mst_rc rc = a.n ? mst_certificate_trust(store, a, err) : MST_OK;
     if (!rc && b.n)
         rc = mst_certificate_trust(store, b, err);
