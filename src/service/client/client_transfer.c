@@ -144,9 +144,6 @@ static void init_tls(struct mst_request_handle *r)
 {
     const struct mst_connection *c = r->client->options.connection;
     CURL *easy = r->easy;
-    MST_CURL_SET(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
-    MST_CURL_SET(easy, CURLOPT_SSL_VERIFYPEER, c->insecure ? 0L : 1L);
-    MST_CURL_SET(easy, CURLOPT_SSL_VERIFYHOST, c->insecure ? 0L : 2L);
     if (r->client->connect_to)
         MST_CURL_SET(easy, CURLOPT_CONNECT_TO, r->client->connect_to);
     if (c->username.n || c->password.n) {
@@ -185,8 +182,6 @@ void mst_transfer_init(struct mst_request_handle *r)
     /* "" also keeps libcurl from looking at the environment: proxy.c did, as Go does. */
     mst_curl_set_text(easy, CURLOPT_PROXY, mst_buf_span(&client->proxy));
     MST_CURL_SET(easy, CURLOPT_NOPROXY, "");
-    if (has_tls_proxy(client))
-        mst_authorities_trust_for_proxy(&r->client->authorities, easy);
     MST_CURL_SET(easy, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
     MST_CURL_SET(easy, CURLOPT_BUFFERSIZE, (long)(r->stream ? STREAM_BUFFER_BYTES : BUFFER_BYTES));
     MST_CURL_SET(easy, CURLOPT_WRITEFUNCTION, take_body);
@@ -199,21 +194,33 @@ void mst_transfer_init(struct mst_request_handle *r)
         init_tls(r);
 }
 
+static void set_peer(struct mst_request_handle *r, const struct mst_tls_peer_options *peer)
+{
+    struct mst_client *client = r->client;
+    /* With an http:// server, client-go ignores the kubeconfig's TLS settings, also for a proxy. */
+    struct mst_tls_texts texts = { 0 };
+    if (client->tls)
+        texts = mst_auth_tls(client);
+    const bool insecure = client->tls && client->options.connection->insecure;
+    mst_curl_set_checks(r->easy, peer, !insecure);
+    if (texts.ca.n)
+        mst_curl_set_blob(r->easy, peer->ca_blob, texts.ca);
+    else if (!insecure)
+        mst_authorities_lend(&client->authorities, r->easy, peer->ca_blob);
+    mst_curl_set_blob(r->easy, peer->cert_blob, texts.cert);
+    mst_curl_set_blob(r->easy, peer->key_blob, texts.key);
+}
+
 /* libcurl takes no connection for a request that was made with other certificates. */
 static void set_certificates(struct mst_request_handle *r)
 {
-    const struct mst_tls_texts texts = mst_auth_tls(r->client);
-    if (!r->client->tls || r->tls_version == r->client->auth.tls_version)
+    if (r->tls_version == r->client->auth.tls_version)
         return;
     r->tls_version = r->client->auth.tls_version;
-    if (texts.ca.n) {
-        mst_curl_only_given_authority(r->easy);
-        mst_curl_set_blob(r->easy, CURLOPT_CAINFO_BLOB, texts.ca);
-    } else if (!r->client->options.connection->insecure) {
-        mst_authorities_trust_for_server(&r->client->authorities, r->easy);
-    }
-    mst_curl_set_blob(r->easy, CURLOPT_SSLCERT_BLOB, texts.cert);
-    mst_curl_set_blob(r->easy, CURLOPT_SSLKEY_BLOB, texts.key);
+    if (r->client->tls)
+        set_peer(r, &mst_tls_of_server);
+    if (has_tls_proxy(r->client))
+        set_peer(r, &mst_tls_of_proxy);
 }
 
 const char *mst_method_name(mst_method method)
@@ -367,6 +374,9 @@ static struct mst_str net_problem(struct mst_request_handle *r, CURLcode code, m
         what = "the response is too large";
     if (net == MST_NET_TLS)
         hint = " (check certificate-authority, tls-server-name and the client certificate)";
+    if (net == MST_NET_TLS && r->client->tls && has_tls_proxy(r->client))
+        hint = " (check certificate-authority, which must also have the https:// proxy's CA, "
+               "tls-server-name and the client certificate)";
     return mst_arena_printf(&r->client->scratch, "%s %.*s: %s%s", mst_method_name(r->spec.method),
                             MST_ARG(server), what, hint);
 }

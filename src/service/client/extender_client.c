@@ -3,6 +3,8 @@
  *
  * Owns:       one handle per extender, so that connections are kept; decoded TLS data.
  * Invariants: `model` has everything that does not change between calls, and never sends one.
+ *             Redirects are followed here and not by libcurl, because Go chooses the proxy and
+ *             applies serverName anew for each URL.
  */
 #include "client/extender_client.h"
 
@@ -13,8 +15,9 @@
 #include "codec/base64.h"
 #include "credentials/authorities.h"
 #include "credentials/curl_help.h"
+#include "credentials/proxy.h"
 
-enum { REDIRECTS_MAX = 10 };
+enum { REQUESTS_MAX = 10 }; /* of one call, with its redirects */
 #define RESPONSE_BYTES_MAX MST_DOCUMENT_BYTES_MAX
 
 struct peer {
@@ -70,29 +73,21 @@ static mst_rc set_tls_part(CURL *curl, struct mst_str data, struct mst_str file,
     return MST_OK;
 }
 
-static mst_rc set_tls(struct peer *peer, const struct mst_cfg_extender *e,
-                      struct mst_authorities *system, struct mst_err *err)
+static mst_rc set_tls(CURL *curl, const struct mst_tls_peer_options *of,
+                      const struct mst_cfg_extender *e, struct mst_authorities *system,
+                      struct mst_err *err)
 {
     const struct mst_cfg_tls *tls = &e->tls;
-    CURL *curl = peer->model;
     const bool has_ca = tls->ca_file.n || tls->ca_data.n;
-    const long verify = !(tls->insecure || (e->https && !has_ca));
-    MST_CURL_SET(curl, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
-    MST_CURL_SET(curl, CURLOPT_SSL_VERIFYPEER, verify);
-    MST_CURL_SET(curl, CURLOPT_SSL_VERIFYHOST, verify ? 2L : 0L);
-    if (has_ca)
-        mst_curl_only_given_authority(curl);
-    else if (verify)
-        mst_authorities_trust_for_server(system, curl);
-    mst_authorities_trust_for_proxy(system, curl);
-    mst_rc rc =
-        set_tls_part(curl, tls->ca_data, tls->ca_file, CURLOPT_CAINFO_BLOB, CURLOPT_CAINFO, err);
+    const bool verify = !(tls->insecure || (e->https && !has_ca));
+    mst_curl_set_checks(curl, of, verify);
+    if (verify && !has_ca)
+        mst_authorities_lend(system, curl, of->ca_blob);
+    mst_rc rc = set_tls_part(curl, tls->ca_data, tls->ca_file, of->ca_blob, of->ca_file, err);
     if (!rc)
-        rc = set_tls_part(curl, tls->cert_data, tls->cert_file, CURLOPT_SSLCERT_BLOB,
-                          CURLOPT_SSLCERT, err);
+        rc = set_tls_part(curl, tls->cert_data, tls->cert_file, of->cert_blob, of->cert_file, err);
     if (!rc)
-        rc = set_tls_part(curl, tls->key_data, tls->key_file, CURLOPT_SSLKEY_BLOB, CURLOPT_SSLKEY,
-                          err);
+        rc = set_tls_part(curl, tls->key_data, tls->key_file, of->key_blob, of->key_file, err);
     return rc;
 }
 
@@ -102,20 +97,16 @@ static mst_rc set_up(struct peer *peer, const struct mst_cfg_extender *e,
     peer->model = curl_easy_init();
     mst_assert(peer->model);
     CURL *curl = peer->model;
-    mst_curl_add_line(&peer->headers, MST_STR("Content-Type: application/json"));
-    mst_curl_add_line(&peer->headers, MST_STR("Expect:")); /* the body follows at once */
     MST_CURL_SET(curl, CURLOPT_NOSIGNAL, 1L);
     MST_CURL_SET(curl, CURLOPT_USERAGENT, "muster");
     MST_CURL_SET(curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
     mst_curl_only_http(curl);
     mst_curl_count_attempts(curl, &peer->attempts);
-    MST_CURL_SET(curl, CURLOPT_FOLLOWLOCATION, 1L);
-    MST_CURL_SET(curl, CURLOPT_MAXREDIRS, (long)REDIRECTS_MAX);
     MST_CURL_SET(curl, CURLOPT_ACCEPT_ENCODING, "gzip");
-    MST_CURL_SET(curl, CURLOPT_PROXY_SSL_VERIFYPEER, 1L);
-    if (e->timeout_ns > 0)
-        MST_CURL_SET(curl, CURLOPT_TIMEOUT_MS, (long)MST_MAX(e->timeout_ns / 1000000, INT64_C(1)));
-    return set_tls(peer, e, system, err);
+    MST_CURL_SET(curl, CURLOPT_NOPROXY, ""); /* proxy.c reads the environment instead */
+    MST_CURL_SET(curl, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
+    const mst_rc rc = set_tls(curl, &mst_tls_of_server, e, system, err);
+    return rc ? rc : set_tls(curl, &mst_tls_of_proxy, e, system, err);
 }
 
 static void peer_done(struct peer *peer)
@@ -166,9 +157,14 @@ void mst_extender_client_free(struct mst_extender_client *client)
 struct sending {
     struct peer *peer;
     const struct mst_extender_call *call;
-    struct mst_str url;
-    struct mst_url *parts; /* of the URL */
+    struct mst_str url, body;
     struct mst_buf *text;
+    int64_t spent_ms;
+    /* of the present request, which may follow a redirect */
+    struct mst_buf target, proxy, location;
+    struct mst_url parts; /* of `target` */
+    bool is_get;
+    long status;
 };
 
 static bool post_error(const struct sending *s, const char *what)
@@ -178,21 +174,22 @@ static bool post_error(const struct sending *s, const char *what)
     return false;
 }
 
-static bool connect_error(const struct sending *s)
+/* Names the proxy if there is one, because the extender itself was not dialled then. */
+static bool dial_error(const struct sending *s, CURLcode code)
 {
+    MST_AUTO(mst_url) proxy = { 0 };
+    const bool proxied = s->proxy.n && mst_url_split(mst_buf_span(&s->proxy), &proxy);
+    const struct mst_url *to = proxied ? &proxy : &s->parts;
+    const char *step = proxied ? "proxyconnect tcp: " : "";
     long number = 0;
     char buffer[128], what[512];
     (void)curl_easy_getinfo(s->peer->curl, CURLINFO_OS_ERRNO, &number);
     const char *why = number ? strerror_r((int)number, buffer, sizeof(buffer)) : "Cannot connect";
-    snprintf(what, sizeof(what), "dial tcp %s:%s: connect: %c%s", s->parts->host, s->parts->port,
-             why[0] | ('a' ^ 'A'), why[0] ? why + 1 : "");
-    return post_error(s, what);
-}
-
-static bool resolve_error(const struct sending *s)
-{
-    char what[512];
-    snprintf(what, sizeof(what), "dial tcp: lookup %s: no such host", s->parts->host);
+    if (code == CURLE_COULDNT_CONNECT)
+        snprintf(what, sizeof(what), "%sdial tcp %s:%s: connect: %c%s", step, to->host, to->port,
+                 why[0] | ('a' ^ 'A'), why[0] ? why + 1 : "");
+    else
+        snprintf(what, sizeof(what), "%sdial tcp: lookup %s: no such host", step, to->host);
     return post_error(s, what);
 }
 
@@ -218,22 +215,17 @@ static bool status_error(const struct sending *s, long status)
 /* What became of the transfer. */
 static bool finish(const struct sending *s, CURLcode code)
 {
-    long status = 0;
-    (void)curl_easy_getinfo(s->peer->curl, CURLINFO_RESPONSE_CODE, &status);
     if (code == CURLE_PARTIAL_FILE)
         code = CURLE_OK; /* the reader of the body will say what is missing */
     if (code == CURLE_OK)
-        return status == 200 ? true : status_error(s, status);
+        return s->status == 200 ? true : status_error(s, s->status);
     if (code == CURLE_OPERATION_TIMEDOUT)
-        return timeout_error(s, status);
-    if (code == CURLE_COULDNT_CONNECT)
-        return connect_error(s);
-    if (code == CURLE_COULDNT_RESOLVE_HOST)
-        return resolve_error(s);
+        return timeout_error(s, s->status);
+    if (code == CURLE_COULDNT_CONNECT || code == CURLE_COULDNT_RESOLVE_HOST ||
+        code == CURLE_COULDNT_RESOLVE_PROXY)
+        return dial_error(s, code);
     if (code == CURLE_GOT_NOTHING)
         return post_error(s, "EOF");
-    if (code == CURLE_TOO_MANY_REDIRECTS)
-        return post_error(s, "stopped after 10 redirects");
     if (code == CURLE_WRITE_ERROR)
         return post_error(s, "the response is too large");
     return post_error(s, curl_easy_strerror(code));
@@ -251,47 +243,140 @@ static size_t take_bytes(char *bytes, size_t size, size_t n, void *ctx)
     return count;
 }
 
+static size_t take_header(char *bytes, size_t size, size_t n, void *ctx)
+{
+    struct mst_buf *location = ctx;
+    const size_t count = size * n, name_n = strlen("location:");
+    if (location->n || count <= name_n || strncasecmp(bytes, "location:", name_n) != 0)
+        return count;
+    size_t begin = name_n, end = count;
+    while (begin < end && strchr(" \t", bytes[begin]))
+        begin++;
+    while (begin < end && strchr(" \t\r\n", bytes[end - 1]))
+        end--;
+    mst_buf_add(location, bytes + begin, end - begin);
+    return count;
+}
+
 /* The connection goes where the URL says, the certificate is that of serverName. */
-static void detour(struct peer *peer, const struct mst_cfg_tls *tls, const struct mst_url *parts)
+static void detour(const struct sending *s, struct mst_str server_name)
 {
     MST_AUTO(mst_buf) url = { 0 };
     MST_AUTO(mst_buf) header = { 0 };
-    struct curl_slist *connect_to = NULL;
-    mst_curl_detour(parts, tls->server_name, &url, &connect_to, &header);
-    if (peer->connect_to) {
-        curl_slist_free_all(connect_to); /* as the one before: the host stays */
-    } else {
-        peer->connect_to = connect_to;
-        mst_curl_add_line(&peer->headers, mst_buf_span(&header));
-    }
-    MST_CURL_SET(peer->curl, CURLOPT_CONNECT_TO, peer->connect_to);
-    mst_buf_text(&url, parts->path);
-    mst_curl_set_text(peer->curl, CURLOPT_URL, mst_buf_span(&url));
+    mst_curl_detour(&s->parts, server_name, &url, &s->peer->connect_to, &header);
+    mst_curl_add_line(&s->peer->headers, mst_buf_span(&header));
+    mst_buf_text(&url, s->parts.path);
+    if (s->parts.query)
+        mst_buf_printf(&url, "?%s", s->parts.query);
+    mst_curl_set_text(s->peer->curl, CURLOPT_URL, mst_buf_span(&url));
 }
 
-/* The URL and what depends on it. False: it is none that can be used, and the text says so. */
-static bool set_url(const struct sending *s)
+/* Splits the target. False: it is no URL that can be used, and the text says so. */
+static bool check_target(struct sending *s)
 {
-    const struct mst_cfg_tls *tls = &s->call->extender->tls;
-    const char *colon = s->url.n ? memmem(s->url.p, s->url.n, "://", 3) : NULL;
-    if (!colon ||
-        !(mst_str_has_prefix(s->url, "http://") || mst_str_has_prefix(s->url, "https://"))) {
+    const struct mst_str url = mst_buf_span(&s->target);
+    if (!mst_str_has_prefix(url, "http://") && !mst_str_has_prefix(url, "https://")) {
         char what[256];
-        const size_t n = colon ? (size_t)(colon - s->url.p) : 0;
+        const char *colon = mst_str_find(url, "://");
+        const size_t n = colon ? (size_t)(colon - url.p) : 0;
         snprintf(what, sizeof(what), "unsupported protocol scheme \"%.*s\"", (int)MST_MIN(n, 100u),
-                 s->url.p);
+                 n ? url.p : "");
         return post_error(s, what);
     }
-    if (!mst_url_split(s->url, s->parts))
-        return post_error(s, "the URL is not valid");
-    /* Go never sends what is for this machine to a proxy. */
-    if (mst_host_is_loopback(s->parts->host))
-        MST_CURL_SET(s->peer->curl, CURLOPT_NOPROXY, "*");
-    if (tls->server_name.n && strcmp(s->parts->scheme, "https") == 0)
-        detour(s->peer, tls, s->parts);
+    mst_url_done(&s->parts);
+    return mst_url_split(url, &s->parts) || post_error(s, "the URL is not valid");
+}
+
+/* Sets the URL, and the proxy and headers that depend on it. */
+static void set_route(struct sending *s)
+{
+    struct peer *peer = s->peer;
+    const struct mst_str server_name = s->call->extender->tls.server_name;
+    const struct mst_proxy_env env = mst_proxy_env_read();
+    s->proxy.n = 0;
+    mst_proxy_choose(&env, &s->parts, MST_STR_NONE, &s->proxy);
+    /* With NULL, libcurl would read the environment itself. */
+    mst_curl_set_text(peer->curl, CURLOPT_PROXY,
+                      s->proxy.n ? mst_buf_span(&s->proxy) : MST_STR(""));
+    curl_slist_free_all(peer->headers);
+    curl_slist_free_all(peer->connect_to);
+    peer->headers = peer->connect_to = NULL;
+    if (!s->is_get)
+        mst_curl_add_line(&peer->headers, MST_STR("Content-Type: application/json"));
+    mst_curl_add_line(&peer->headers, MST_STR("Expect:")); /* the body follows at once */
+    if (server_name.n && strcmp(s->parts.scheme, "https") == 0)
+        detour(s, server_name);
     else
-        mst_curl_set_text(s->peer->curl, CURLOPT_URL, s->url);
-    return true;
+        mst_curl_set_text(peer->curl, CURLOPT_URL, mst_buf_span(&s->target));
+    MST_CURL_SET(peer->curl, CURLOPT_CONNECT_TO, peer->connect_to);
+    MST_CURL_SET(peer->curl, CURLOPT_HTTPHEADER, peer->headers);
+}
+
+/* Sends one request to the target. The extender's timeout covers all requests of a call. */
+static CURLcode perform(struct sending *s)
+{
+    CURL *curl = s->peer->curl;
+    const int64_t timeout_ns = s->call->extender->timeout_ns;
+    const int64_t left_ms = MST_MAX(timeout_ns / 1000000 - s->spent_ms, INT64_C(1));
+    MST_CURL_SET(curl, CURLOPT_TIMEOUT_MS, timeout_ns > 0 ? (long)left_ms : 0L);
+    set_route(s);
+    if (s->is_get) {
+        MST_CURL_SET(curl, CURLOPT_HTTPGET, 1L);
+    } else {
+        MST_CURL_SET(curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)s->body.n);
+        MST_CURL_SET(curl, CURLOPT_POSTFIELDS, s->body.n ? s->body.p : "");
+    }
+    MST_CURL_SET(curl, CURLOPT_WRITEFUNCTION, take_bytes);
+    MST_CURL_SET(curl, CURLOPT_WRITEDATA, s->text);
+    MST_CURL_SET(curl, CURLOPT_HEADERFUNCTION, take_header);
+    MST_CURL_SET(curl, CURLOPT_HEADERDATA, &s->location);
+    s->text->n = s->location.n = 0;
+    s->peer->attempts = 0;
+    const CURLcode code = curl_easy_perform(curl);
+    curl_off_t spent_us = 0;
+    (void)curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &s->status);
+    (void)curl_easy_getinfo(curl, CURLINFO_TOTAL_TIME_T, &spent_us);
+    s->spent_ms += spent_us / 1000;
+    return code;
+}
+
+static bool keeps_method(long status)
+{
+    return status == 307 || status == 308;
+}
+
+static bool is_redirect(const struct sending *s)
+{
+    const bool moved = s->status >= 301 && s->status <= 303;
+    return s->location.n && (moved || keeps_method(s->status));
+}
+
+static bool send_and_follow(struct sending *s)
+{
+    struct peer *peer = s->peer;
+    for (uint32_t i = 0; i < REQUESTS_MAX; i++) {
+        if (!check_target(s))
+            return false;
+        if (!peer->curl)
+            peer->curl = curl_easy_duphandle(peer->model);
+        mst_assert(peer->curl);
+        const CURLcode code = perform(s);
+        const bool follows = code == CURLE_OK && is_redirect(s);
+        const bool ok = follows || finish(s, code);
+        /* A redirect is no failure, so its connection is kept. */
+        const bool is_reusable =
+            follows ? peer->attempts <= 1 : mst_curl_is_reusable(peer->curl, code, peer->attempts);
+        if (!is_reusable) {
+            curl_easy_cleanup(peer->curl);
+            peer->curl = NULL;
+        }
+        if (!follows)
+            return ok;
+        s->is_get |= !keeps_method(s->status);
+        if (!mst_url_follow(&s->target, mst_buf_span(&s->location)))
+            return post_error(s, "failed to parse Location header");
+    }
+    return post_error(s, "stopped after 10 redirects");
 }
 
 bool mst_extender_client_send(struct mst_extender_client *client,
@@ -299,30 +384,15 @@ bool mst_extender_client_send(struct mst_extender_client *client,
                               struct mst_str body, struct mst_buf *ret_text)
 {
     mst_assert(call->extender_i < client->config->extenders.n);
-    struct peer *peer = &client->peers[call->extender_i];
-    MST_AUTO(mst_url) parts = { 0 };
-    const struct sending s = { peer, call, url, &parts, ret_text };
-    ret_text->n = 0;
-    if (!peer->curl)
-        peer->curl = curl_easy_duphandle(peer->model);
-    mst_assert(peer->curl);
-    if (!set_url(&s))
-        return false;
-    MST_CURL_SET(peer->curl, CURLOPT_HTTPHEADER, peer->headers);
-    MST_CURL_SET(peer->curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)body.n);
-    MST_CURL_SET(peer->curl, CURLOPT_POSTFIELDS, body.n ? body.p : "");
-    MST_CURL_SET(peer->curl, CURLOPT_WRITEFUNCTION, take_bytes);
-    MST_CURL_SET(peer->curl, CURLOPT_WRITEDATA, ret_text);
     MST_AUTO(mst_buf) raw = { 0 };
-    peer->attempts = 0;
-    const CURLcode code = curl_easy_perform(peer->curl);
-    const bool ok = finish(&s, code);
-    if (!mst_curl_is_reusable(peer->curl, code, peer->attempts)) {
-        curl_easy_cleanup(peer->curl);
-        peer->curl = NULL;
-    }
-    raw = *ret_text;
-    *ret_text = (struct mst_buf){ 0 };
+    struct sending s = { &client->peers[call->extender_i], call, url, body, .text = &raw };
+    mst_buf_str(&s.target, url);
+    const bool ok = send_and_follow(&s);
+    ret_text->n = 0;
     mst_utf8_clean(mst_buf_span(&raw), ret_text);
+    mst_buf_done(&s.target);
+    mst_buf_done(&s.proxy);
+    mst_buf_done(&s.location);
+    mst_url_done(&s.parts);
     return ok;
 }

@@ -112,25 +112,13 @@ struct mst_str mst_authorities_pem(struct mst_authorities *system)
 }
 
 /* The handles of a client share the text. A blob takes the place of libcurl's built-in bundle. */
-static void lend(struct mst_authorities *system, CURL *curl, CURLoption option)
+void mst_authorities_lend(struct mst_authorities *system, CURL *curl, CURLoption option)
 {
     struct mst_str pem = mst_authorities_pem(system);
     if (!pem.n)
         pem = mst_str_of(NO_AUTHORITY);
     struct curl_blob blob = { .data = (void *)pem.p, .len = pem.n, .flags = CURL_BLOB_NOCOPY };
     MST_CURL_SET(curl, option, &blob);
-}
-
-void mst_authorities_trust_for_server(struct mst_authorities *system, CURL *curl)
-{
-    mst_curl_only_given_authority(curl);
-    lend(system, curl, CURLOPT_CAINFO_BLOB);
-}
-
-void mst_authorities_trust_for_proxy(struct mst_authorities *system, CURL *curl)
-{
-    MST_CURL_SET(curl, CURLOPT_PROXY_CAPATH, MST_CURL_NO_DIRECTORY);
-    lend(system, curl, CURLOPT_PROXY_CAINFO_BLOB);
 }
 
 void mst_authorities_done(struct mst_authorities *system)

@@ -22,10 +22,8 @@ struct mst_authorities {
  * files, damaged certificates and duplicates are left out. Only the first call reads files.
  */
 struct mst_str mst_authorities_pem(struct mst_authorities *system);
-/* Checks the server's certificate against these authorities and no others. */
-void mst_authorities_trust_for_server(struct mst_authorities *system, CURL *curl);
-/* The same for the certificate of an HTTPS proxy. */
-void mst_authorities_trust_for_proxy(struct mst_authorities *system, CURL *curl);
+/* Gives a handle these authorities, as the `ca_blob` of the server or of a proxy. */
+void mst_authorities_lend(struct mst_authorities *system, CURL *curl, CURLoption option);
 void mst_authorities_done(struct mst_authorities *system);
 
 #endif

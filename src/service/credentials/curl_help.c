@@ -24,9 +24,38 @@ void mst_curl_set_blob(CURL *curl, CURLoption option, struct mst_str bytes)
     MST_CURL_SET(curl, option, bytes.n ? &blob : NULL);
 }
 
-void mst_curl_only_given_authority(CURL *curl)
+const struct mst_tls_peer_options mst_tls_of_server = {
+    .version = CURLOPT_SSLVERSION,
+    .verify_peer = CURLOPT_SSL_VERIFYPEER,
+    .verify_host = CURLOPT_SSL_VERIFYHOST,
+    .ca_directory = CURLOPT_CAPATH,
+    .ca_blob = CURLOPT_CAINFO_BLOB,
+    .ca_file = CURLOPT_CAINFO,
+    .cert_blob = CURLOPT_SSLCERT_BLOB,
+    .cert_file = CURLOPT_SSLCERT,
+    .key_blob = CURLOPT_SSLKEY_BLOB,
+    .key_file = CURLOPT_SSLKEY,
+};
+
+const struct mst_tls_peer_options mst_tls_of_proxy = {
+    .version = CURLOPT_PROXY_SSLVERSION,
+    .verify_peer = CURLOPT_PROXY_SSL_VERIFYPEER,
+    .verify_host = CURLOPT_PROXY_SSL_VERIFYHOST,
+    .ca_directory = CURLOPT_PROXY_CAPATH,
+    .ca_blob = CURLOPT_PROXY_CAINFO_BLOB,
+    .ca_file = CURLOPT_PROXY_CAINFO,
+    .cert_blob = CURLOPT_PROXY_SSLCERT_BLOB,
+    .cert_file = CURLOPT_PROXY_SSLCERT,
+    .key_blob = CURLOPT_PROXY_SSLKEY_BLOB,
+    .key_file = CURLOPT_PROXY_SSLKEY,
+};
+
+void mst_curl_set_checks(CURL *curl, const struct mst_tls_peer_options *peer, bool verify)
 {
-    MST_CURL_SET(curl, CURLOPT_CAPATH, MST_CURL_NO_DIRECTORY);
+    MST_CURL_SET(curl, peer->version, (long)CURL_SSLVERSION_TLSv1_2);
+    MST_CURL_SET(curl, peer->verify_peer, verify ? 1L : 0L);
+    MST_CURL_SET(curl, peer->verify_host, verify ? 2L : 0L);
+    MST_CURL_SET(curl, peer->ca_directory, MST_CURL_NO_DIRECTORY);
 }
 
 void mst_curl_only_http(CURL *curl)
@@ -81,6 +110,8 @@ bool mst_url_split(struct mst_str text, struct mst_url *out)
               curl_url_get(u, CURLUPART_HOST, &out->host, 0) == CURLUE_OK &&
               curl_url_get(u, CURLUPART_PORT, &out->port, CURLU_DEFAULT_PORT) == CURLUE_OK &&
               curl_url_get(u, CURLUPART_PATH, &out->path, 0) == CURLUE_OK;
+    if (ok)
+        (void)curl_url_get(u, CURLUPART_QUERY, &out->query, 0); /* fails if there is none */
     mst_free(copy);
     curl_url_cleanup(u);
     return ok;
@@ -92,7 +123,28 @@ void mst_url_done(struct mst_url *url)
     curl_free(url->host);
     curl_free(url->port);
     curl_free(url->path);
+    curl_free(url->query);
     *url = (struct mst_url){ 0 };
+}
+
+bool mst_url_follow(struct mst_buf *url, struct mst_str location)
+{
+    CURLU *u = curl_url();
+    mst_assert(u);
+    char *base = copy_of(mst_buf_span(url)), *reference = copy_of(location), *target = NULL;
+    const bool ok =
+        curl_url_set(u, CURLUPART_URL, base, 0) == CURLUE_OK &&
+        curl_url_set(u, CURLUPART_URL, reference, CURLU_NON_SUPPORT_SCHEME) == CURLUE_OK &&
+        curl_url_get(u, CURLUPART_URL, &target, 0) == CURLUE_OK;
+    if (ok) {
+        url->n = 0;
+        mst_buf_text(url, target);
+    }
+    curl_free(target);
+    mst_free(base);
+    mst_free(reference);
+    curl_url_cleanup(u);
+    return ok;
 }
 
 bool mst_host_is_loopback(const char *host)

@@ -23,10 +23,20 @@ void mst_curl_set_text(CURL *curl, CURLoption option, struct mst_str text);
 /* An option that is bytes; libcurl keeps its own copy. Absent bytes set NULL. */
 void mst_curl_set_blob(CURL *curl, CURLoption option, struct mst_str bytes);
 /*
- * Believes the authority that is given (CURLOPT_CAINFO, CURLOPT_CAINFO_BLOB) and no other, as Go
- * does: libcurl alone would go on believing the system's directory of authorities as well.
+ * libcurl has each option of TLS twice: for the server, and for an https:// proxy. Go has one
+ * configuration, so callers give both peers the same settings.
  */
-void mst_curl_only_given_authority(CURL *curl);
+struct mst_tls_peer_options {
+    CURLoption version, verify_peer, verify_host, ca_directory;
+    CURLoption ca_blob, ca_file, cert_blob, cert_file, key_blob, key_file;
+};
+extern const struct mst_tls_peer_options mst_tls_of_server, mst_tls_of_proxy;
+
+/*
+ * Requires TLS 1.2, and says whether the peer's certificate is checked. As in Go, only the
+ * authorities of `ca_blob` or `ca_file` count, and not also the system's directory.
+ */
+void mst_curl_set_checks(CURL *curl, const struct mst_tls_peer_options *peer, bool verify);
 /* Allows only HTTP and HTTPS, also after a redirect. */
 void mst_curl_only_http(CURL *curl);
 /* Adds one to `attempts` whenever libcurl is about to send the request. */
@@ -43,11 +53,14 @@ void mst_curl_add_line(struct curl_slist **list, struct mst_str line);
 /* A URL in parts. Text is libcurl's until mst_url_done. */
 struct mst_url {
     char *scheme, *host, *port, *path; /* host: as in the URL, IPv6 in brackets */
+    char *query;                       /* NULL: none */
 };
 
 /* False: it is no URL of a host. */
 bool mst_url_split(struct mst_str text, struct mst_url *out);
 void mst_url_done(struct mst_url *url);
+/* Replaces `url` with the target of a redirect from it. False: `location` is not valid. */
+bool mst_url_follow(struct mst_buf *url, struct mst_str location);
 
 /* "localhost", 127.0.0.0/8 or "[::1]". */
 bool mst_host_is_loopback(const char *host);
