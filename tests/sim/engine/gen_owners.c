@@ -9,6 +9,9 @@
 
 #define OWNER_WAIT_NS (30 * SIM_SECOND)
 #define FAILURE_TARGET ",'status':{'conditions':[{'type':'FailureTarget','status':'True'}]}"
+#define GUIDES_POLICY                                                                              \
+    ",'podFailurePolicy':{'rules':[{'action':'Ignore','onPodConditions':[{'type':'"                \
+    "DisruptionTarget'}]}]}"
 
 static const struct {
     const char *api_version, *kind;
@@ -94,8 +97,8 @@ static void list(struct sim *s)
             sim_send(s, MST_EVENT_SET,
                      sim_object(w,
                                 "{'apiVersion':'batch/v1','kind':'Job','metadata':{'name':'j%d',"
-                                "'uid':'j%d'},'spec':{'parallelism':5}}",
-                                i, i));
+                                "'uid':'j%d'},'spec':{'parallelism':5%s}}",
+                                i, i, i % 2 ? GUIDES_POLICY : ""));
 }
 
 static void pod_added(struct sim *s, int pod)

@@ -2,6 +2,8 @@
  * turns.c - a world in which endless jobs take turns under time limits, while gangs lose members
  * and the leader changes.
  *
+ * In a third of the seeds, the second team is the guide's queue for fillers.
+ *
  * It dates each pod's turn. The checks of victims then allow for expired pods, and for no others.
  */
 #include "script.h"
@@ -47,14 +49,24 @@ static void date_turns(struct sim_world *w)
     }
 }
 
+static bool is_filler_queue(const struct sim *s, int team)
+{
+    return team == 1 && s->o.seed % 3 == 0;
+}
+
 static void submit_job(struct sim *s, int group)
 {
     struct sim_world *w = &s->world;
     const int size = group == SIM_NONE ? 1 : 2 + sim_draw(w, 2);
     struct sim_pod shape = sim_shape(group, NODE_CPU, sim_draw(w, TEAMS));
     shape.priority = 10 * sim_chance(w, 15);
+    if (is_filler_queue(s, shape.extras.queue - 1)) {
+        shape.priority = SIM_FILLER_PRIORITY;
+        shape.never = true;
+    }
     if (group != SIM_NONE) {
         sim_add_plain_group(s, group, size);
+        w->groups[group].never = shape.never;
         w->groups[group].priority = shape.priority;
         sim_send_group(s, group);
     }
@@ -72,16 +84,19 @@ static void replace_member(struct sim *s, int pod)
     sim_recreate_pod(s, pod);
 }
 
-/* Returns whether the pod has expired, and a standalone pod of its team waits for its turn. */
+/* Returns whether the pod has expired, and a standalone pod that may evict it waits. */
 static bool overstays(const struct sim *s, int pod)
 {
     const struct sim_pod *p = &s->world.pods[pod];
     if (!runs(p) || !sim_has_expired(s, pod))
         return false;
-    for (const struct sim_pod *o = s->world.pods; o < s->world.pods + SIM_PODS; o++)
-        if (sim_waits(o) && o->group == SIM_NONE && o->nominated == SIM_NONE &&
-            o->extras.queue == p->extras.queue && o->priority >= p->priority)
+    const bool fills = is_filler_queue(s, p->extras.queue - 1);
+    for (const struct sim_pod *o = s->world.pods; o < s->world.pods + SIM_PODS; o++) {
+        if (!sim_waits(o) || o->group != SIM_NONE || o->nominated != SIM_NONE || o->never)
+            continue;
+        if (fills || (o->extras.queue == p->extras.queue && o->priority >= p->priority))
             return true;
+    }
     return false;
 }
 
@@ -100,6 +115,13 @@ static void run(struct sim *s)
         if (sim_chance(w, 25))
             teams[i].limit.n[SIM_CPU] = 3 * NODE_CPU;
     }
+    if (is_filler_queue(s, 1)) {
+        teams[0].limit.n[SIM_CPU] = SIM_UNLIMITED;
+        teams[1].guarantee.n[SIM_CPU] = 0;
+        teams[1].priority = -1;
+        teams[1].max_runtime_s = 60;
+        teams[1].irreclaimable = false;
+    }
     SIM_FEATURES(s, list);
     for (int i = 0; i < nodes; i++)
         sim_add_plain_node(s, i, NODE_CPU);
@@ -116,7 +138,7 @@ static void run(struct sim *s)
         for (int i = 0; i < SIM_PODS && w->reserve_after_s > SECONDS; i++)
             if ((overstayed_s[i] = overstays(s, i) ? overstayed_s[i] + 1 : 0) > PATIENCE_S)
                 sim_flaw(s, SIM_FLAW_GUARANTEE,
-                         "p%d runs past its time limit while a pod of its team waits", i);
+                         "p%d runs past its time limit while a pod waits for its room", i);
     }
 }
 
