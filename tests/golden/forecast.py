@@ -155,7 +155,7 @@ class Rules(unittest.TestCase):
 
     def test_min_runtime_is_named_with_its_end(self):
         text = Cluster(*borrowed(10 * MINUTE, minRuntime="30m"), job("blue/new", MINUTE)).explain("blue/new")
-        assert "minRuntime" in text and date(20 * MINUTE) in text and "start    in about 21m" in text, text
+        assert "minRuntime" in text and date(20 * MINUTE + 1) in text and "start    in about 21m" in text, text
 
     def test_youngest_job_is_the_victim(self):
         c = Cluster(

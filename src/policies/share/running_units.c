@@ -81,6 +81,7 @@ struct mst_unit_list *mst_leaf_units(struct mst_reclaim *r, uint32_t leaf)
     if (!renew(r, &units->covered, mst_account_generation(account)) && !listed)
         return list;
     list->left.n = units->borrowed.n = 0;
+    units->youngest.known = false;
     mst_lending_cover(r, &s);
     mst_preference_order(r, &s);
     return list;
@@ -106,6 +107,41 @@ int64_t mst_unit_protected_until(const struct mst_reclaim *r, const struct mst_t
                                leaf->min_runtime_ns, &end_ns))
         return MST_EVICTABLE_NEVER;
     return end_ns > now_ns ? end_ns : MST_EVICTABLE_NOW;
+}
+
+static uint32_t find_youngest(struct mst_reclaim *r, uint32_t leaf, mst_bound bound,
+                              int64_t claimed_ns)
+{
+    const struct mst_unit_source s = mst_unit_source_of(r, leaf);
+    const struct mst_unit_list *list = &r->leaves.v[leaf].list;
+    uint32_t youngest = MST_NO_UNIT;
+    for (uint32_t i = 0; i < list->units.n; i++) {
+        const struct mst_share_unit *u = &list->units.v[i];
+        if (u->needs != MST_NO_UNIT || u->non_preemptible || u->expired_ns)
+            continue;
+        if (mst_unit_covered(u, bound) || !mst_unit_requests_shared(&s, list, i))
+            continue;
+        const bool had_started = u->start_ns < MST_START_ASSUMED && u->start_ns <= claimed_ns;
+        if (had_started &&
+            (youngest == MST_NO_UNIT || u->start_ns > list->units.v[youngest].start_ns))
+            youngest = i;
+    }
+    return youngest;
+}
+
+const struct mst_share_unit *mst_youngest_borrower(struct mst_reclaim *r, uint32_t leaf,
+                                                   mst_bound bound, int64_t claimed_ns)
+{
+    const struct mst_unit_list *list = mst_leaf_units(r, leaf);
+    struct mst_leaf_units *units = &r->leaves.v[leaf];
+    if (!units->youngest.known || units->youngest.bound != bound ||
+        units->youngest.claimed_ns != claimed_ns) {
+        units->youngest.unit = find_youngest(r, leaf, bound, claimed_ns);
+        units->youngest.bound = bound;
+        units->youngest.claimed_ns = claimed_ns;
+        units->youngest.known = true;
+    }
+    return units->youngest.unit == MST_NO_UNIT ? NULL : &list->units.v[units->youngest.unit];
 }
 
 int32_t mst_leaf_priority_min(struct mst_reclaim *r, uint32_t leaf)
