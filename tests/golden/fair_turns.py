@@ -323,6 +323,35 @@ class Users(Case):
             assert waits["byGPUs"]["1"]["meanSeconds"] == hours * HOUR - 1800, waits
 
 
+class WithoutGpus(Case):
+    cpu_nodes = tuple(node(f"c{i}", gpus=0) for i in range(2))
+
+    def sweep(self, user, count, **how):
+        how = {"gpus": 0, "cpu": 16, "nodeSelector": {"model": "C"}, "run": HOUR} | how
+        return tasks(user, count, **how)
+
+    def test_a_small_job_gets_the_first_room(self):
+        jobs = self.sweep("bob/sweep", 40), self.sweep("ann/small", 2, at=600)
+        run = Run(*self.cpu_nodes, *jobs, teams=[{"name": "default"}])
+        self.expect(run, small=[HOUR], sweep=[i * HOUR for i in range(6)])
+
+    def test_a_sweep_on_other_nodes_does_not_delay_its_users_training(self):
+        jobs = tasks("bob/sweep", 40, gpus=1, run=HOUR), self.sweep("ann/prepare", 12, at=1200, run=DAY)
+        run = Run(*self.cpu_nodes, nodes(1), *jobs, job("ann/fit", at=1800, gpus=1), teams=[{"name": "default"}])
+        self.expect(run, fit=[HOUR])
+
+    def test_starts_and_places_are_those_of_jobs_with_gpus(self):
+        def line(gpus, cpu):
+            users = ("bob", 0), ("ann", 60)
+            jobs = [pod(f"{user}/{user}{i}", gpus, cpu, at=at + i, run=HOUR) for user, at in users for i in range(4)]
+            run = Run(nodes(1), jobs, teams=[{"name": "default"}])
+            return run.starts, re.findall(r"pod/(\w+) .* (\d)/7", ask(dump(run, 600), "jobs", "-A"))
+
+        starts, places = line(0, 64)
+        assert (starts, places) == line(8, 1)
+        assert starts["ann0"] == [HOUR] and len(places) == 7
+
+
 class MoreOfAJob(Case):
     def test_spare_workers_yield_to_a_minimum(self):
         for busy, begins in (3, 60), (5, HOUR):

@@ -34,7 +34,7 @@ static const struct {
     [SPARE] = { "behind unstarted jobs",
                 "the start of a job comes before more pods for one that runs" },
     [COLLEAGUES] = { "behind colleagues' jobs",
-                     "the users of a team take turns, and the one who runs fewer GPUs is next" },
+                     "the users of a team take turns, and the one who runs less is next" },
     [SMALL] = { "behind small jobs", "small or short jobs have a head start" },
     [AGE] = { "behind older jobs", "older jobs come first" },
     [GUARANTEES] = { "behind guaranteed jobs", "jobs within their team's guarantee come first" },

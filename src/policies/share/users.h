@@ -6,6 +6,9 @@
  * they never did, a user who submits pod by pod would have no load. So they count until colleagues
  * have started as much since that submission, and the user's oldest start does not count at all.
  *
+ * Pods without accelerators make a second load of cores, which counts for such jobs alone. So a
+ * sweep on other nodes does not delay its user's training.
+ *
  * Users who run little could pass a colleague's reservation for ever. So the team's first job that
  * has reserved keeps its turn until it starts. All candidates plan before the next job is chosen
  * for that, or a sweep of gangs could hand the turn from one to the next.
@@ -45,19 +48,24 @@ struct mst_user_pod {
     bool waits;
 };
 
+/* What the loads of one kind have in common. */
+struct mst_colleagues {
+    mst_time_sums running;                /* of all users together */
+    const struct mst_share_user *vacated; /* The team's last free room was this user's, or NULL. */
+};
+
 /* Zero-initialised is empty. */
 struct mst_team_users {
     MST_VEC(struct mst_share_user *) all;
-    mst_time_sums running;                /* of all users together */
-    uint32_t front;                       /* slot + 1 of the job that keeps its turn, or 0 */
-    const struct mst_share_user *vacated; /* The team's last free room was this user's, or NULL. */
-    bool contested;                       /* Jobs of several users wait. */
+    struct mst_colleagues of_cards, of_cores;
+    uint32_t front;    /* slot + 1 of the job that keeps its turn, or 0 */
+    bool contested;    /* Jobs of several users wait. */
     bool passed;       /* A younger job of the front's own user is ahead of the front. */
     bool knows_passed; /* `passed` is up to date. */
 };
 
 struct mst_users {
-    struct mst_map by_name;         /* by leaf and name */
+    struct mst_map by_name;         /* by leaf, name and kind of load */
     struct mst_group_log changed;   /* the leaves to settle */
     struct mst_group_log reordered; /* the leaves of which the backlog has not been told */
     MST_VEC(uint32_t) fronts;       /* includes every leaf that has a front */

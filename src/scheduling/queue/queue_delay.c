@@ -76,18 +76,6 @@ int64_t mst_queue_pod_ports(const struct mst_queue *queue, uint32_t pod)
     return ports;
 }
 
-int64_t mst_queue_cards(const struct mst_queue *queue, struct mst_ref entity)
-{
-    struct mst_popped job;
-    if (!mst_queue_look(queue, &entity, &job))
-        return 0;
-    const uint32_t count = mst_entity_runs_singly(queue->o.cluster, entity) ? 1 : job.pod_count;
-    int64_t cards = 0;
-    for (uint32_t i = 0; i < count; i++)
-        cards += mst_queue_pod_cards(queue, job.pods[i]);
-    return cards;
-}
-
 static struct mst_head_start head_start_of(const struct mst_queue *queue, uint32_t pod)
 {
     const struct mst_reservation_args *args = &mst_q_framework(queue, pod)->reservation;

@@ -1,7 +1,7 @@
 /*
  * turn.h - the order of the waiting line. Every list of waiting jobs is sorted by this file.
  *
- * Invariants: the jobs of one user keep their order, whatever that user runs.
+ * Invariants: the jobs of one mst_user keep their order, whatever that user runs.
  * Not here:   the order of teams (share/order.c), ages (order/ages.c), delays (queue_delay.c).
  * Source:     spec/reservations.md 3.
  */
@@ -22,9 +22,10 @@ struct mst_turn {
     uint64_t serial; /* orders equal times */
 };
 
-/* One user within one team. Owner: share/users.c. */
+/* One user's jobs with accelerators within one team, or those without. Owner: share/users.c. */
 struct mst_user {
     mst_sym name;
+    bool by_cores;  /* The jobs have no accelerators. */
     bool has_rival; /* Jobs of several users wait in the team. */
     bool keeps;     /* The user's jobs up to `kept` come before those of all others. */
     int64_t load;   /* see share/users.h; 0 without a rival */
@@ -79,6 +80,11 @@ struct mst_placing {
 };
 
 struct mst_queue;
+/* Returns what a pod adds to one of the user's loads, in units of MST_CARD. */
+int64_t mst_turn_pod_load(const struct mst_queue *queue, const struct mst_user *user, uint32_t pod);
+/* Returns the same for all pods of a queued gang, or for the next pod of any other entity. */
+int64_t mst_turn_job_load(const struct mst_queue *queue, const struct mst_user *user,
+                          struct mst_ref entity);
 /* Sorts by team, and then in the order of starts, supposing that each job fits and none ends. */
 void mst_placings_sort(const struct mst_queue *queue, struct mst_placing *jobs, uint32_t count);
 

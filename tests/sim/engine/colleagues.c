@@ -3,7 +3,7 @@
  *
  * A colleague's small job must get the first room, and that user's gang must start within one run
  * time of the sweep, also while the user runs a job and the leader changes. The sweep's backlog is
- * older than both.
+ * older than both. In some seeds no job has GPUs.
  *
  * In some seeds, a gang has reserved, and its user's later sweep passes it by the head start.
  * A colleague must still get the first room, and the gang must start once its delay is over.
@@ -142,7 +142,7 @@ static bool has_later_sweep(const struct sim *s)
 
 static void configure(struct sim *s, struct mst_buf *args)
 {
-    s->world.gpus = true;
+    s->world.gpus = s->o.seed % 3 != 1;
     if (has_later_sweep(s))
         mst_buf_text(args, "smallJobsFirst: 32h, ");
 }
