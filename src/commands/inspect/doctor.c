@@ -111,6 +111,10 @@ static void assign_pod(struct doctor *d, uint32_t index)
                                    !mst_is_adopted(server->syms, pod->meta.labels);
     if (predates_adoption)
         return;
+    if (unfinished && (!s->lowest || pod->spec.priority.value < s->lowest->spec.priority.value))
+        s->lowest = pod;
+    if (unfinished && (!s->highest || pod->spec.priority.value > s->highest->spec.priority.value))
+        s->highest = pod;
     if (unfinished && !s->first)
         s->first = pod;
     else if (unfinished && pod->spec.scheduler_name != s->first->spec.scheduler_name)

@@ -34,6 +34,20 @@ static void check_missing(struct doctor *d, struct subject *s, const struct mst_
             remedy);
 }
 
+static void check_lowered(struct doctor *d, struct subject *s, const struct mst_group_row *g)
+{
+    if (!g->adapted || !s->lowest || s->lowest->spec.priority.value != g->priority)
+        return;
+    const long long highest = s->highest->spec.priority.value;
+    if (highest > g->priority)
+        warning(d, s, "lowered-priority",
+                TEXT(d, "runs with priority %d, that of its pod %.*s, although %.*s has %lld",
+                     g->priority, MST_ARG(s->lowest->meta.name), MST_ARG(s->highest->meta.name),
+                     highest),
+                MST_STR("give all pod templates the same priorityClassName, or annotate the "
+                        "template of optional pods with " MST_ANN_IGNORE_GROUP ": \"true\""));
+}
+
 static void check_agreement(struct doctor *d, struct subject *s, const struct mst_group_row *g)
 {
     const struct mst_cluster *c = d->cluster;
@@ -249,8 +263,10 @@ void mst_doctor_check_group(struct doctor *d, struct subject *s)
     if (g->tree.cyclic)
         blocker(d, s, "parent-cycle", MST_STR("its ancestors form a cycle"),
                 MST_STR("recreate one CompositePodGroup of the cycle without its parent"));
-    if (g->tree.root == s->ref.row)
+    if (g->tree.root == s->ref.row) {
         check_agreement(d, s, g);
+        check_lowered(d, s, g);
+    }
     if (!g->composite)
         check_members(d, s, g);
     else if (g->tree.child_count < g->min_count)

@@ -17,10 +17,11 @@ struct subject {
     struct mst_str uid;
     bool selected, blocked; /* of a tree, on its root */
     struct mst_gang gang;
-    uint32_t workload;                   /* the controller of its pods + 1; 0: none */
-    const struct mst_pod *first, *other; /* on a root: pods that name different schedulers */
-    bool unseen;                         /* it has pending pods that no scheduler profile takes */
-    bool in_use;                         /* pods name it, even if they are not its members now */
+    uint32_t workload;                      /* the controller of its pods + 1; 0: none */
+    const struct mst_pod *first, *other;    /* on a root: pods that name different schedulers */
+    const struct mst_pod *lowest, *highest; /* likewise, by priority */
+    bool unseen; /* it has pending pods that no scheduler profile takes */
+    bool in_use; /* pods name it, even if they are not its members now */
     uint32_t events;
     uint32_t event_finding; /* the index of the finding about the events + 1; 0: none */
     const struct mst_failure_event *event; /* the newest */
