@@ -11,6 +11,7 @@
 #include "cluster/text.h"
 #include "cluster/topology.h"
 #include "cluster/tree.h"
+#include "cluster/victims.h"
 #include "config/adapter_args.h"
 #include "config/queue_args.h"
 #include "controllers/spark.h"
@@ -76,8 +77,11 @@ static void on_pod(void *ctx, uint32_t row, const struct mst_adapted_pod *to)
     if (engine->queue_pins)
         mst_queue_pins_review(engine, row);
     const bool moves = !mst_str_eq(from, to->group);
-    if (!moves && p->priority == to->priority && p->never_preempts == to->never_preempts &&
-        p->non_preemptible == to->non_preemptible && (p->assigned || p->member_order == to->order))
+    const bool order_matters =
+        !p->assigned || mst_pod_is_required(p) || to->order == MST_ORDER_REQUIRED;
+    const bool reordered = order_matters && p->member_order != to->order;
+    if (!moves && !reordered && p->priority == to->priority &&
+        p->never_preempts == to->never_preempts && p->non_preemptible == to->non_preemptible)
         return;
     bool gated;
     const bool queued = mst_queue_store_of(engine->queue, row, &gated) != MST_STORE_NONE;

@@ -70,6 +70,8 @@ static inline bool mst_name_is_adapted(struct mst_str name)
     return name.n && memchr(name.p, ':', name.n);
 }
 
+#define MST_ORDER_REQUIRED INT64_MIN /* Such a member also outlasts the others of its gang. */
+
 struct mst_adapted_pod {
     struct mst_str group; /* absent: a standalone pod */
     int32_t priority;

@@ -428,9 +428,17 @@ static void read_ray_cluster(struct reading *r)
     r->out.masters = autoscales ? r->out.min : 0;
     if (!groups || groups->type != MST_ARRAY)
         return;
-    MST_EACH_ELEMENT (group, groups)
-        r->out.min = capped(r->out.min + members_of(r, mst_value_at(group, "template"),
-                                                    mst_ray_group_minimum(r->spec, group)));
+    r->out.worker_groups.v = MST_NEW_N(r->arena, struct mst_later_role, groups->n);
+    MST_EACH_ELEMENT (group, groups) {
+        const struct mst_later_role role = {
+            .name = mst_value_text(group, "groupName"),
+            .min = members_of(r, mst_value_at(group, "template"),
+                              mst_ray_group_minimum(r->spec, group)),
+        };
+        r->out.min = capped(r->out.min + role.min);
+        if (autoscales && groups->n > 1 && role.name.n && role.min)
+            r->out.worker_groups.v[r->out.worker_groups.n++] = role;
+    }
 }
 
 /* ---- SparkApplication ---- */

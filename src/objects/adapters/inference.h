@@ -62,6 +62,7 @@ struct mst_inference {
     MST_LIST(struct mst_late_role) late_roles; /* They are neither in `min` nor in `later`. */
     /* Roles with exclusive topology. Each of their Jobs is a gang, or a leaf of one. */
     MST_LIST(struct mst_later_role) exclusive;
+    MST_LIST(struct mst_later_role) worker_groups; /* of an autoscaling RayCluster with several */
     int64_t jobs, finished_jobs;  /* These are the sums over those that do not wait. */
     bool elastic;                 /* The workload declares that it can run with fewer workers. */
     bool per_job;                 /* The annotation keeps them from starting together. */

@@ -340,4 +340,5 @@ void mst_owner_lay_out(struct mst_adapters *a, struct mst_foreign_gang *gang, st
         mst_followers_lay_out_late(a, gang, l, mst_buf_span(&owner->templates), owner->late);
     else if (owner->masters && !a->o.no_trees && (owner->min > 1 || mst_gang_members_agree(l)))
         require_masters(owner->masters, l);
+    mst_ray_workers_order(owner, l);
 }

@@ -63,6 +63,7 @@ static void release(struct mst_known_owner *owner)
     mst_vec_done(&owner->roles);
     mst_map_done(&owner->later);
     mst_map_done(&owner->exclusive);
+    mst_map_done(&owner->worker_groups);
     mst_map_done(&owner->outsiders);
     mst_buf_done(&owner->templates);
     mst_buf_done(&owner->uid);
@@ -369,6 +370,7 @@ static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
     keep_roles(owner, &owner->later, in.later.v, in.later.n);
     owner->version = mst_hash_mix(owner->version, in.exclusive.n);
     keep_roles(owner, &owner->exclusive, in.exclusive.v, in.exclusive.n);
+    keep_roles(owner, &owner->worker_groups, in.worker_groups.v, in.worker_groups.n);
     keep_late_roles(owner, &in);
     owner->version |= 1;
 }

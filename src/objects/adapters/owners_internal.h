@@ -22,6 +22,7 @@ struct mst_known_owner {
     MST_VEC(struct mst_later_role) roles; /* Their names are only in the maps. */
     struct mst_map later;                 /* role -> index in `roles` */
     struct mst_map exclusive;             /* the same */
+    struct mst_map worker_groups;         /* the same, for the groups of a RayCluster */
     struct mst_map outsiders; /* It maps a pod's id to its role's symbol and its origin_of. */
     const char *evidence;     /* This and `plain_min` are those of the inference. */
     int64_t plain_min;
@@ -48,5 +49,8 @@ bool mst_owner_needs_no_gang(const struct mst_adapters *a, const struct mst_fore
 /* Counts those that the gang would wait for in vain. Late members are not in owner->min. */
 int64_t mst_owner_count_outsiders(const struct mst_known_owner *owner, const struct mst_layout *l,
                                   bool with_late);
+
+/* ray_workers.c: gives the oldest `minReplicas` of each group the order MST_ORDER_REQUIRED. */
+void mst_ray_workers_order(const struct mst_known_owner *owner, struct mst_layout *l);
 
 #endif

@@ -382,6 +382,11 @@ static int compare_gangs(const struct mst_cluster *c, const struct mst_unit *u,
     return mst_str_cmp(c->groups.v[u->gang].uid, c->groups.v[v->gang].uid);
 }
 
+static bool is_required(const struct mst_preempt *x, const struct mst_unit *u)
+{
+    return u->n == 1 && mst_pod_is_required(&x->fw->view.cluster->pods.v[u->pods[0]]);
+}
+
 static inline int weigh(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *u,
                         const struct mst_unit *v)
 {
@@ -400,6 +405,8 @@ static inline int weigh(const struct mst_preempt *x, mst_manner manner, const st
         return u->n > v->n ? -1 : 1;
     if (u->firm_cards != v->firm_cards && !upstream)
         return u->firm_cards < v->firm_cards ? -1 : 1;
+    if (u->spare && !upstream && is_required(x, u) != is_required(x, v))
+        return is_required(x, u) ? -1 : 1;
     int gangs = upstream ? 0 : compare_gangs(x->fw->view.cluster, u, v);
     if (gangs)
         return gangs;
