@@ -182,6 +182,8 @@ static struct mst_str update_pvc(struct mst_apiserver *server, const struct mst_
                                 "to the latest version and try again",
                                 MST_ARG(effect->name));
     annotate(server, &served->object.u.meta, SELECTED_NODE, effect->write.pvc.node);
+    if (effect->write.pvc.order.n)
+        annotate(server, &served->object.u.meta, MST_ANN_VOLUME_ORDERED, effect->write.pvc.order);
     mst_apiserver_publish(server, served);
     if (served->object.u.pvc.volume_name.n)
         return MST_STR_NONE;

@@ -11,6 +11,7 @@
 #include "remedy/advise.h"
 #include "remedy/catalog.h"
 #include "share/pools.h"
+#include "volumes/volume_orders.h"
 #include "warnings/markers.h"
 
 #include "adapters/hints.h"
@@ -414,6 +415,17 @@ static mst_fixes propose(const struct mst_trial *t, struct mst_preview *preview)
     return advice.fixes;
 }
 
+/* Returns whether a gang that fits still lacks the volume that was ordered for it. */
+static bool awaits_volume(const struct mst_trial *t, struct mst_explanation *out)
+{
+    const struct mst_str text = mst_volume_wait_text(t->engine, t->arena);
+    if (!text.n)
+        return false;
+    out->cause = text;
+    out->short_cause = MST_STR(MST_CAUSE_NEW_VOLUME);
+    return true;
+}
+
 /* `t` holds the question: engine, entity, arena and remedies. */
 static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_explanation *out,
                             struct mst_effects *calls)
@@ -436,7 +448,9 @@ static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_expla
     const struct mst_trial whole = t;
     if (t.member_count)
         run_trial(&t, &preview, out);
-    if (!mst_devices_exhausted(c->devices) || out->feasible)
+    if (out->feasible && !stopped && awaits_volume(&t, out))
+        out->feasible = false;
+    else if (!mst_devices_exhausted(c->devices) || out->feasible)
         mst_explain_fixes(&t, &preview, out);
     if (mst_devices_exhausted(c->devices) && !out->feasible && !out->fixes.n) {
         out->cause = MST_STR(MST_DEVICE_BUDGET_TEXT);

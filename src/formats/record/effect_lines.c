@@ -167,12 +167,24 @@ static void print_annotation(struct mst_json_writer *w, const char *key, struct 
     mst_jw_object_end(w);
 }
 
+static void print_order(struct mst_json_writer *w, const struct mst_pvc_write *write)
+{
+    mst_jw_put_object(w, "metadata");
+    mst_jw_put_object(w, "annotations");
+    mst_jw_put_str(w, MST_ANN_VOLUME_ORDERED, write->order);
+    mst_jw_put_str(w, "volume.kubernetes.io/selected-node", write->node);
+    mst_jw_object_end(w);
+    mst_jw_object_end(w);
+}
+
 /* What an update changes, without UIDs. */
 static void print_update(struct mst_json_writer *w, const struct mst_effect *effect)
 {
     mst_jw_put_object(w, "patch");
     const bool pv = effect->write.op == MST_WRITE_BIND_PV;
-    if (!pv && effect->write.pvc.node_new)
+    if (!pv && effect->write.pvc.order.n)
+        print_order(w, &effect->write.pvc);
+    else if (!pv && effect->write.pvc.node_new)
         print_annotation(w, "volume.kubernetes.io/selected-node", effect->write.pvc.node);
     if (pv && effect->write.pv.by_controller)
         print_annotation(w, "pv.kubernetes.io/bound-by-controller", MST_STR("yes"));

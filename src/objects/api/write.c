@@ -18,8 +18,13 @@ void mst_writes_add(struct mst_writes *writes, struct mst_write write)
 uint32_t mst_write_texts(struct mst_write_payload *payload,
                          struct mst_str *out[MST_WRITE_TEXTS_MAX])
 {
+    if (payload->op == MST_WRITE_SELECT_NODE) {
+        out[0] = &payload->pvc.node;
+        out[1] = &payload->pvc.order;
+        return 2;
+    }
     if (payload->op != MST_WRITE_BIND_PV) {
-        out[0] = payload->op == MST_WRITE_SELECT_NODE ? &payload->pvc.node : &payload->json.body;
+        out[0] = &payload->json.body;
         return 1;
     }
     out[0] = &payload->pv.claim_ns;

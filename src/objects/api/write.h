@@ -26,8 +26,12 @@ struct mst_pv_write {
     bool by_controller;             /* the bound-by-controller annotation is new */
 };
 
+/* When and for which node a gang has ordered the claim's volume, as "TIME NODE". */
+#define MST_ANN_VOLUME_ORDERED "scheduling.muster/volume-ordered"
+
 struct mst_pvc_write {
     struct mst_str node;
+    struct mst_str order; /* the value of MST_ANN_VOLUME_ORDERED; absent: it stays as it is */
     bool node_new;
     bool stale; /* based on a version that an earlier write replaces: the server refuses it */
 };

@@ -33,6 +33,8 @@ static uint64_t cause_of(const struct mst_engine *engine, const struct mst_group
 {
     if (error.p)
         return mst_hash(error.p, error.n);
+    if (t->awaits_volume)
+        return mst_hash(t->text.p, t->text.n);
     uint64_t slots = 0;
     for (uint32_t i = 0; i < t->member_count; i++)
         if (t->members[i].state == MST_MEMBER_REJECTED)

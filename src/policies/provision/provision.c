@@ -170,7 +170,7 @@ void mst_provision_rejected(struct mst_engine *engine, const struct mst_group_tr
     struct mst_provisioner *p = engine->provisioner;
     const struct mst_group_row *g = &engine->cluster.groups.v[t->group];
     const struct mst_gang_options *options = &engine->gang_options[t->fw->profile];
-    if (!options->provisioning_class.n || t->evicting || t->code == MST_ERROR ||
+    if (!options->provisioning_class.n || mst_group_is_nominated(t) || t->code == MST_ERROR ||
         g->policy != MST_POLICY_GANG)
         return;
     struct mst_request_id buffer;

@@ -231,7 +231,7 @@ bool mst_purchase_defer(struct mst_engine *engine, const struct mst_group_try *t
 {
     struct mst_purchases *p = engine->purchases;
     const struct mst_ref entity = mst_group_ref(&engine->cluster, t->group);
-    if (!p || t->code != MST_UNSCHEDULABLE || t->evicting ||
+    if (!p || t->code != MST_UNSCHEDULABLE || mst_group_is_nominated(t) ||
         mst_entity_runs_singly(&engine->cluster, entity))
         return false;
     p->text = decide(engine, mst_entity_slot(entity), t->fw->profile);

@@ -20,6 +20,7 @@
 #include "effects/evict.h"
 #include "effects/pre_bind.h"
 #include "placement/avoid.h"
+#include "plugins/volume_binding.h"
 
 struct mst_group_try mst_group_try_of(struct mst_engine *engine, const struct mst_popped *popped)
 {
@@ -315,9 +316,9 @@ static void submit_failure(struct mst_engine *engine, struct mst_group_try *t,
     if (preemption->message.n) /* preemption ran */
         mst_count_preemption(engine, preemptor.entity.kind, preemption->code);
     mst_count_group(engine, t->fw->profile,
-                    t->code == MST_ERROR ? MST_RESULT_ERROR
-                    : t->evicting        ? MST_RESULT_WAITING
-                                         : MST_RESULT_UNSCHEDULABLE);
+                    t->code == MST_ERROR        ? MST_RESULT_ERROR
+                    : mst_group_is_nominated(t) ? MST_RESULT_WAITING
+                                                : MST_RESULT_UNSCHEDULABLE);
     if (t->evicting)
         mst_engine_evict_begin(engine, &preemptor, preemption);
     mst_tree_submit(engine, t);
@@ -340,7 +341,26 @@ static uint32_t turn_of(struct mst_engine *engine, const struct mst_group_try *t
     return members < t->member_count ? members : 0;
 }
 
-/* Commits the trial if it succeeded, else takes it back. */
+/* The members keep the nodes that they have just found, or else those that they had. */
+static void nominate_until_volume(const struct mst_engine *engine, struct mst_group_try *t)
+{
+    const uint64_t rejecter = UINT64_C(1) << mst_framework_slot(t->fw, MST_VOLUME_BINDING);
+    for (struct mst_member *m = t->members; m < t->members + t->member_count; m++) {
+        if (t->code != MST_SUCCESS) {
+            m->nominated = MST_NNN_KEEP;
+        } else if (m->state == MST_MEMBER_PLACED) {
+            m->nominated = MST_NNN_SET;
+            m->seat = engine->cluster.nodes.name[m->pick.node];
+        } else {
+            m->nominated = MST_NNN_CLEAR;
+        }
+        m->state = MST_MEMBER_UNTRIED;
+        m->other_slots |= rejecter;
+    }
+    t->code = MST_UNSCHEDULABLE;
+}
+
+/* Commits the trial if the members can be bound, else takes it back. */
 static void try_members(struct mst_engine *engine, struct mst_group_try *t)
 {
     struct mst_placer placer = mst_engine_placer(engine, t->fw);
@@ -348,11 +368,15 @@ static void try_members(struct mst_engine *engine, struct mst_group_try *t)
     const struct mst_scope everywhere = { 0 };
     const uint32_t savepoint = mst_txn_begin(&engine->cluster);
     mst_place(&placer, t, everywhere);
-    const bool placed = t->code == MST_SUCCESS && !t->waits && !mst_work_exhausted(engine);
-    if (placed &&
-        !(engine->pass.picky &&
-          mst_uses_avoided_node(&placer, t->members, t->member_count, engine->pass.picky) &&
-          mst_pass_is_dropped(engine, 0)))
+    const bool finished = t->code != MST_ERROR && !t->waits && !mst_work_exhausted(engine);
+    const bool placed = finished && t->code == MST_SUCCESS;
+    const bool dropped =
+        placed && engine->pass.picky &&
+        mst_uses_avoided_node(&placer, t->members, t->member_count, engine->pass.picky) &&
+        mst_pass_is_dropped(engine, 0);
+    if (finished && !dropped)
+        MST_CALL_HOOKS(group_tried, engine, t);
+    if (placed && !dropped && !t->awaits_volume)
         mst_txn_commit(&engine->cluster, savepoint);
     else
         mst_placer_rollback(&placer, everywhere, savepoint);
@@ -398,13 +422,17 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
             try_members(engine, &t);
         if (engine->pass.failed)
             return true;
-        mst_group_nominations(engine, &t);
-        if (!t.waits && t.member_count && t.code == MST_UNSCHEDULABLE)
-            mst_group_look_for_victims(engine, &t, &preemption);
+        if (t.awaits_volume) {
+            nominate_until_volume(engine, &t);
+        } else {
+            mst_group_nominations(engine, &t);
+            if (!t.waits && t.member_count && t.code == MST_UNSCHEDULABLE)
+                mst_group_look_for_victims(engine, &t, &preemption);
+        }
     }
     if (t.waits)
         return false; /* nothing may have happened yet */
-    if (t.code == MST_UNSCHEDULABLE && !t.evicting &&
+    if (t.code == MST_UNSCHEDULABLE && !mst_group_is_nominated(&t) &&
         mst_pass_is_dropped(engine, mst_group_rejecters(&t)))
         return true;
     for (uint32_t i = 0; i < t.member_count; i++)

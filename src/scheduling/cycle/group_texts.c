@@ -75,7 +75,9 @@ void mst_group_texts_of(const struct mst_engine *engine, const struct mst_group_
 {
     bool placements = engine->config->gates.on[MST_GATE_TopologyAwareWorkloadScheduling] &&
                       (t->domains.key == MST_SYM_NONE || t->domains.count);
-    if (!engine->config->behaviour.concise_group_messages)
+    if (t->awaits_volume)
+        *out = (struct mst_group_texts){ t->text, t->text, t->text };
+    else if (!engine->config->behaviour.concise_group_messages)
         texts_upstream(t, placements, arena, out);
     else
         texts_muster(t, placements, arena, out);

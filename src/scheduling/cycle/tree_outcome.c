@@ -2,7 +2,8 @@
  * tree_outcome.c - the result and the messages of each group after the attempt of a tree.
  *
  * A group that failed keeps its own result. One that succeeded or was never reached takes that of
- * its nearest failed ancestor. An error of the root overrules everything.
+ * its nearest failed ancestor. An error of the root overrules everything, and so does its wait for
+ * a volume.
  *
  * Source: spec/composite.md 8; kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
  */
@@ -19,8 +20,9 @@ struct mst_str mst_tree_refusal(struct mst_engine *engine, uint32_t root)
 static const struct mst_group_try *cause_of(const struct mst_group_try *child,
                                             const struct mst_group_try *parent_cause)
 {
-    const bool own = parent_cause->code == MST_SUCCESS ||
-                     (parent_cause->code != MST_ERROR && mst_group_try_failed(child));
+    if (parent_cause->code == MST_ERROR || parent_cause->awaits_volume)
+        return parent_cause;
+    const bool own = parent_cause->code == MST_SUCCESS || mst_group_try_failed(child);
     mst_assert(!own || child->code != MST_SKIP);
     return own ? child : parent_cause;
 }
@@ -104,7 +106,7 @@ static struct mst_group_texts own_texts(const struct conclusion *c, const struct
 {
     struct mst_engine *engine = c->engine;
     struct mst_group_texts texts = { t->text, t->text, t->text };
-    if (t->code == MST_SUCCESS || t->code == MST_ERROR)
+    if (t->code == MST_SUCCESS || t->code == MST_ERROR || t->awaits_volume)
         return texts;
     struct mst_group_try final = *t;
     final.evicting = c->root->evicting;
@@ -121,7 +123,7 @@ static struct mst_group_texts bequeathed_texts(struct mst_engine *engine,
                                                const struct mst_group_outcome *o)
 {
     if (!engine->config->behaviour.name_failed_children || o->cause != o->group ||
-        o->cause->code != MST_UNSCHEDULABLE || !o->group->child_count)
+        o->cause->code != MST_UNSCHEDULABLE || o->cause->awaits_volume || !o->group->child_count)
         return o->texts;
     const struct mst_str name = engine->cluster.groups.v[o->group->group].name;
     return with_suffix(&engine->arena, o->texts,

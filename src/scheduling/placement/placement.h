@@ -76,12 +76,20 @@ struct mst_group_try {
     struct mst_search_outcome search; /* of a root whose greedy pass failed */
     struct mst_domain_result domains;
 
+    bool awaits_volume; /* The root is nominated instead of bound, and `text` names the claim. */
+
     /* Set by the cycle at PodGroupPostFilter. */
     bool evicting;       /* preemption found victims */
     struct mst_str post; /* the plugin's message, or empty */
     bool no_post_filter; /* a failed branch of a tree that succeeded */
     bool asks_what_if;   /* input: run preemption even if the policy is Never */
 };
+
+/* Returns whether a group that is not scheduled has found its nodes all the same. */
+static inline bool mst_group_is_nominated(const struct mst_group_try *t)
+{
+    return t->evicting || t->awaits_volume;
+}
 
 /* The whole algorithm for a root group (avoid.c). It fails if it places no new pod. */
 void mst_place(const struct mst_placer *placer, struct mst_group_try *t, struct mst_scope scope);

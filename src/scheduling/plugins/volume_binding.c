@@ -124,6 +124,9 @@ static struct mst_str refusal(const struct mst_view *view, const struct mst_pod_
     if (pvc->meta.deleted.set)
         return mst_arena_printf(arena, "persistentvolumeclaim \"%.*s\" is being deleted",
                                 MST_ARG(v->claim_name));
+    if (stored->sharing == MST_CLAIM_OVERDUE)
+        return mst_arena_printf(arena, "the volume of persistentvolumeclaim \"%.*s\" is overdue",
+                                MST_ARG(v->claim_name));
     return mst_pvc_not_owner(view->cluster, pvc, volumes, v, arena);
 }
 
@@ -272,7 +275,7 @@ static void score(const struct mst_view *view, const void *instance, void *state
 }
 
 const struct mst_plugin mst_plugin_volume_binding = {
-    .name = "VolumeBinding",
+    .name = MST_VOLUME_BINDING,
     .errs = true,
     .points = MST_POINT_RESERVE | MST_POINT_PRE_BIND,
     .default_weight = 1,

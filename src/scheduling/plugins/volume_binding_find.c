@@ -349,7 +349,9 @@ static uint32_t check_delayed(const struct mst_view *view, struct mst_binding_st
     uint32_t reason = 0;
     for (uint32_t i = 0; i < state->delayed.n; i++) {
         const mst_sym node = state->delayed.v[i].selected_node;
-        if (node != MST_SYM_NONE && node != view->nodes->name[row])
+        const bool confined =
+            node != MST_SYM_NONE && state->delayed.v[i].pvc->sharing != MST_CLAIM_SHARED;
+        if (confined && node != view->nodes->name[row])
             return MST_BINDING_NO_VOLUME;
     }
     for (uint32_t i = 0; i < state->delayed.n && !reason; i++)

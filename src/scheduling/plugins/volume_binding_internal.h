@@ -9,6 +9,7 @@
 #include "plugins/csi_translate.h"
 #include "plugins/node_selector.h"
 #include "plugins/registry.h"
+#include "plugins/volume_binding.h"
 
 struct mst_volume_binding_args {
     int64_t bind_timeout_s;

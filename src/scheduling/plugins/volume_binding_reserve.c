@@ -96,6 +96,13 @@ static struct mst_reserve_state *make(struct mst_write *writes, uint32_t n, int6
     return r;
 }
 
+/* The claim has its node from another member, or from an earlier attempt. */
+static bool is_ordered_for_gang(const struct mst_view *view, const struct mst_stored *pvc)
+{
+    return pvc->sharing == MST_CLAIM_SHARED &&
+           mst_pvc_selected_node(view->cluster, pvc) != MST_SYM_NONE;
+}
+
 static void assume(const struct mst_view *view, const struct mst_node_volumes *found,
                    const struct mst_write *writes, mst_sym node)
 {
@@ -104,11 +111,13 @@ static void assume(const struct mst_view *view, const struct mst_node_volumes *f
         mst_volumes_assume_claim(view->cluster, b->pv, b->pvc, writes[i].payload.pv.by_controller);
     }
     for (uint32_t i = 0; i < found->provisions.n; i++)
-        mst_volumes_assume_node(view->cluster, found->provisions.v[i].pvc, node);
+        if (!is_ordered_for_gang(view, found->provisions.v[i].pvc))
+            mst_volumes_assume_node(view->cluster, found->provisions.v[i].pvc, node);
 }
 
-static int64_t timeout_of(const struct mst_binding_instance *instance)
+int64_t mst_binding_timeout_ns(const void *instance_)
 {
+    const struct mst_binding_instance *instance = instance_;
     const int64_t s = instance->args.bind_timeout_s;
     return s > INT64_MAX / SECOND_NS ? INT64_MAX : s * SECOND_NS;
 }
@@ -149,10 +158,12 @@ struct mst_reserve_state *mst_binding_reserve(const struct mst_view *view, const
         const bool stale = is_provisioned_before(found, i);
         if (stale && view->behaviour.write_claims_once)
             continue;
+        if (is_ordered_for_gang(view, found->provisions.v[i].pvc))
+            continue;
         writes[count] = pvc_write(view, found->provisions.v[i].pvc, view->nodes->name[row]);
         writes[count++].payload.pvc.stale = stale;
     }
-    struct mst_reserve_state *reservation = make(writes, count, timeout_of(instance));
+    struct mst_reserve_state *reservation = make(writes, count, mst_binding_timeout_ns(instance));
     assume(view, found, writes, view->nodes->name[row]);
     return reservation;
 }

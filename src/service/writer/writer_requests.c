@@ -209,7 +209,11 @@ static void print_claim(const struct mst_work *work, struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
     mst_jw_put_object(w, "metadata");
-    print_annotation(SELECTED_NODE, work->effect.write.pvc.node, w);
+    mst_jw_put_object(w, "annotations");
+    mst_jw_put_str(w, SELECTED_NODE, work->effect.write.pvc.node);
+    if (work->effect.write.pvc.order.n)
+        mst_jw_put_str(w, MST_ANN_VOLUME_ORDERED, work->effect.write.pvc.order);
+    mst_jw_object_end(w);
     print_precondition(work, w);
     mst_jw_object_end(w);
     mst_jw_object_end(w);

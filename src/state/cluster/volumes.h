@@ -86,8 +86,16 @@ struct mst_assumption {
     mst_sym node;               /* of a claim */
 };
 
+/* What a claim without a volume is to the gang whose trial runs (volumes/volume_orders.c). */
+typedef enum {
+    MST_CLAIM_UNSHARED,
+    MST_CLAIM_SHARED,  /* Its selected node does not confine the members. */
+    MST_CLAIM_OVERDUE, /* Its volume has not come in time, so its users fit nowhere. */
+} mst_claim_sharing;
+
 struct mst_stored {
     struct mst_str key; /* "name" or "ns/name" */
+    mst_claim_sharing sharing;
     struct mst_assumption assumption;
     struct mst_stored *next_of_node; /* attachments of one node */
     struct mst_object object;        /* cut off behind the member of its kind */
@@ -158,6 +166,9 @@ void mst_volumes_assume_node(struct mst_cluster *cluster, const struct mst_store
                              mst_sym node);
 /* Back to what the API says. Nothing happens when nothing is assumed. */
 void mst_volumes_restore(struct mst_cluster *cluster, mst_vol_kind kind, struct mst_str key);
+/* Outside of any transaction. */
+void mst_volumes_set_sharing(struct mst_cluster *cluster, const struct mst_stored *pvc,
+                             mst_claim_sharing sharing);
 
 void mst_volumes_init(struct mst_cluster *cluster);
 void mst_volumes_done(struct mst_cluster *cluster);

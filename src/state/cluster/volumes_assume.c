@@ -68,6 +68,15 @@ void mst_volumes_restore(struct mst_cluster *cluster, mst_vol_kind kind, struct 
         replace(cluster, stored, (struct mst_assumption){ 0 });
 }
 
+void mst_volumes_set_sharing(struct mst_cluster *cluster, const struct mst_stored *pvc,
+                             mst_claim_sharing sharing)
+{
+    struct mst_stored *stored = find(cluster, MST_VOL_PVC, pvc->key);
+    mst_assert(stored == pvc && !cluster->txn_depth);
+    stored->sharing = sharing;
+    mst_volumes_changed(cluster->volumes);
+}
+
 void mst_volumes_undo(struct mst_cluster *cluster)
 {
     struct mst_volume_store *store = cluster->volumes;

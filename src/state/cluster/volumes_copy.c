@@ -5,6 +5,7 @@
  *                     runs
  * take the same steps, so they agree.
  */
+#include "api/write.h"
 #include "cluster/volumes_internal.h"
 
 #include "api/kinds.h"
@@ -91,8 +92,8 @@ static void pack_node_selector(struct packer *p, struct mst_node_selector *selec
 static bool is_read(struct mst_str key)
 {
     static const char *const read[] = { MST_ANN_BIND_COMPLETED, MST_ANN_BOUND_BY_CONTROLLER,
-                                        MST_ANN_SELECTED_NODE, MST_ANN_BETA_CLASS,
-                                        MST_ANN_MIGRATED };
+                                        MST_ANN_SELECTED_NODE,  MST_ANN_BETA_CLASS,
+                                        MST_ANN_MIGRATED,       MST_ANN_VOLUME_ORDERED };
     for (size_t i = 0; i < MST_COUNT(read); i++)
         if (mst_str_is(key, read[i]))
             return true;

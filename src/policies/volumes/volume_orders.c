@@ -1,0 +1,429 @@
+/*
+ * volume_orders.c - see volume_orders.h.
+ */
+#include "volumes/volume_orders.h"
+
+#include "cluster/disks.h"
+#include "cluster/text.h"
+#include "cluster/tree.h"
+#include "context/context.h"
+#include "cycle/trial.h"
+#include "effects/pre_bind.h"
+#include "effects/stored_text.h"
+#include "packing/levels.h"
+#include "plugins/volume_binding.h"
+
+/* Between two requests for one volume, of which the provisioner or the API refused the first. */
+#define PAUSE_MIN_NS (10 * MST_NS_PER_S)
+#define PAUSE_MAX_NS (600 * MST_NS_PER_S)
+
+/* What the annotation says. */
+struct stamp {
+    int64_t at_ns;
+    mst_sym node; /* MST_SYM_NONE: nothing has been ordered */
+};
+
+/* A claim's owner can edit the annotation, so a leader keeps to the time that it saw first. */
+struct order {
+    struct mst_str uid; /* heap; of the claim */
+    struct stamp stamp;
+    int64_t next_ns;        /* No request is sent before then. It is 0 until the first. */
+    int64_t wake_ns;        /* The claim's gangs are attempted then. */
+    uint64_t effect_id;     /* of the last request */
+    struct mst_str refusal; /* heap; the API's answer to it, if that was an error */
+};
+
+/* A claim without a volume that several pending members mount. */
+struct shared_claim {
+    const struct mst_stored *pvc;
+    mst_sym selected; /* when the trial began */
+    struct stamp stamp;
+};
+
+struct mst_volume_orders {
+    struct mst_map orders; /* "ns/name" of a claim -> struct order * */
+    int64_t wake_ns;       /* no later than that of any order */
+    uint64_t generation;   /* of the volumes at the last poll */
+    /* These belong to the trial at hand. */
+    MST_VEC(struct shared_claim) claims;
+    int64_t timeout_ns;
+};
+
+/* ---- claims ---- */
+
+static bool is_for_many_nodes(const struct mst_cluster *c, const struct mst_stored *pvc)
+{
+    MST_EACH_ITEM (mode, pvc->object.u.pvc.access_modes) {
+        const struct mst_str name = mst_sym_str(c->syms, *mode);
+        if (mst_str_is(name, "ReadWriteMany") || mst_str_is(name, "ReadOnlyMany"))
+            return true;
+    }
+    return false;
+}
+
+static bool has_volume(const struct mst_cluster *c, const struct mst_stored *pvc)
+{
+    const struct mst_pvc *object = &pvc->object.u.pvc;
+    return mst_pvc_fully_bound(object) && mst_volumes_get(c, MST_VOL_PV, object->volume_name);
+}
+
+/* The claim names a volume, of which the other watch has yet to tell. */
+static bool is_arriving(const struct mst_stored *pvc)
+{
+    return pvc->object.u.pvc.volume_name.n > 0;
+}
+
+static struct mst_str stored_stamp(const struct mst_stored *pvc)
+{
+    return mst_meta_annotation(&pvc->object.u.meta, MST_ANN_VOLUME_ORDERED);
+}
+
+static struct order *find_order(const struct mst_engine *engine, const struct mst_stored *pvc)
+{
+    struct order *order = mst_map_get_ptr(&engine->volume_orders->orders, pvc->key);
+    return order && mst_str_eq(order->uid, pvc->object.u.meta.uid) ? order : NULL;
+}
+
+static struct stamp stamp_of(const struct mst_engine *engine, const struct mst_stored *pvc)
+{
+    const struct order *order = find_order(engine, pvc);
+    if (order)
+        return order->stamp;
+    struct mst_str node = stored_stamp(pvc);
+    const struct mst_str time = mst_message_take(&node, " ");
+    const int64_t at_ns = mst_message_time(time, "", engine->now_ns);
+    if (!at_ns || !node.n)
+        return (struct stamp){ .node = MST_SYM_NONE };
+    return (struct stamp){ at_ns, mst_sym_of(engine->syms, node) };
+}
+
+static int64_t end_of(const struct mst_engine *engine, struct stamp stamp)
+{
+    return stamp.at_ns + MST_MIN(engine->volume_orders->timeout_ns, INT64_MAX - stamp.at_ns);
+}
+
+static bool is_overdue(const struct mst_engine *engine, struct stamp stamp)
+{
+    return stamp.node != MST_SYM_NONE && engine->now_ns >= end_of(engine, stamp);
+}
+
+/* ---- orders ---- */
+
+static void order_free(struct order *order)
+{
+    if (!order)
+        return;
+    mst_text_free(&order->uid);
+    mst_text_free(&order->refusal);
+    mst_free(order);
+}
+
+static struct order *note_order(struct mst_engine *engine, const struct shared_claim *claim)
+{
+    struct mst_map *orders = &engine->volume_orders->orders;
+    struct order *order = find_order(engine, claim->pvc);
+    if (!order) {
+        order_free(mst_map_get_ptr(orders, claim->pvc->key));
+        order = mst_calloc(1, sizeof(*order));
+        order->uid = mst_text_copy(claim->pvc->object.u.meta.uid);
+        mst_map_set(orders, claim->pvc->key, (uintptr_t)order);
+    }
+    order->stamp = claim->stamp;
+    return order;
+}
+
+static void send_order(struct mst_engine *engine, const struct shared_claim *claim,
+                       struct order *order)
+{
+    const struct mst_meta *meta = &claim->pvc->object.u.meta;
+    const struct mst_str node = mst_sym_str(engine->syms, order->stamp.node);
+    /* A provisioner may be at work for another pod's node. */
+    const struct mst_str selected =
+        claim->selected == MST_SYM_NONE ? node : mst_sym_str(engine->syms, claim->selected);
+    const struct mst_str stamp =
+        mst_arena_printf(&engine->arena, "%s %.*s",
+                         mst_message_time_text(order->stamp.at_ns, &engine->arena).p,
+                         MST_ARG(node));
+    struct mst_write write = {
+        .kind = MST_KIND_PVC,
+        .key = claim->pvc->key,
+        .ns = meta->namespace_,
+        .name = meta->name,
+        .uid = meta->uid,
+        .payload = { .op = MST_WRITE_SELECT_NODE, .pvc = { .node = selected, .order = stamp } },
+    };
+    mst_engine_send_writes(engine, &(struct mst_writes){ .v = &write, .n = 1 });
+    order->effect_id = engine->effect_count;
+    const int64_t age_ns = engine->now_ns - order->stamp.at_ns;
+    order->next_ns = engine->now_ns + MST_MIN(MST_MAX(age_ns, PAUSE_MIN_NS), PAUSE_MAX_NS);
+}
+
+static void wake_at(struct mst_engine *engine, struct order *order, int64_t at_ns)
+{
+    order->wake_ns = MST_MIN(order->wake_ns, at_ns);
+    engine->volume_orders->wake_ns = MST_MIN(engine->volume_orders->wake_ns, at_ns);
+}
+
+/* A provisioner that gives up removes the selected node, and waits to be asked again. */
+static bool lacks_order(const struct shared_claim *claim)
+{
+    return claim->selected == MST_SYM_NONE || !stored_stamp(claim->pvc).n;
+}
+
+/* Sends the order if the claim does not show it, or if it is the first of this leader. */
+static void keep_ordered(struct mst_engine *engine, const struct shared_claim *claim)
+{
+    struct order *order = note_order(engine, claim);
+    const bool is_first = !order->next_ns && claim->pvc->sharing == MST_CLAIM_SHARED;
+    if (is_first || (lacks_order(claim) && engine->now_ns >= order->next_ns))
+        send_order(engine, claim, order);
+    if (lacks_order(claim))
+        wake_at(engine, order, order->next_ns);
+}
+
+/* Starts to watch the end of an earlier order, which may be another leader's. */
+static void watch_order(struct mst_engine *engine, const struct shared_claim *claim)
+{
+    struct order *order = note_order(engine, claim);
+    order->wake_ns = INT64_MAX;
+    if (!is_overdue(engine, claim->stamp))
+        wake_at(engine, order, end_of(engine, claim->stamp));
+}
+
+/* ---- trials ---- */
+
+static void add_claim(struct mst_engine *engine, const struct mst_stored *pvc, bool is_attempt)
+{
+    struct mst_cluster *c = &engine->cluster;
+    struct shared_claim claim = { pvc, mst_pvc_selected_node(c, pvc), stamp_of(engine, pvc) };
+    /* Only a placement can tell for which node to ask now. */
+    if (is_overdue(engine, claim.stamp) && claim.selected == MST_SYM_NONE &&
+        mst_nodes_row(&c->nodes, claim.stamp.node) == MST_ROW_NONE)
+        claim.stamp.node = MST_SYM_NONE;
+    const bool overdue = is_overdue(engine, claim.stamp);
+    mst_volumes_set_sharing(c, pvc, overdue ? MST_CLAIM_OVERDUE : MST_CLAIM_SHARED);
+    mst_vec_push(&engine->volume_orders->claims, claim);
+    if (!is_attempt || claim.stamp.node == MST_SYM_NONE)
+        return;
+    watch_order(engine, &claim);
+    if (overdue && !is_arriving(pvc))
+        keep_ordered(engine, &claim);
+}
+
+static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_popped *popped = trial->popped;
+    if (popped->pod_count < 2 || !mst_volumes_count(c, MST_VOL_PVC) ||
+        mst_entity_runs_singly(c, popped->entity))
+        return;
+    const struct mst_framework *fw = &engine->frameworks[mst_popped_profile(c, popped)];
+    const uint32_t slot = mst_framework_slot(fw, MST_VOLUME_BINDING);
+    if (slot == MST_ROW_NONE)
+        return;
+    engine->volume_orders->timeout_ns = mst_binding_timeout_ns(fw->slots[slot].instance);
+    MST_AUTO(mst_map) first_users = { 0 };
+    for (uint32_t i = 0; i < popped->pod_count; i++) {
+        const struct mst_pod_volumes *volumes =
+            mst_cluster_volumes(c, c->pods.v[popped->pods[i]].volumes);
+        if (!volumes)
+            continue;
+        MST_EACH_ITEM (v, volumes->list) {
+            const struct mst_stored *pvc =
+                v->source == MST_VOLUME_PVC ? mst_volumes_get(c, MST_VOL_PVC, v->claim_key) : NULL;
+            if (!pvc || pvc->sharing || has_volume(c, pvc) || !is_for_many_nodes(c, pvc))
+                continue;
+            uint64_t first_user;
+            if (!mst_map_get(&first_users, pvc->key, &first_user))
+                mst_map_set(&first_users, pvc->key, i);
+            else if (first_user != i)
+                add_claim(engine, pvc, trial->kind == MST_WORK_ATTEMPT);
+        }
+    }
+}
+
+static void trial_ends(struct mst_engine *engine, const struct mst_trial_scope *trial)
+{
+    (void)trial;
+    MST_EACH_ITEM (claim, engine->volume_orders->claims)
+        mst_volumes_set_sharing(&engine->cluster, claim->pvc, MST_CLAIM_UNSHARED);
+    engine->volume_orders->claims.n = 0;
+}
+
+/*
+ * Returns the node of a placed member that mounts the claim, or MST_SYM_NONE. The volume may reach
+ * only that node's zone, so it is the zone with the most such members.
+ */
+static mst_sym node_for(struct mst_cluster *c, const struct mst_group_try *t, struct mst_str claim)
+{
+    const mst_sym zone_key = mst_sym_of_text(c->syms, MST_LABEL_ZONE);
+    MST_AUTO(mst_map) counts = { 0 };
+    mst_sym best = MST_SYM_NONE;
+    uint64_t most = 0;
+    for (const struct mst_member *m = t->members; m < t->members + t->member_count; m++) {
+        if (m->state != MST_MEMBER_PLACED || !mst_pod_mounts(c, m->pod, claim))
+            continue;
+        const mst_sym zone = mst_nodes_label_of(&c->nodes, m->pick.node, zone_key);
+        uint64_t count = 0;
+        (void)mst_map_get(&counts, MST_KEY(zone), &count);
+        mst_map_set(&counts, MST_KEY(zone), ++count);
+        if (count > most) {
+            most = count;
+            best = c->nodes.name[m->pick.node];
+        }
+    }
+    return best;
+}
+
+/* Returns false if the placement needs no new volume for the claim. */
+static bool order_for(struct mst_engine *engine, const struct mst_group_try *t,
+                      struct shared_claim *claim)
+{
+    const mst_sym node = node_for(&engine->cluster, t, claim->pvc->key);
+    /* Reserve has selected no node if a volume that exists suits the claim. */
+    if (node == MST_SYM_NONE || mst_pvc_selected_node(&engine->cluster, claim->pvc) == MST_SYM_NONE)
+        return false;
+    if (claim->stamp.node == MST_SYM_NONE)
+        claim->stamp = (struct stamp){ engine->now_ns - engine->now_ns % MST_NS_PER_S, node };
+    else if (claim->selected == MST_SYM_NONE)
+        claim->stamp.node = node;
+    watch_order(engine, claim);
+    keep_ordered(engine, claim);
+    return true;
+}
+
+static struct mst_str waiting_text(const struct mst_engine *engine,
+                                   const struct shared_claim *claim, struct mst_arena *arena)
+{
+    const struct mst_str text =
+        mst_arena_printf(arena,
+                         "waiting for the volume of persistentvolumeclaim \"%.*s\"; the gang "
+                         "keeps its nodes until %s",
+                         MST_ARG(claim->pvc->object.u.meta.name),
+                         mst_message_time_text(end_of(engine, claim->stamp), arena).p);
+    const struct order *order = find_order(engine, claim->pvc);
+    if (!order || !order->refusal.n || !lacks_order(claim))
+        return text;
+    return mst_arena_printf(arena, "%s; the claim cannot be updated: %.*s", text.p,
+                            MST_ARG(order->refusal));
+}
+
+struct mst_str mst_volume_wait_text(const struct mst_engine *engine, struct mst_arena *arena)
+{
+    if (!engine->volume_orders)
+        return MST_STR_NONE;
+    MST_EACH_ITEM (claim, engine->volume_orders->claims)
+        if (claim->pvc->sharing == MST_CLAIM_SHARED && claim->stamp.node != MST_SYM_NONE)
+            return waiting_text(engine, claim, arena);
+    return MST_STR_NONE;
+}
+
+static void group_tried(struct mst_engine *engine, struct mst_group_try *t)
+{
+    MST_EACH_ITEM (claim, engine->volume_orders->claims) {
+        if (claim->pvc->sharing == MST_CLAIM_OVERDUE)
+            continue;
+        bool awaited;
+        if (is_arriving(claim->pvc)) /* The members fit nowhere for a moment. */
+            awaited = claim->stamp.node != MST_SYM_NONE;
+        else
+            awaited = t->code == MST_SUCCESS && order_for(engine, t, claim);
+        if (awaited && !t->awaits_volume)
+            t->text = waiting_text(engine, claim, &engine->arena);
+        t->awaits_volume |= awaited;
+    }
+}
+
+/* ---- between attempts ---- */
+
+static void write_answered(struct mst_engine *engine, const struct mst_event *event)
+{
+    const struct mst_map_entry *entry;
+    for (uint32_t at = 0; mst_map_next(&engine->volume_orders->orders, &at, &entry);) {
+        struct order *order = (struct order *)(uintptr_t)entry->value;
+        if (order->effect_id != event->effect_id)
+            continue;
+        mst_text_free(&order->refusal);
+        if (event->kind == MST_EVENT_EFFECT_FAILED)
+            order->refusal = mst_text_copy(event->reason);
+    }
+}
+
+static void activate_gangs(struct mst_engine *engine, struct mst_str claim)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    uint32_t last = MST_ROW_NONE;
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->live || p->assigned || p->assumed || !mst_pod_mounts(c, pod, claim))
+            continue;
+        const uint32_t root = mst_pod_root(c, pod);
+        if (root == MST_ROW_NONE || root == last)
+            continue;
+        mst_queue_activate(engine->queue, mst_group_ref(c, root), engine->now_ns);
+        last = root;
+    }
+}
+
+static void poll(struct mst_engine *engine)
+{
+    struct mst_volume_orders *all = engine->volume_orders;
+    const struct mst_cluster *c = &engine->cluster;
+    if (engine->now_ns < all->wake_ns && all->generation == mst_volumes_generation(c))
+        return;
+    all->generation = mst_volumes_generation(c);
+    all->wake_ns = INT64_MAX;
+    const struct mst_map_entry *entry;
+    for (uint32_t at = 0; mst_map_next(&all->orders, &at, &entry);) {
+        struct order *order = (struct order *)(uintptr_t)entry->value;
+        const struct mst_str key = { entry->key, entry->key_n };
+        const struct mst_stored *pvc = mst_volumes_get(c, MST_VOL_PVC, key);
+        const bool ended = !pvc || !find_order(engine, pvc) || has_volume(c, pvc);
+        if (ended || order->wake_ns <= engine->now_ns) {
+            activate_gangs(engine, key);
+            order->wake_ns = INT64_MAX;
+        }
+        all->wake_ns = MST_MIN(all->wake_ns, order->wake_ns);
+        if (ended) {
+            order_free(order);
+            mst_map_delete(&all->orders, key);
+        }
+    }
+}
+
+static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
+{
+    const struct mst_volume_orders *all = engine->volume_orders;
+    return MST_MAX(all->wake_ns, now_ns);
+}
+
+static bool init(struct mst_engine *engine)
+{
+    if (!engine->config->behaviour.order_shared_volumes)
+        return false;
+    engine->volume_orders = mst_calloc(1, sizeof(*engine->volume_orders));
+    engine->volume_orders->wake_ns = INT64_MAX;
+    return true;
+}
+
+static void done(struct mst_engine *engine)
+{
+    struct mst_volume_orders *all = engine->volume_orders;
+    const struct mst_map_entry *entry;
+    for (uint32_t at = 0; mst_map_next(&all->orders, &at, &entry);)
+        order_free((struct order *)(uintptr_t)entry->value);
+    mst_map_done(&all->orders);
+    mst_vec_done(&all->claims);
+    mst_free(all);
+}
+
+const struct mst_policy mst_volume_orders_policy = {
+    .init = init,
+    .done = done,
+    .deadline = deadline,
+    .trial_begins = trial_begins,
+    .trial_ends = trial_ends,
+    .group_tried = group_tried,
+    .write_answered = write_answered,
+    .poll = poll,
+};
