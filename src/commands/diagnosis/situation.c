@@ -13,6 +13,8 @@
 #include "effects/stored_text.h"
 #include "engine/adapt.h"
 #include "manifest/job_names.h"
+#include "plugins/volume_binding.h"
+#include "volumes/volume_orders.h"
 
 enum { DEPTH_MAX = 64 }; /* a valid tree has 5 levels */
 
@@ -314,6 +316,23 @@ static void add_report(const struct mst_diagnosis *d, uint32_t index, struct mst
         s->reported = event->message;
 }
 
+/* The run's provisioner has made at once what the cluster's is still making. */
+static bool describe_new_volume(struct mst_arena *arena, struct mst_explanation *e)
+{
+    struct mst_str rest = mst_message_after(e->situation.reported, MST_SAYS_VOLUME_OF);
+    const struct mst_str claim = mst_message_take(&rest, "\"");
+    if (!claim.n)
+        return false;
+    e->short_cause = MST_STR(MST_CAUSE_NEW_VOLUME);
+    e->cause = mst_arena_printf(
+        arena,
+        "it fits, and waits for the volume that was ordered for the PersistentVolumeClaim %.*s",
+        MST_ARG(claim));
+    e->situation.advice =
+        MST_STR("wait for the provisioner; if that lasts, read the claim's Events");
+    return true;
+}
+
 static void describe_fitting(struct mst_diagnosis *d, const struct mst_tally *t,
                              struct mst_arena *arena, struct mst_explanation *e)
 {
@@ -327,6 +346,8 @@ static void describe_fitting(struct mst_diagnosis *d, const struct mst_tally *t,
         return;
     }
     s->layer = MST_LAYER_SCHEDULER;
+    if (describe_new_volume(arena, e))
+        return;
     e->short_cause = MST_STR("fits, but its scheduler has not bound it");
     e->cause = mst_arena_printf(arena, "pending: it fits, but its scheduler %.*s %s",
                                 MST_ARG(s->scheduler),

@@ -8,6 +8,7 @@
 #include "inspect/doctor_internal.h"
 #include "view/equal_pods.h"
 #include "view/output.h"
+#include "volumes/volume_orders.h"
 
 enum { RECENT_S = 3600, EXPLAINED_MAX = 200, REMEDIES_SHOWN = 3 };
 
@@ -107,6 +108,8 @@ static void check_fitting(struct doctor *d, struct subject *s, const struct mst_
     else if (situation->evicts.n)
         warning(d, s, "preemption", e->cause,
                 MST_STR("lower its priority or add nodes, unless that is intended"));
+    else if (mst_str_is(e->short_cause, MST_CAUSE_NEW_VOLUME))
+        warning(d, s, "waiting", e->cause, situation->advice);
     else if (situation->layer == MST_LAYER_SCHEDULER && situation->reported.n)
         blocker(d, s, "scheduler", e->cause, /* It includes the reason that was reported. */
                 situation->advice);

@@ -298,6 +298,13 @@ static bool check_claims(struct checking *x, const struct mst_class *k)
         if (v->source != MST_VOLUME_PVC)
             continue;
         const struct mst_stored *pvc = mst_volumes_get(c, MST_VOL_PVC, v->claim_key);
+        if (pvc && pvc->sharing == MST_CLAIM_OVERDUE) {
+            require(
+                x, (struct mst_edit){ MST_FIX_CLAIM, .value = v->id }, "overdue volume",
+                TEXT(x, "the volume that was ordered for the PersistentVolumeClaim %.*s is overdue",
+                     MST_ARG(v->claim_name)));
+            return true;
+        }
         if (pvc && (x->claims_dangle || !awaits_binding(c, &pvc->object.u.pvc)))
             continue;
         struct mst_edit e = { MST_FIX_CLAIM, .value = v->id };

@@ -210,36 +210,43 @@ static void add_claim(struct mst_engine *engine, const struct mst_stored *pvc, b
         keep_ordered(engine, &claim);
 }
 
-static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)
+static void find_claims(struct mst_engine *engine, uint32_t root, bool is_attempt)
 {
     const struct mst_cluster *c = &engine->cluster;
-    const struct mst_popped *popped = trial->popped;
-    if (popped->pod_count < 2 || !mst_volumes_count(c, MST_VOL_PVC) ||
-        mst_entity_runs_singly(c, popped->entity))
-        return;
-    const struct mst_framework *fw = &engine->frameworks[mst_popped_profile(c, popped)];
-    const uint32_t slot = mst_framework_slot(fw, MST_VOLUME_BINDING);
-    if (slot == MST_ROW_NONE)
-        return;
-    engine->volume_orders->timeout_ns = mst_binding_timeout_ns(fw->slots[slot].instance);
     MST_AUTO(mst_map) first_users = { 0 };
-    for (uint32_t i = 0; i < popped->pod_count; i++) {
-        const struct mst_pod_volumes *volumes =
-            mst_cluster_volumes(c, c->pods.v[popped->pods[i]].volumes);
-        if (!volumes)
+    MST_EACH_TREE_POD (pod, c, root) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->volumes || p->assigned || p->assumed || p->deleting)
             continue;
-        MST_EACH_ITEM (v, volumes->list) {
+        MST_EACH_ITEM (v, mst_cluster_volumes(c, p->volumes)->list) {
             const struct mst_stored *pvc =
                 v->source == MST_VOLUME_PVC ? mst_volumes_get(c, MST_VOL_PVC, v->claim_key) : NULL;
             if (!pvc || pvc->sharing || has_volume(c, pvc) || !is_for_many_nodes(c, pvc))
                 continue;
             uint64_t first_user;
             if (!mst_map_get(&first_users, pvc->key, &first_user))
-                mst_map_set(&first_users, pvc->key, i);
-            else if (first_user != i)
-                add_claim(engine, pvc, trial->kind == MST_WORK_ATTEMPT);
+                mst_map_set(&first_users, pvc->key, pod);
+            else if (first_user != pod)
+                add_claim(engine, pvc, is_attempt);
         }
     }
+}
+
+static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope *trial)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_popped *popped = trial->popped;
+    if (!popped->pod_count || !mst_volumes_count(c, MST_VOL_PVC))
+        return;
+    const uint32_t root = mst_pod_root(c, popped->pods[0]); /* A preview may be of one member. */
+    if (root == MST_ROW_NONE || mst_entity_runs_singly(c, mst_group_ref(c, root)))
+        return;
+    const struct mst_framework *fw = &engine->frameworks[mst_popped_profile(c, popped)];
+    const uint32_t slot = mst_framework_slot(fw, MST_VOLUME_BINDING);
+    if (slot == MST_ROW_NONE)
+        return;
+    engine->volume_orders->timeout_ns = mst_binding_timeout_ns(fw->slots[slot].instance);
+    find_claims(engine, root, trial->kind == MST_WORK_ATTEMPT);
 }
 
 static void trial_ends(struct mst_engine *engine, const struct mst_trial_scope *trial)
@@ -297,7 +304,7 @@ static struct mst_str waiting_text(const struct mst_engine *engine,
 {
     const struct mst_str text =
         mst_arena_printf(arena,
-                         "waiting for the volume of persistentvolumeclaim \"%.*s\"; the gang "
+                         "waiting for " MST_SAYS_VOLUME_OF "%.*s\"; the gang "
                          "keeps its nodes until %s",
                          MST_ARG(claim->pvc->object.u.meta.name),
                          mst_message_time_text(end_of(engine, claim->stamp), arena).p);

@@ -125,7 +125,7 @@ static struct mst_str refusal(const struct mst_view *view, const struct mst_pod_
         return mst_arena_printf(arena, "persistentvolumeclaim \"%.*s\" is being deleted",
                                 MST_ARG(v->claim_name));
     if (stored->sharing == MST_CLAIM_OVERDUE)
-        return mst_arena_printf(arena, "the volume of persistentvolumeclaim \"%.*s\" is overdue",
+        return mst_arena_printf(arena, MST_SAYS_VOLUME_OF "%.*s\" is overdue",
                                 MST_ARG(v->claim_name));
     return mst_pvc_not_owner(view->cluster, pvc, volumes, v, arena);
 }

@@ -7,6 +7,8 @@
 #include <stdint.h>
 
 #define MST_VOLUME_BINDING "VolumeBinding"
+/* The name of a gang's claim follows. The commands read it back, as in effects/stored_text.h. */
+#define MST_SAYS_VOLUME_OF "the volume of persistentvolumeclaim \""
 
 /* Returns the argument bindTimeoutSeconds of the plugin's instance in one profile. */
 int64_t mst_binding_timeout_ns(const void *instance);

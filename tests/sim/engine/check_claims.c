@@ -1,8 +1,10 @@
 /*
  * check_claims.c - no device is allocated twice, and a pod is bound only with its devices and its
- * volume.
+ * volume. A gang holds nodes for a shared volume only once, and no longer than the timeout.
  */
 #include "fit.h"
+
+enum { BIND_TIMEOUT_S = 600 };
 
 static void check_devices(struct sim *s, int pod, int node)
 {
@@ -21,16 +23,53 @@ static void check_devices(struct sim *s, int pod, int node)
         sim_fail(s, "p%d is bound to n%d, which cannot reach pool %d", pod, node, c->pool);
 }
 
+static bool has_volume(const struct sim_world *w, const struct sim_pod *p)
+{
+    if (p->extras.volume == SIM_SHARED_VOLUME)
+        return w->shared_claims[sim_shared_claim_of(w, p)].bound;
+    return p->pvc.bound;
+}
+
+/* The order of a deleted node is made anew. */
+static bool is_overdue(const struct sim *s, const struct sim_shared_claim *claim)
+{
+    for (int node = 0; node < SIM_NODES; node++)
+        if (!s->world.nodes[node].live && s->node_changed[node] >= claim->ordered_step)
+            return false;
+    return claim->order.n && s->now >= (claim->ordered_s + BIND_TIMEOUT_S) * SIM_SECOND;
+}
+
+static void check_volume_wait(struct sim *s, int pod)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_pod *p = &w->pods[pod];
+    if (!sim_waits(p) || p->extras.volume != SIM_SHARED_VOLUME || p->nominated == SIM_NONE ||
+        !p->cond.set)
+        return;
+    const struct sim_shared_claim *claim = &w->shared_claims[sim_shared_claim_of(w, p)];
+    /* The attempt at the timeout may have to wait for others, or for its missing members. */
+    const bool late = s->now > (claim->ordered_s + BIND_TIMEOUT_S + 20) * SIM_SECOND;
+    if (late && is_overdue(s, claim) && !s->attempts[pod].preparing && !p->nominated_outside &&
+        mst_str_has_prefix(p->cond.c.message, "waiting for the volume"))
+        sim_fail(s, "p%d still holds n%d, although its volume is overdue", pod, p->nominated);
+}
+
 static void effect(struct sim *s, const struct mst_effect *e)
 {
+    if (e->kind == MST_EFFECT_WRITE && e->write.op == MST_WRITE_SELECT_NODE &&
+        e->write.pvc.order.n) {
+        s->world.shared_claims[sim_index(e->name)].requested = true;
+        s->counts[SIM_COUNT_VOLUME_ORDER]++;
+    }
     if (e->kind != MST_EFFECT_BIND)
         return;
     const int pod = sim_index(e->name), node = sim_index(e->node);
     const struct sim_pod *p = &s->world.pods[pod];
     if (p->extras.device && sim_waits(p))
         check_devices(s, pod, node);
-    if (p->extras.volume && (!p->pvc.bound || (s->node_changed[node] < s->attempts[pod].step &&
-                                               !sim_volume_reaches(&s->world, p, node))))
+    if (p->extras.volume &&
+        (!has_volume(&s->world, p) || (s->node_changed[node] < s->attempts[pod].step &&
+                                       !sim_volume_reaches(&s->world, p, node))))
         sim_fail(s, "p%d is bound to n%d without a volume there", pod, node);
 }
 
@@ -47,6 +86,8 @@ static void step(struct sim *s)
                      taken[c->pool] & c->units, c->pool, c->name.p);
         taken[c->pool] |= c->units;
     }
+    for (int pod = 0; pod < SIM_PODS; pod++)
+        check_volume_wait(s, pod);
 }
 
 const struct sim_check sim_check_claims = { .effect = effect, .step = step };

@@ -144,6 +144,10 @@ static bool is_forbidden(const struct sim *s, const struct sim_plan *plan, int s
 
 bool sim_volume_reaches(const struct sim_world *w, const struct sim_pod *p, int node)
 {
+    if (p->extras.volume == SIM_SHARED_VOLUME) {
+        const struct sim_shared_claim *claim = &w->shared_claims[sim_shared_claim_of(w, p)];
+        return !claim->bound || claim->zone == SIM_NONE || claim->zone == w->nodes[node].zone;
+    }
     if (p->pvc.bound && p->extras.volume != SIM_LOCAL)
         return p->pvc.zone == w->nodes[node].zone;
     return p->pvc.node == SIM_NONE || p->pvc.node == node;
@@ -152,6 +156,11 @@ bool sim_volume_reaches(const struct sim_world *w, const struct sim_pod *p, int 
 static bool take_volume(const struct sim_world *w, struct sim_plan *plan, int pod, int node)
 {
     const struct sim_pod *p = &w->pods[pod];
+    const struct sim_shared_claim *shared = &w->shared_claims[sim_shared_claim_of(w, p)];
+    /* An order that was refused is repeated after a pause, which the drain outlasts. */
+    if (p->extras.volume == SIM_SHARED_VOLUME && shared->requested && !shared->bound &&
+        !plan->unopposed)
+        return false;
     if (p->extras.volume != SIM_LOCAL || p->pvc.node != SIM_NONE)
         return sim_volume_reaches(w, p, node);
     const bool free = !(plan->volumes >> node & 1);

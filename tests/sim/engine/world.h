@@ -58,7 +58,7 @@ enum sim_device {
     SIM_DEVICE_KINDS
 };
 
-enum sim_volume { SIM_NO_VOLUME, SIM_ZONAL, SIM_LOCAL, SIM_DYNAMIC, SIM_VOLUME_KINDS };
+enum sim_volume { SIM_NO_VOLUME, SIM_ZONAL, SIM_LOCAL, SIM_DYNAMIC, SIM_SHARED_VOLUME };
 
 /* What features add to a pod; members take it from their group. */
 struct sim_extras {
@@ -76,6 +76,19 @@ struct sim_pvc {
     bool bound, dirty;
     int node; /* of its local volume, or selected; SIM_NONE */
     int zone; /* of any other volume */
+};
+
+/* A ReadWriteMany claim that waits for its first consumer. */
+struct sim_shared_claim {
+    uint32_t uid; /* 0: it does not exist */
+    bool bound, dirty, volume_dirty;
+    bool stalled;         /* The provisioner ignores it until the faults stop. */
+    bool requested;       /* A gang has sent an order, which may have failed. */
+    int node;             /* selected, or SIM_NONE */
+    int zone;             /* of its volume; SIM_NONE: all nodes reach that */
+    struct mst_str order; /* the annotation */
+    int64_t ordered_s;    /* the time in it */
+    uint64_t ordered_step;
 };
 
 /* The queues that the scheduler may charge a pod to (queues.h). */
@@ -335,6 +348,7 @@ struct sim_world {
     int network_zone;          /* SIM_NONE: all nodes reach that pool */
     MST_VEC(struct sim_claim) claims;
     struct sim_local_volume volumes[SIM_NODES];
+    struct sim_shared_claim shared_claims[SIM_GROUPS]; /* see sim_shared_claim_of */
     struct sim_budget budgets[SIM_BUDGETS];
     MST_VEC(struct sim_order) orders;
     struct sim_queues queues;
@@ -373,6 +387,12 @@ static inline int sim_parent(const struct sim_world *w, int group)
 static inline int sim_job_of(const struct sim_world *w, int group)
 {
     return sim_parent(w, group) == SIM_NONE ? group : 0;
+}
+
+/* Each job has one such claim, and standalone pods use that of the last group. */
+static inline int sim_shared_claim_of(const struct sim_world *w, const struct sim_pod *p)
+{
+    return p->group == SIM_NONE ? SIM_GROUPS - 1 : sim_job_of(w, p->group);
 }
 
 /* NULL for a standalone pod. */

@@ -1,0 +1,147 @@
+"""A gang whose members share a new volume starts whole, and `explain` names the claim meanwhile.
+
+The simulated provisioner needs no time. tests/unit/test_volume_orders.c has slow and failing ones.
+"""
+import json
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+
+import job_forms
+from builders import make, muster
+from form_timelines import Job, Timeline
+from timeline import HOUR, Case, Run, job, main, members, nodes, pod, team
+
+EXAMPLE = Path(__file__).resolve().parents[2] / "examples/pytorch"
+CLASS = make("StorageClass", "shared", "storage.k8s.io/v1", provisioner="files.example.com",
+             volumeBindingMode="WaitForFirstConsumer")
+ORDERED = "scheduling.muster/volume-ordered"
+
+
+def claim(name="default/data", mode="ReadWriteMany"):
+    return make("PersistentVolumeClaim", name, spec={
+        "accessModes": [mode], "storageClassName": "shared", "resources": {"requests": {"storage": "1Ti"}}})
+
+
+def mounts(*names):
+    return [{"name": name, "persistentVolumeClaim": {"claimName": name}} for name in names or ["data"]]
+
+
+def mount_everywhere(value):
+    if isinstance(value, dict):
+        for inner in value.values():
+            mount_everywhere(inner)
+        if "containers" in value:
+            value["volumes"] = mounts()
+    elif isinstance(value, list):
+        for inner in value:
+            mount_everywhere(inner)
+
+
+def write(objects):
+    Path("in.yaml").write_text("\n---\n".join(map(json.dumps, objects)))
+
+
+def steps(text):
+    """Returns the orders and bindings among the effects."""
+    effects = [json.loads(line) for line in text.splitlines()]
+    return ["order" if e["op"] == "update" else "bind" for e in effects
+            if e["op"] == "bind" or (e["op"] == "update" and ORDERED in json.dumps(e))]
+
+
+class Forms(Case):
+    def test_every_form_of_gang(self):
+        timeline = Timeline(4, (Job(0, "a", 1, 3, 3),))
+        for form, kind in job_forms.FORMS.items():
+            for labelled in (False, True):
+                with self.subTest(form=form, labelled=labelled):
+                    objects = list(job_forms.manifests(timeline, form, baseline=labelled))
+                    mount_everywhere(objects)
+                    write([CLASS, claim("a/data"), *objects])
+                    size = 4 if kind in ("RayCluster", "MPIJob") else 3
+                    self.assertEqual(steps(muster("simulate", "-f", "in.yaml", "-o", "effects")),
+                                     ["order"] + ["bind"] * size)
+
+    def test_the_pytorch_example(self):
+        write([CLASS])
+        for name in ("job.yaml", "jobset.yaml", "elastic.yaml"):
+            with self.subTest(name):
+                text = muster("simulate", "-f", "in.yaml", "-f", EXAMPLE / "volume.yaml", "-f", EXAMPLE / name,
+                              "--nodes=4:cpu=96,memory=1Ti,nvidia.com/gpu=8", "-o", "effects")
+                self.assertEqual(steps(text), ["order"] + ["bind"] * 4)
+
+    def test_two_claims(self):
+        run = Run(CLASS, claim(), claim("default/more", "ReadOnlyMany"), nodes(3),
+                  job("g", 3, volumes=mounts("data", "more")))
+        self.assertEqual(steps(run.text), ["order"] * 2 + ["bind"] * 3)
+
+    def test_a_gang_that_does_not_fit_orders_nothing(self):
+        self.assertEqual(steps(Run(CLASS, claim(), nodes(2), job("g", 3, volumes=mounts())).text), [])
+
+    def test_a_volume_that_exists_needs_no_order(self):
+        volume = make("PersistentVolume", "nfs", status={"phase": "Available"}, spec={
+            "accessModes": ["ReadWriteMany"], "storageClassName": "shared", "capacity": {"storage": "1Ti"},
+            "nfs": {"server": "nfs", "path": "/"}})
+        self.assertEqual(steps(Run(CLASS, claim(), volume, nodes(3), job("g", 3, volumes=mounts())).text), ["bind"] * 3)
+
+    def test_claims_of_single_members_need_no_order(self):
+        gang = members("g", 3)
+        for i, member in enumerate(gang):
+            member["spec"]["volumes"] = mounts(f"own{i}")
+        run = Run(CLASS, [claim(f"default/own{i}") for i in range(3)], nodes(3), gang)
+        self.assertEqual(steps(run.text), ["bind"] * 3)
+
+
+class Competition(Case):
+    def test_preemption(self):
+        run = Run(CLASS, claim(), nodes(3), job("low", 3), job("g", 3, at=60, rank="high", volumes=mounts()))
+        self.expect(run, {"low": [60]}, low=[0], g=[90])
+
+    def test_reservation(self):
+        stream = [pod(f"s{i}", at=900 * i, run=HOUR // 2) for i in range(12)]
+        plain = Run(nodes(3), stream, job("g", 3, at=1000, run=HOUR))
+        run = Run(CLASS, claim(), nodes(3), stream, job("g", 3, at=1000, run=HOUR, volumes=mounts()))
+        self.assertIn("scheduling.muster/Reserved", run.text)
+        self.assertTrue(plain.starts["g"])
+        self.assertEqual(run.starts, plain.starts)
+
+    def test_reclaim(self):
+        run = Run(CLASS, claim("a/data"), nodes(3), job("b/low", 3), job("a/g", 3, at=60, volumes=mounts()),
+                  teams=[team("a", 24), team("b")])
+        self.expect(run, {"low": [60]}, low=[0], g=[90])
+
+    def test_a_limit_prevents_the_order(self):
+        run = Run(CLASS, claim("a/data"), nodes(3), job("a/g", 3, volumes=mounts()), teams=[team("a", limit=16)])
+        self.assertEqual(steps(run.text), [])
+
+
+class Explanations(Case):
+    def snapshot(self, age_s, message):
+        """Writes a cluster whose gang has ordered its volume so long ago."""
+        then = (datetime.now(timezone.utc) - timedelta(seconds=age_s)).strftime("%Y-%m-%dT%H:%M:%SZ")
+        data, gang = claim(), members("g", 3, volumes=mounts())
+        data["metadata"]["annotations"] = {ORDERED: f"{then} n0", "volume.kubernetes.io/selected-node": "n0"}
+        for member in gang:
+            member["status"] = {"phase": "Pending", "conditions": [
+                {"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": message,
+                 "lastTransitionTime": datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")}]}
+        objects = [CLASS, data, *nodes(3), *gang]
+        write([o | {"metadata": o["metadata"] | {"uid": f"u{i}", "resourceVersion": "1", "creationTimestamp": then}}
+               for i, o in enumerate(objects)])
+
+    def test_while_the_volume_is_made(self):
+        run = Run(CLASS, claim(), nodes(3), members("g", 3, volumes=mounts()))
+        self.snapshot(60, next(e["note"] for e in map(json.loads, run.text.splitlines()) if e["op"] == "event"))
+        self.assertIn("waits for the volume that was ordered for the PersistentVolumeClaim data",
+                      muster("explain", "-f", "in.yaml", "pod/g-0"))
+        self.assertIn("0 blockers, 1 warning", muster("doctor", "-f", "in.yaml"))
+
+    def test_when_it_is_overdue(self):
+        self.snapshot(900, "unschedulable")
+        text = muster("explain", "-f", "in.yaml", "pod/g-0")
+        self.assertIn("the volume that was ordered for the PersistentVolumeClaim data is overdue", text)
+        self.assertIn("kubectl describe -n default pvc/data", text)
+        self.assertIn("1 blocker", muster("doctor", "-f", "in.yaml"))
+
+
+if __name__ == "__main__":
+    main()
