@@ -180,6 +180,18 @@ static void test_gang_follows_its_volume_to_the_larger_zone(struct mst_test *t)
     host_free(h);
 }
 
+static void test_gang_that_fits_one_node_orders_for_that(struct mst_test *t)
+{
+    struct host *h = world("abc");
+    host_add(h, (struct host_pod_spec){ "left", "3", .more = "nodeName: n0" });
+    host_add(h, (struct host_pod_spec){ "right", "3", .more = "nodeName: n2" });
+    add_gang(h, "g", 3, "1", 0);
+    t_int(t, host_count(h, "nominated [n1]"), 3);
+    provision(h, IN_ZONE("b"));
+    t_int(t, host_count(h, "bind default/g"), 3);
+    host_free(h);
+}
+
 static void test_overdue_volume_holds_nothing_ever_again(struct mst_test *t)
 {
     struct host *h = world("aaa");
@@ -348,6 +360,7 @@ static void test_profile_upstream_orders_nothing(struct mst_test *t)
 MST_TEST_MAIN(T(test_nobody_is_bound_before_the_volume), T(test_explain_names_the_claim),
               T(test_claim_arrives_before_its_volume), T(test_volume_reaches_too_few_nodes),
               T(test_gang_follows_its_volume_to_the_larger_zone),
+              T(test_gang_that_fits_one_node_orders_for_that),
               T(test_overdue_volume_holds_nothing_ever_again),
               T(test_gang_keeps_what_it_has_cleared), T(test_gang_keeps_what_it_has_reserved),
               T(test_refused_order_is_repeated_without_a_new_hold),

@@ -174,7 +174,7 @@ static bool lacks_order(const struct shared_claim *claim)
 static void keep_ordered(struct mst_engine *engine, const struct shared_claim *claim)
 {
     struct order *order = note_order(engine, claim);
-    const bool is_first = !order->next_ns && claim->pvc->sharing == MST_CLAIM_SHARED;
+    const bool is_first = !order->next_ns && claim->pvc->sharing != MST_CLAIM_OVERDUE;
     if (is_first || (lacks_order(claim) && engine->now_ns >= order->next_ns))
         send_order(engine, claim, order);
     if (lacks_order(claim))
@@ -255,6 +255,17 @@ static void trial_ends(struct mst_engine *engine, const struct mst_trial_scope *
     MST_EACH_ITEM (claim, engine->volume_orders->claims)
         mst_volumes_set_sharing(&engine->cluster, claim->pvc, MST_CLAIM_UNSHARED);
     engine->volume_orders->claims.n = 0;
+}
+
+static void confine_to_volume_node(struct mst_engine *engine, bool on, bool *any)
+{
+    MST_EACH_ITEM (claim, engine->volume_orders->claims) {
+        if (claim->stamp.node != MST_SYM_NONE) /* The members have their nominations. */
+            continue;
+        mst_volumes_set_sharing(&engine->cluster, claim->pvc,
+                                on ? MST_CLAIM_UNSHARED : MST_CLAIM_SHARED);
+        *any = true;
+    }
 }
 
 /*
@@ -430,6 +441,7 @@ const struct mst_policy mst_volume_orders_policy = {
     .deadline = deadline,
     .trial_begins = trial_begins,
     .trial_ends = trial_ends,
+    .confine_to_volume_node = confine_to_volume_node,
     .group_tried = group_tried,
     .write_answered = write_answered,
     .poll = poll,

@@ -2,8 +2,9 @@
  * volume_orders.h - a gang gets the new volume that its members share before any of them is bound.
  *
  * A provisioner makes such a volume for one selected node, and only the volume tells which other
- * nodes reach it. So the gang's trials suppose that all do. An attempt that succeeds selects a node
- * and ends with nominations, and the gang is placed again when the volume exists.
+ * nodes reach it. So a gang that does not fit one node supposes that all do.
+ * An attempt that succeeds selects a node and ends with nominations, and the gang is placed again
+ * when the volume exists.
  *
  * Invariants: a claim holds nodes for one bindTimeoutSeconds from its first order. After that it is
  *             overdue, and its gangs neither hold, reserve nor evict. The claim stores that time.

@@ -360,14 +360,45 @@ static void nominate_until_volume(const struct mst_engine *engine, struct mst_gr
     t->code = MST_UNSCHEDULABLE;
 }
 
+static bool has_placed_all(const struct mst_group_try *t)
+{
+    for (uint32_t i = 0; i < t->member_count; i++)
+        if (t->members[i].state != MST_MEMBER_PLACED)
+            return false;
+    return t->code == MST_SUCCESS;
+}
+
+/*
+ * Places the members on a new transaction, and returns its savepoint. Those that share a new volume
+ * first try to share a node, which is the only one that the volume is sure to reach.
+ */
+static uint32_t place(struct mst_engine *engine, const struct mst_placer *placer,
+                      struct mst_group_try *t)
+{
+    const struct mst_scope everywhere = { 0 };
+    const int64_t steps = engine->steps;
+    bool confined = false;
+    MST_CALL_HOOKS(confine_to_volume_node, engine, true, &confined);
+    uint32_t savepoint = mst_txn_begin(&engine->cluster);
+    mst_place(placer, t, everywhere);
+    if (!confined || t->waits || has_placed_all(t))
+        return savepoint;
+    mst_placer_rollback(placer, everywhere, savepoint);
+    MST_CALL_HOOKS(confine_to_volume_node, engine, false, &confined);
+    *t = *mst_group_try_clone(t, &engine->arena);
+    engine->steps = steps;
+    savepoint = mst_txn_begin(&engine->cluster);
+    mst_place(placer, t, everywhere);
+    return savepoint;
+}
+
 /* Commits the trial if the members can be bound, else takes it back. */
 static void try_members(struct mst_engine *engine, struct mst_group_try *t)
 {
     struct mst_placer placer = mst_engine_placer(engine, t->fw);
     placer.turn = turn_of(engine, t);
     const struct mst_scope everywhere = { 0 };
-    const uint32_t savepoint = mst_txn_begin(&engine->cluster);
-    mst_place(&placer, t, everywhere);
+    const uint32_t savepoint = place(engine, &placer, t);
     const bool finished = t->code != MST_ERROR && !t->waits && !mst_work_exhausted(engine);
     const bool placed = finished && t->code == MST_SUCCESS;
     const bool dropped =
