@@ -16,6 +16,7 @@
  *     ... --jobs N                          in that many processes
  *     ... --with FEATURE                    in every seed; may be repeated
  *     ... --without FEATURE                 to narrow a failure down; may be repeated
+ *     ... --claims own                      no job shares a volume, as in the seeds of past failures
  */
 #include <signal.h>
 #include <stdlib.h>
@@ -293,6 +294,12 @@ static void say_seed(int sig)
     (void)signal(sig, SIG_DFL);
 }
 
+static void note_flag(const char *flag, const char *value)
+{
+    const size_t used = strlen(feature_flags);
+    (void)snprintf(feature_flags + used, sizeof(feature_flags) - used, " %s %s", flag, value);
+}
+
 static bool take_option(const char *flag, const char *value)
 {
     char *end;
@@ -303,11 +310,14 @@ static bool take_option(const char *flag, const char *value)
     for (int f = 0; sim_features[f] && set; f++)
         if (!strcmp(value, sim_features[f]->name)) {
             *set |= 1u << f;
-            const size_t used = strlen(feature_flags);
-            (void)snprintf(feature_flags + used, sizeof(feature_flags) - used, " %s %s", flag,
-                           value);
+            note_flag(flag, value);
             return true;
         }
+    if (!strcmp(flag, "--claims") && !strcmp(value, "own")) {
+        common.own_claims = true;
+        note_flag(flag, value);
+        return true;
+    }
     EACH_SCENARIO (x)
         if (!strcmp(flag, "--scenario") && !strcmp(value, x->name)) {
             common.script = x;
@@ -381,6 +391,7 @@ static void test_past_failures(struct mst_test *t)
     for (size_t i = 0; i < MST_COUNT(seeds); i++) {
         common = (struct sim_options){ 0 };
         feature_flags[0] = '\0';
+        t_ok(t, take_option("--claims", "own"));
         t_ok(t, take_option("--without", "switches")); /* The failures had all policies on. */
         t_ok(t, take_option("--without", "raises") && take_option("--without", "elastic"));
         t_ok(t, !seeds[i].with || take_option("--with", seeds[i].with));
@@ -434,6 +445,7 @@ static void test_campaign_failures(struct mst_test *t)
     struct sim_outcome outcome = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
+    t_ok(t, take_option("--claims", "own"));
     t_ok(t, take_option("--without", "elastic")); /* The failures had no elastic owner. */
     for (size_t i = 0; i < MST_COUNT(plain); i++)
         run_seed(plain[i], MUSTER, &outcome);
@@ -466,6 +478,7 @@ static void test_elastic_failures(struct mst_test *t)
     struct sim_outcome outcome = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
+    t_ok(t, take_option("--claims", "own"));
     t_ok(t, take_option("--with", "adapters") && take_option("--with", "owners"));
     t_ok(t, take_option("--with", "elastic") && take_option("--with", "queues"));
     for (size_t i = 0; i < MST_COUNT(seeds); i++)

@@ -251,7 +251,8 @@ static void design(struct sim *s, struct sim_extras *extras)
 {
     if (sim_chance(&s->world, 35))
         extras->volume = 1 + sim_draw(&s->world, SIM_DYNAMIC);
-    if (s->o.seed % 2 == 0 && !s->o.script && sim_chance(&s->world, 50))
+    const bool may_share = s->o.seed % 2 == 0 && !s->o.script && !s->o.own_claims;
+    if (may_share && sim_chance(&s->world, 50))
         extras->volume = SIM_SHARED_VOLUME;
 }
 

@@ -217,6 +217,7 @@ struct sim_options {
     bool steady; /* Watches are prompt, and the number of steps changes no later draw. */
     unsigned
         reports_off; /* In a steady run, these bits of SIM_NO_REPORTS are not drawn but given. */
+    bool own_claims; /* No job shares a volume. */
     bool trace;
     uint32_t with, without; /* a bit for each feature that is always on, or stays off */
 };
