@@ -30,27 +30,19 @@ static bool has_volume(const struct sim_world *w, const struct sim_pod *p)
     return p->pvc.bound;
 }
 
-/* The order of a deleted node is made anew. */
-static bool is_overdue(const struct sim *s, const struct sim_shared_claim *claim)
-{
-    for (int node = 0; node < SIM_NODES; node++)
-        if (!s->world.nodes[node].live && s->node_changed[node] >= claim->ordered_step)
-            return false;
-    return claim->order.n && s->now >= (claim->ordered_s + BIND_TIMEOUT_S) * SIM_SECOND;
-}
-
 static void check_volume_wait(struct sim *s, int pod)
 {
     const struct sim_world *w = &s->world;
     const struct sim_pod *p = &w->pods[pod];
-    if (!sim_waits(p) || p->extras.volume != SIM_SHARED_VOLUME || p->nominated == SIM_NONE ||
-        !p->cond.set)
-        return;
     const struct sim_shared_claim *claim = &w->shared_claims[sim_shared_claim_of(w, p)];
-    /* The attempt at the timeout may have to wait for others, or for its missing members. */
-    const bool late = s->now > (claim->ordered_s + BIND_TIMEOUT_S + 20) * SIM_SECOND;
-    if (late && is_overdue(s, claim) && !s->attempts[pod].preparing && !p->nominated_outside &&
-        mst_str_has_prefix(p->cond.c.message, "waiting for the volume"))
+    if (!sim_waits(p) || p->extras.volume != SIM_SHARED_VOLUME || claim->bound || !claim->order.n)
+        return;
+    const bool holds = p->nominated != SIM_NONE && !p->nominated_outside &&
+                       !s->attempts[pod].preparing && p->cond.set &&
+                       mst_str_has_prefix(p->cond.c.message, "waiting for the volume");
+    /* A gang that lacks members is not attempted, and loses its nominations a little later. */
+    const bool overdue = s->now > (claim->ordered_s + BIND_TIMEOUT_S + 20) * SIM_SECOND;
+    if (holds && overdue && !claim->lost_node)
         sim_fail(s, "p%d still holds n%d, although its volume is overdue", pod, p->nominated);
 }
 
@@ -58,7 +50,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
 {
     if (e->kind == MST_EFFECT_WRITE && e->write.op == MST_WRITE_SELECT_NODE &&
         e->write.pvc.order.n) {
-        s->world.shared_claims[sim_index(e->name)].requested = true;
+        const int node = sim_index(mst_str_of(strchr(e->write.pvc.order.p, ' ')));
+        s->world.shared_claims[sim_index(e->name)].asked_nodes |= 1u << node;
         s->counts[SIM_COUNT_VOLUME_ORDER]++;
     }
     if (e->kind != MST_EFFECT_BIND)
@@ -86,6 +79,10 @@ static void step(struct sim *s)
                      taken[c->pool] & c->units, c->pool, c->name.p);
         taken[c->pool] |= c->units;
     }
+    for (int i = 0; i < SIM_GROUPS; i++)
+        for (int node = 0; node < SIM_NODES; node++)
+            s->world.shared_claims[i].lost_node |=
+                w->shared_claims[i].asked_nodes >> node & 1 && !w->nodes[node].live;
     for (int pod = 0; pod < SIM_PODS; pod++)
         check_volume_wait(s, pod);
 }

@@ -158,7 +158,7 @@ static bool take_volume(const struct sim_world *w, struct sim_plan *plan, int po
     const struct sim_pod *p = &w->pods[pod];
     const struct sim_shared_claim *shared = &w->shared_claims[sim_shared_claim_of(w, p)];
     /* An order that was refused is repeated after a pause, which the drain outlasts. */
-    if (p->extras.volume == SIM_SHARED_VOLUME && shared->requested && !shared->bound &&
+    if (p->extras.volume == SIM_SHARED_VOLUME && shared->asked_nodes && !shared->bound &&
         !plan->unopposed)
         return false;
     if (p->extras.volume != SIM_LOCAL || p->pvc.node != SIM_NONE)

@@ -166,8 +166,6 @@ static const char *write_shared_claim(struct sim *s, const struct sim_write *wri
     struct mst_time time;
     if (!mst_time_parse((struct mst_str){ order.p, strcspn(order.p, " ") }, &time))
         sim_fail(s, "the order %.*s has no time", MST_ARG(order));
-    if (time.unix_s != c->ordered_s)
-        c->ordered_step = s->steps;
     c->order = order;
     c->ordered_s = time.unix_s;
     return NULL;

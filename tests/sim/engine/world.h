@@ -83,12 +83,12 @@ struct sim_shared_claim {
     uint32_t uid; /* 0: it does not exist */
     bool bound, dirty, volume_dirty;
     bool stalled;         /* The provisioner ignores it until the faults stop. */
-    bool requested;       /* A gang has sent an order, which may have failed. */
+    unsigned asked_nodes; /* Gangs have sent orders for these, which may have failed. */
+    bool lost_node;       /* One of those was deleted, so the order may be made anew. */
     int node;             /* selected, or SIM_NONE */
     int zone;             /* of its volume; SIM_NONE: all nodes reach that */
     struct mst_str order; /* the annotation */
     int64_t ordered_s;    /* the time in it */
-    uint64_t ordered_step;
 };
 
 /* The queues that the scheduler may charge a pod to (queues.h). */
