@@ -149,6 +149,18 @@ static void test_requests_volumes(struct mst_test *t)
           "PATCH /api/v1/namespaces/ns/persistentvolumeclaims/c " MERGE
           " {\"metadata\":{\"annotations\":{\"volume.kubernetes.io/selected-node\":\"n1\"},"
           "\"resourceVersion\":\"18\",\"uid\":\"cu\"}}");
+    check(t, "a gang's order",
+          (struct mst_effect){ .kind = MST_EFFECT_WRITE,
+                               .write.op = MST_WRITE_SELECT_NODE,
+                               .object_kind = MST_KIND_PVC,
+                               .name = MST_STR("c"),
+                               .uid = MST_STR("cu"),
+                               .write.pvc.node = MST_STR("n1"),
+                               .write.pvc.order = MST_STR("2026-06-01T00:00:00Z n1") },
+          "PATCH /api/v1/namespaces/ns/persistentvolumeclaims/c " MERGE
+          " {\"metadata\":{\"annotations\":{\"volume.kubernetes.io/selected-node\":\"n1\","
+          "\"scheduling.muster/volume-ordered\":\"2026-06-01T00:00:00Z n1\"},"
+          "\"resourceVersion\":\"18\",\"uid\":\"cu\"}}");
 }
 
 MST_TEST_MAIN(T(test_requests_bind), T(test_requests_bind_bytes), T(test_requests_pod_status),

@@ -203,11 +203,8 @@ static void add_claim(struct mst_engine *engine, const struct mst_stored *pvc, b
     const bool overdue = is_overdue(engine, claim.stamp);
     mst_volumes_set_sharing(c, pvc, overdue ? MST_CLAIM_OVERDUE : MST_CLAIM_SHARED);
     mst_vec_push(&engine->volume_orders->claims, claim);
-    if (!is_attempt || claim.stamp.node == MST_SYM_NONE)
-        return;
-    watch_order(engine, &claim);
-    if (overdue && !is_arriving(pvc))
-        keep_ordered(engine, &claim);
+    if (is_attempt && claim.stamp.node != MST_SYM_NONE)
+        watch_order(engine, &claim);
 }
 
 static void find_claims(struct mst_engine *engine, uint32_t root, bool is_attempt)
@@ -352,6 +349,17 @@ static void group_tried(struct mst_engine *engine, struct mst_group_try *t)
     }
 }
 
+/* Not earlier, because an attempt that waits for extenders is taken back with its effects. */
+static void group_decided(struct mst_engine *engine, const struct mst_group_try *t,
+                          struct mst_str refusal)
+{
+    (void)t;
+    (void)refusal;
+    MST_EACH_ITEM (claim, engine->volume_orders->claims)
+        if (claim->pvc->sharing == MST_CLAIM_OVERDUE && !is_arriving(claim->pvc))
+            keep_ordered(engine, claim);
+}
+
 /* ---- between attempts ---- */
 
 static void write_answered(struct mst_engine *engine, const struct mst_event *event)
@@ -443,6 +451,7 @@ const struct mst_policy mst_volume_orders_policy = {
     .trial_ends = trial_ends,
     .confine_to_volume_node = confine_to_volume_node,
     .group_tried = group_tried,
+    .group_decided = group_decided,
     .write_answered = write_answered,
     .poll = poll,
 };
