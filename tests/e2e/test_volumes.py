@@ -5,6 +5,7 @@ from datetime import datetime
 from harness import procs
 from harness.env import NODES, condition
 from harness.tap import test
+from test_layers import ask
 from test_leader import QUICK
 from test_safety import ACQUIRED, begin
 
@@ -12,7 +13,7 @@ CLASS = "/apis/storage.k8s.io/v1/storageclasses"
 ORDERED, SELECTED = "scheduling.muster/volume-ordered", "volume.kubernetes.io/selected-node"
 SIZE, CPU = 3, "3"  # One pod fits on a node.
 RIVAL_SIZE = NODES - SIZE + 1
-TIMEOUT_S = 20
+TIMEOUT_S = 12
 
 
 def notes(env):
@@ -68,6 +69,8 @@ def ordered_volume(env, failover):
 def starts_whole(env, failover):
     with ordered_volume(env, failover):
         assert not env.bound()
+        cause = ask(env, "explain", "podgroup/train")["cause"]
+        assert "ordered for the PersistentVolumeClaim data" in cause, cause
         provision(env)
         env.wait_bound(SIZE, "train-")
         assert not env.bound("rival-")
