@@ -16,7 +16,7 @@
  *     ... --jobs N                          in that many processes
  *     ... --with FEATURE                    in every seed; may be repeated
  *     ... --without FEATURE                 to narrow a failure down; may be repeated
- *     ... --claims own                      no job shares a volume, as in the seeds of past failures
+ *     ... --claims own                      no job shares a volume, as in past failures
  */
 #include <signal.h>
 #include <stdlib.h>
