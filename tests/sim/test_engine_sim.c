@@ -16,6 +16,7 @@
  *     ... --jobs N                          in that many processes
  *     ... --with FEATURE                    in every seed; may be repeated
  *     ... --without FEATURE                 to narrow a failure down; may be repeated
+ *     ... --claims own                      no job shares a volume, as in past failures
  */
 #include <signal.h>
 #include <stdlib.h>
@@ -293,6 +294,12 @@ static void say_seed(int sig)
     (void)signal(sig, SIG_DFL);
 }
 
+static void note_flag(const char *flag, const char *value)
+{
+    const size_t used = strlen(feature_flags);
+    (void)snprintf(feature_flags + used, sizeof(feature_flags) - used, " %s %s", flag, value);
+}
+
 static bool take_option(const char *flag, const char *value)
 {
     char *end;
@@ -303,11 +310,14 @@ static bool take_option(const char *flag, const char *value)
     for (int f = 0; sim_features[f] && set; f++)
         if (!strcmp(value, sim_features[f]->name)) {
             *set |= UINT64_C(1) << f;
-            const size_t used = strlen(feature_flags);
-            (void)snprintf(feature_flags + used, sizeof(feature_flags) - used, " %s %s", flag,
-                           value);
+            note_flag(flag, value);
             return true;
         }
+    if (!strcmp(flag, "--claims") && !strcmp(value, "own")) {
+        common.own_claims = true;
+        note_flag(flag, value);
+        return true;
+    }
     EACH_SCENARIO (x)
         if (!strcmp(flag, "--scenario") && !strcmp(value, x->name)) {
             common.script = x;
@@ -381,6 +391,7 @@ static void test_past_failures(struct mst_test *t)
     for (size_t i = 0; i < MST_COUNT(seeds); i++) {
         common = (struct sim_options){ 0 };
         feature_flags[0] = '\0';
+        t_ok(t, take_option("--claims", "own"));
         t_ok(t, take_option("--without", "switches")); /* The failures had all policies on. */
         t_ok(t, take_option("--without", "raises") && take_option("--without", "elastic"));
         t_ok(t, take_option("--without", "fillers"));
@@ -435,6 +446,7 @@ static void test_campaign_failures(struct mst_test *t)
     struct sim_outcome outcome = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
+    t_ok(t, take_option("--claims", "own"));
     /* The failures had no elastic owner, and no filler. */
     t_ok(t, take_option("--without", "elastic") && take_option("--without", "fillers"));
     for (size_t i = 0; i < MST_COUNT(plain); i++)
@@ -468,6 +480,7 @@ static void test_elastic_failures(struct mst_test *t)
     struct sim_outcome outcome = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
+    t_ok(t, take_option("--claims", "own"));
     t_ok(t, take_option("--with", "adapters") && take_option("--with", "owners"));
     t_ok(t, take_option("--with", "elastic") && take_option("--with", "queues"));
     t_ok(t, take_option("--without", "fillers"));
