@@ -80,6 +80,31 @@ static void test_documents_forms(struct mst_test *t)
     }
 }
 
+static void test_documents_items_get_their_type(struct mst_test *t)
+{
+    const struct {
+        const char *name, *item, *want;
+    } cases[] = {
+        { "neither", "{a: [1]}",
+          "1:0 Job{\"apiVersion\":\"batch/v1\",\"kind\":\"Job\",\"a\":[1]}\n" },
+        { "only a kind", "{kind: CronJob}",
+          "1:0 CronJob{\"apiVersion\":\"batch/v1\",\"kind\":\"CronJob\"}\n" },
+        { "only a version", "{apiVersion: x/v1}",
+          "1:0 Job{\"kind\":\"Job\",\"apiVersion\":\"x/v1\"}\n" },
+        { "both", "{a: 1, kind: Pod, apiVersion: v1}",
+          "1:0 Pod{\"a\":1,\"kind\":\"Pod\",\"apiVersion\":\"v1\"}\n" },
+        { "both empty", "{kind: '', a: 1, apiVersion: null}",
+          "1:0 Job{\"apiVersion\":\"batch/v1\",\"kind\":\"Job\",\"a\":1}\n" },
+    };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        t_case(t, cases[i].name);
+        MST_AUTO(mst_buf) text = { 0 };
+        mst_buf_printf(&text, "{items: [%s], kind: JobList, apiVersion: batch/v1}", cases[i].item);
+        MST_AUTO(result) r = read_text(mst_buf_span(&text), false, 0);
+        t_str(t, mst_buf_span(&r.log), cases[i].want);
+    }
+}
+
 #define JSON_POD "{\"kind\":\"Pod\",\"apiVersion\":\"v1\",\"s\":\"]},{\\\"\"}"
 #define YAML_POD "- kind: Pod\n  apiVersion: v1\n  s: |\n    - x\n\n    items:\n"
 
@@ -171,5 +196,6 @@ static void test_packed_round_trip(struct mst_test *t)
     mst_syms_free(texts);
 }
 
-MST_TEST_MAIN(T(test_documents_forms), T(test_documents_split_equals_whole),
-              T(test_documents_damage_is_found_either_way), T(test_packed_round_trip))
+MST_TEST_MAIN(T(test_documents_forms), T(test_documents_items_get_their_type),
+              T(test_documents_split_equals_whole), T(test_documents_damage_is_found_either_way),
+              T(test_packed_round_trip))

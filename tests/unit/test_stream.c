@@ -3,6 +3,8 @@
  */
 #include "api/stream.h"
 
+#include "api/unmodelled.h"
+#include "codec/doc.h"
 #include "proto_vectors.h"
 #include "same_object.h"
 #include "tap.h"
@@ -41,6 +43,37 @@ static void test_content_types(struct mst_test *t)
     t_ok(t, !mst_encoding_of(MST_STR_NONE, &encoding));
 }
 
+/* The simulated API server edits the source of an object, and decodes it again. */
+static void check_is_pod_manifest(struct mst_test *t, struct world *w,
+                                  const struct mst_list_item *item)
+{
+    t_ok(t, item->tape == item->object->source);
+    t_str(t, mst_value_text(item->tape, "apiVersion"), "v1");
+    t_str(t, mst_value_text(item->tape, "kind"), "Pod");
+    t_ok(t, mst_api_decode_one(&w->api, item->tape) != NULL);
+}
+
+static void test_items_of_a_whole_list_have_their_type(struct mst_test *t)
+{
+    struct world w;
+    world_init(&w);
+    struct proto_vectors vectors;
+    mst_assert(proto_vectors_load(&vectors));
+    const struct proto_vector *v = proto_vectors_get(&vectors, "list/typical");
+    for (int proto = 0; proto < 2; proto++) {
+        const struct mst_value *list;
+        t_case(t, proto ? "protobuf" : "JSON");
+        t_int(t,
+              mst_document_parse(proto ? MST_ENCODING_PROTO : MST_ENCODING_JSON,
+                                 proto ? v->proto : v->json, &w.keep, &list, NULL),
+              MST_OK);
+        const struct mst_object *first = mst_api_decode_one(&w.api, list);
+        check_is_pod_manifest(t, &w, &(struct mst_list_item){ first->source, first });
+    }
+    proto_vectors_done(&vectors);
+    world_done(&w);
+}
+
 static void test_lists_of_both_encodings_are_equal(struct mst_test *t)
 {
     struct world w;
@@ -68,6 +101,8 @@ static void test_lists_of_both_encodings_are_equal(struct mst_test *t)
         MST_AUTO(mst_buf) path = { 0 };
         t_ok(t, a.object && b.object && same_object(a.object, b.object, &path));
         t_str(t, mst_buf_span(&path), "");
+        check_is_pod_manifest(t, &w, &a);
+        check_is_pod_manifest(t, &w, &b);
         mst_arena_reset(&w.arena);
     }
     proto_rc = mst_list_next(&proto, &w.api, &b, &err);
@@ -266,7 +301,8 @@ static void test_status_answers(struct mst_test *t)
     mst_arena_done(&arena);
 }
 
-MST_TEST_MAIN(T(test_content_types), T(test_lists_of_both_encodings_are_equal), T(test_empty_lists),
+MST_TEST_MAIN(T(test_content_types), T(test_items_of_a_whole_list_have_their_type),
+              T(test_lists_of_both_encodings_are_equal), T(test_empty_lists),
               T(test_json_members_in_any_order), T(test_a_bad_item_costs_itself),
               T(test_json_that_is_no_list), T(test_protobuf_lists_cut_off_are_refused),
               T(test_status_answers))

@@ -85,8 +85,7 @@ static bool on_document(void *ctx, const struct mst_document *d)
         c->config_line = d->value->line;
     if (!c->is_list && defines_queues(d)) {
         c->has_objects = true;
-        (void)mst_api_decode_item(&c->api, d->value, d->api_version, d->kind, d->item_i, on_object,
-                                  c);
+        (void)mst_api_decode_item(&c->api, d->value, d->item_i, on_object, c);
     }
     return !c->is_list;
 }

@@ -87,7 +87,8 @@ static void inspect_list(struct session *s, const char *check, const char *path,
         struct mst_document document = { .api_version = mst_value_text(s->body, "apiVersion"),
                                          .kind = mst_str_of(kind) };
         MST_EACH_ELEMENT (item, items) {
-            document.value = item;
+            MST_AUTO(mst_arena) arena = { 0 };
+            document.value = mst_item_typed(item, document.api_version, document.kind, &arena);
             mst_preflight_inspect(s->p, &document);
         }
         const struct mst_str next = mst_value_text(s->body, "metadata.continue");

@@ -58,7 +58,7 @@ void mst_preflight_inspect_hardware(struct mst_preflight *p, const struct mst_do
     MST_AUTO(mst_diags) ignored = { 0 };
     struct mst_api api = { .syms = p->cluster.syms, .arena = &arena, .diags = &ignored };
     struct mst_object *object = NULL;
-    (void)mst_api_decode_item(&api, d->value, d->api_version, d->kind, 0, take, &object);
+    (void)mst_api_decode_item(&api, d->value, 0, take, &object);
     if (!object || !object->u.meta.name.n)
         return;
     mst_api_default(&api, object);

@@ -85,8 +85,6 @@ static const char *store_claim(struct mst_apiserver *server, struct mst_served *
     struct mst_api api = server->scenario->api;
     api.arena = &server->arena;
     api.diags = &diags;
-    mst_doc_set_str(arena, doc, "apiVersion", served->object.api_version);
-    mst_doc_set_str(arena, doc, "kind", MST_STR("ResourceClaim"));
     mst_doc_remove(mst_doc_at(arena, doc, "metadata", MST_OBJECT), "finalizers"); /* kept in meta */
     const struct mst_object *next = mst_api_decode_one(&api, mst_doc_tape(doc, &server->arena));
     mst_assert(next);

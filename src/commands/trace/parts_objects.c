@@ -168,7 +168,9 @@ static void add_pods(struct source *s, const struct mst_value *template, int64_t
     if (s->damaged)
         return;
     if (template)
-        mst_api_decode_item(&api, template, MST_STR("v1"), MST_STR("Pod"), 0, keep_pod, &pod);
+        mst_api_decode_item(&api,
+                            mst_item_typed(template, MST_STR("v1"), MST_STR("Pod"), api.arena), 0,
+                            keep_pod, &pod);
     if (!pod || pod->kind != MST_KIND_POD || !common->name.n) {
         struct mst_diag why = { .line = common->line, .text = MST_STR("no name or no pod spec") };
         MST_EACH_ITEM (diag, diags.list)

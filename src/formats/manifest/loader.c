@@ -103,11 +103,6 @@ static bool report_unrendered(const struct load *load, const struct mst_document
     return true;
 }
 
-static struct mst_str keep_text(const struct mst_loader *loader, struct mst_str text)
-{
-    return mst_sym_str(loader->texts, mst_sym_of(loader->texts, text));
-}
-
 static bool on_document(void *ctx, const struct mst_document *document)
 {
     struct load *load = ctx;
@@ -125,8 +120,7 @@ static bool on_document(void *ctx, const struct mst_document *document)
         mst_value_intern(document->value, loader->texts,
                          load->packing ? &load->scratch : load->api->arena);
     if (document->is_item)
-        mst_api_decode_item(load->api, value, keep_text(loader, document->api_version),
-                            keep_text(loader, document->kind), document->item_i, on_object, load);
+        mst_api_decode_item(load->api, value, document->item_i, on_object, load);
     else
         mst_api_decode(load->api, value, on_object, load);
     mst_arena_reset(&load->scratch);

@@ -309,7 +309,7 @@ static show_hook *const show_hooks[MST_KIND_COUNT] = {
     [MST_KIND_PRIORITY_CLASS] = show_priority_class,
 };
 
-/* apiVersion and kind come first; members of a typed list do not carry them. */
+/* apiVersion and kind come first. */
 static struct mst_doc *begin(const struct showing *s, const struct mst_object *object)
 {
     struct mst_doc *doc =

@@ -27,6 +27,7 @@ struct reader {
     uint32_t item_i;
     bool ended, stopped;
     struct mst_arena scratch;
+    struct mst_arena typed; /* the item that is being delivered */
 };
 
 /* The list that is being split. */
@@ -153,6 +154,48 @@ static bool is_list_kind(struct mst_str kind)
     return kind.n >= 4 && memcmp(kind.p + kind.n - 4, "List", 4) == 0;
 }
 
+static struct mst_value text_at(const struct mst_value *place, struct mst_str text)
+{
+    return (struct mst_value){ .p = text.p,
+                               .n = (uint32_t)text.n,
+                               .span = 1,
+                               .line = place->line,
+                               .col = place->col,
+                               .type = MST_STRING };
+}
+
+/* An empty or null member counts as absent, and is replaced. */
+const struct mst_value *mst_item_typed(const struct mst_value *item, struct mst_str api_version,
+                                       struct mst_str kind, struct mst_arena *arena)
+{
+    const bool adds_version = api_version.n && !text_member(item, "apiVersion").n;
+    const bool adds_kind = !text_member(item, "kind").n;
+    if (item->type != MST_OBJECT || !kind.n || (!adds_version && !adds_kind))
+        return item;
+    struct mst_value *typed = mst_arena_alloc(arena, ((size_t)item->span + 4) * sizeof(*typed));
+    struct mst_value *to = typed + 1;
+    *typed = *item;
+    typed->n = adds_version + adds_kind;
+    if (adds_version) {
+        *to++ = text_at(item, MST_STR("apiVersion"));
+        *to++ = text_at(item, api_version);
+    }
+    if (adds_kind) {
+        *to++ = text_at(item, MST_STR("kind"));
+        *to++ = text_at(item, kind);
+    }
+    MST_EACH_MEMBER (key, item) {
+        if ((adds_version && mst_str_is(mst_value_str(key), "apiVersion")) ||
+            (adds_kind && mst_str_is(mst_value_str(key), "kind")))
+            continue;
+        memcpy(to, key, (1 + key[1].span) * sizeof(*to));
+        to += 1 + key[1].span;
+        typed->n++;
+    }
+    typed->span = (uint32_t)(to - typed);
+    return typed;
+}
+
 /* `list` is NULL for a whole document. It may lack its kind, which kubectl prints last. */
 static struct mst_document describe(const struct mst_value *list, const struct mst_value *value)
 {
@@ -173,6 +216,10 @@ static struct mst_document describe(const struct mst_value *list, const struct m
 static void deliver(struct reader *r, struct mst_document document)
 {
     report_held(r);
+    mst_arena_reset(&r->typed);
+    if (document.is_item)
+        document.value =
+            mst_item_typed(document.value, document.api_version, document.kind, &r->typed);
     document.item_i = r->item_i++;
     r->stopped = r->stopped || !r->options->each(r->options->ctx, &document);
 }
@@ -480,6 +527,7 @@ void mst_documents_read(const struct mst_documents_options *options, struct mst_
     }
     mst_diags_done(&r.held);
     mst_arena_done(&r.scratch);
+    mst_arena_done(&r.typed);
     mst_buf_done(&r.raw);
     mst_buf_done(&r.text);
 }

@@ -14,7 +14,7 @@ enum { MST_DOCUMENTS_WINDOW_BYTES = 8 << 20 };
 /* Valid during the callback only. */
 struct mst_document {
     const struct mst_value *value;
-    struct mst_str api_version, kind; /* its own, else those that its list implies, else absent */
+    struct mst_str api_version, kind; /* those in `value`, else absent */
     bool is_item;                     /* of a list; then it is an object and has both */
     uint32_t item_i;
 };
@@ -29,6 +29,16 @@ struct mst_documents_options {
     size_t window_bytes;  /* documents up to this size are parsed whole; 0: the default */
     bool *ret_empty_list; /* set to true at a List without items; may be NULL */
 };
+
+/*
+ * An API server leaves "apiVersion" and "kind" out of the items of a typed list. Every reader of
+ * lists adds them with this function, so that an item is a manifest like any other.
+ *
+ * Returns  a copy in `arena` with the members that the item lacks; it borrows all texts. The item
+ *          itself if it lacks none, if it is no object, or if `kind` is empty.
+ */
+const struct mst_value *mst_item_typed(const struct mst_value *item, struct mst_str api_version,
+                                       struct mst_str kind, struct mst_arena *arena);
 
 /*
  * Reads to the end. The input is UTF-8 or UTF-16.

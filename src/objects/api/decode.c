@@ -4,11 +4,12 @@
  * Owns:       nothing; objects go to the arena of struct mst_api and point into the document.
  * Invariants: every report names the exact path; a report of an error means that the object at hand
  *             is not passed on; recursion goes down schema levels only, whose number is fixed,
- *             never down the input.
+ *             never down the input; the source of every object has its apiVersion and kind.
  * Not here:   which fields there are (schema.c), which kinds (kinds.c).
  */
 #include "api/api_internal.h"
 #include "api/queue_objects.h"
+#include "codec/documents.h"
 
 /* ---- reports ---- */
 
@@ -457,7 +458,7 @@ static void decode_object(struct walk *walk, const struct mst_value *value,
     walk->stopped = !walk->each(walk->ctx, object);
 }
 
-/* A document or an item of a v1.List: says of itself what it is. */
+/* A document, or an item that has its type. */
 static void decode_single(struct walk *walk, const struct mst_value *value, uint32_t item)
 {
     struct mst_decoder d = {
@@ -465,6 +466,8 @@ static void decode_single(struct walk *walk, const struct mst_value *value, uint
     };
     struct mst_str kind = text_member(value, "kind");
     struct mst_str api_version = text_member(value, "apiVersion");
+    if (kind.p && item != UINT32_MAX)
+        d.kind = kind;
     if (value->type != MST_OBJECT)
         mst_decode_wrong_type(&d, NULL, "object", value);
     else if (!kind.p)
@@ -478,18 +481,6 @@ static void decode_single(struct walk *walk, const struct mst_value *value, uint
 static bool is_list_kind(struct mst_str kind)
 {
     return kind.n >= 4 && memcmp(kind.p + kind.n - 4, "List", 4) == 0;
-}
-
-/* An item of a typed list may leave out what the list says for all. */
-static void decode_typed_item(struct walk *walk, const struct mst_value *item,
-                              struct mst_str list_version, struct mst_str kind, uint32_t item_i)
-{
-    struct mst_str own = text_member(item, "apiVersion");
-    struct mst_decoder d = { .api = walk->api, .object = item, .kind = kind, .item = item_i };
-    if (!own.p && !list_version.p)
-        mst_decode_report(&d, MST_DIAG_ERROR, NULL, item, MST_STR("\"apiVersion\" is not set"));
-    else
-        decode_object(walk, item, own.p ? own : list_version, kind, item_i);
 }
 
 static void decode_items(struct walk *walk, const struct mst_value *list, struct mst_str list_kind)
@@ -511,10 +502,8 @@ static void decode_items(struct walk *walk, const struct mst_value *list, struct
             mst_decode_report(&d, MST_DIAG_ERROR, &MST_AT_I(&MST_AT(NULL, "items"), i), item,
                               MST_STR("a list inside a list is not supported, "
                                       "write its items directly"));
-        else if (item_kind.n == 0 || item->type != MST_OBJECT)
-            decode_single(walk, item, i);
         else
-            decode_typed_item(walk, item, api_version, kind.p ? kind : item_kind, i);
+            decode_single(walk, mst_item_typed(item, api_version, item_kind, api->arena), i);
         i++;
         if (walk->stopped)
             return;
@@ -537,18 +526,13 @@ uint32_t mst_api_decode(struct mst_api *api, const struct mst_value *doc,
     return walk.count;
 }
 
-uint32_t mst_api_decode_item(struct mst_api *api, const struct mst_value *item,
-                             struct mst_str api_version, struct mst_str kind, uint32_t item_i,
+uint32_t mst_api_decode_item(struct mst_api *api, const struct mst_value *item, uint32_t item_i,
                              bool (*each)(void *ctx, struct mst_object *object), void *ctx)
 {
     struct walk walk = { .api = api, .each = each, .ctx = ctx };
     struct mst_str outer = api->diags->object;
-    struct mst_str own = text_member(item, "kind");
     api->diags->object = MST_STR_NONE;
-    if (item->type != MST_OBJECT || (!own.p && !kind.p))
-        decode_single(&walk, item, item_i);
-    else
-        decode_typed_item(&walk, item, api_version, own.p ? own : kind, item_i);
+    decode_single(&walk, item, item_i);
     api->diags->object = outer;
     return walk.count;
 }

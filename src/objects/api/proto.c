@@ -180,11 +180,13 @@ mst_rc mst_proto_list_open(struct mst_str bytes, struct mst_proto_list *out, str
 mst_rc mst_proto_list_next(struct mst_proto_list *list, struct mst_arena *arena,
                            const struct mst_value **out, struct mst_err *err)
 {
+    const struct mst_proto_member type[] = { { "kind", list->kind },
+                                             { "apiVersion", list->api_version } };
     struct mst_proto in = { .at = list->at, .end = list->end };
     while (mst_proto_next(&in)) {
         list->at = in.at;
         if (in.number == 2 && in.type == MST_WIRE_BYTES)
-            return mst_proto_tape(list->message, in.bytes, NULL, 0, arena, out, err);
+            return mst_proto_tape(list->message, in.bytes, type, MST_COUNT(type), arena, out, err);
     }
     return in.bad ? broken(err, "List", &in) : MST_ENOTFOUND;
 }

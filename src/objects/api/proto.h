@@ -54,7 +54,7 @@ struct mst_proto_list {
 /* `bytes` must be an envelope whose kind ends in "List"; its metadata is read, no item yet. */
 mst_rc mst_proto_list_open(struct mst_str bytes, struct mst_proto_list *out, struct mst_err *err)
     MST_WARN_UNUSED;
-/* The next item as a tape without "kind" and "apiVersion"; MST_ENOTFOUND behind the last. */
+/* The next item as a tape, with "kind" and "apiVersion"; MST_ENOTFOUND behind the last. */
 mst_rc mst_proto_list_next(struct mst_proto_list *list, struct mst_arena *arena,
                            const struct mst_value **out, struct mst_err *err) MST_WARN_UNUSED;
 

@@ -8,6 +8,7 @@
 #include "api/stream.h"
 
 #include "api/stream_internal.h"
+#include "codec/documents.h"
 
 /* ---- documents ---- */
 
@@ -196,7 +197,10 @@ static mst_rc json_next(struct mst_list_reader *list, struct mst_api *api,
     }
     if (token != MST_TOKEN_OBJECT_BEGIN)
         return json_broken(list, "expected an item");
-    return mst_json_value(&list->js, api->arena, api->diags, out, &list->err);
+    mst_rc rc = mst_json_value(&list->js, api->arena, api->diags, out, &list->err);
+    if (rc == MST_OK)
+        *out = mst_item_typed(*out, list->api_version, list->kind, api->arena);
+    return rc;
 }
 
 mst_rc mst_list_next(struct mst_list_reader *list, struct mst_api *api, struct mst_list_item *out,
@@ -212,8 +216,7 @@ mst_rc mst_list_next(struct mst_list_reader *list, struct mst_api *api, struct m
         return finish(list, rc, err);
     struct mst_object *object = NULL;
     if (!list->tape_only)
-        (void)mst_api_decode_item(api, tape, list->api_version, list->kind, list->item_count,
-                                  mst_keep_object, &object);
+        (void)mst_api_decode_item(api, tape, list->item_count, mst_keep_object, &object);
     if (object)
         mst_api_default(api, object);
     list->item_count++;
