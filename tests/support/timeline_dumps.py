@@ -19,6 +19,20 @@ def dump(run, now):
     return json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
 
 
+def whole_dump(run, now):
+    """As dump, but each workload has its whole spec, as in a cluster. `simulate` leaves only what gangs need."""
+
+    def key(o):
+        return o["kind"], o["metadata"].get("namespace", "default"), o["metadata"]["name"]
+
+    written = map(json.loads, Path("in.yaml").read_text().replace("simulate.muster/", "past/").split("\n---\n"))
+    specs = {key(o): o["spec"] for o in written if o["kind"] != "Pod" and "containers" in str(o.get("spec"))}
+    items = json.loads(dump(run, now))["items"]
+    for o in items:
+        o |= {"spec": specs[key(o)]} if key(o) in specs else {}
+    return items
+
+
 def ask(text, *args):
     Path("dump.json").write_text(text)
     return muster(*args, "-f", "dump.json", "--config", "config.yaml")

@@ -3,6 +3,8 @@
 
     apiserver.py LIST.json [DATE]     prints its port, serves until killed; DATE replaces the header Date
 
+The items of a built-in kind have no apiVersion and kind. Those of a custom resource have both, and their list
+names its kind last. A group of custom resources is installed only if it has an object.
 Field selectors apply to all but pods, so a command that also lists finished pods gets every pod twice.
 What is odd is chosen by the prefix of the server's address, so that one server does for all checks:
     /paged      two objects a page, whatever the limit
@@ -22,16 +24,9 @@ import json
 import sys
 import urllib.parse
 
-RESOURCES = {
-    "Node": "/api/v1/nodes", "Namespace": "/api/v1/namespaces", "Pod": "/api/v1/pods",
-    "Service": "/api/v1/services", "ReplicaSet": "/apis/apps/v1/replicasets",
-    "PriorityClass": "/apis/scheduling.k8s.io/v1/priorityclasses",
-    "PodGroup": "/apis/scheduling.k8s.io/v1beta1/podgroups", "ConfigMap": "/api/v1/configmaps",
-    "Event": "/api/v1/events", "LimitRange": "/api/v1/limitranges", "Deployment": "/apis/apps/v1/deployments",
-    "PersistentVolumeClaim": "/api/v1/persistentvolumeclaims", "NodeClaim": "/apis/karpenter.sh/v1/nodeclaims",
-    "ClusterQueue": "/apis/kueue.x-k8s.io/v1beta2/clusterqueues",
-    "LocalQueue": "/apis/kueue.x-k8s.io/v1beta2/localqueues",
-}
+BUILT_IN = ("", "apps", "batch", "policy", "scheduling.k8s.io", "storage.k8s.io", "resource.k8s.io", "node.k8s.io",
+            "coordination.k8s.io", "events.k8s.io", "rbac.authorization.k8s.io", "admissionregistration.k8s.io",
+            "apiextensions.k8s.io")
 EVIDENCE = ("events", "limitranges", "deployments", "daemonsets", "nodeclaims", "clusterqueues", "localqueues")
 GROUPS = "/apis/scheduling.k8s.io/"
 expired = False
@@ -48,6 +43,21 @@ def matches(item, term):
     for step in ("source.component" if field == "source" else field.rstrip("!")).split("."):
         item = item.get(step, {})
     return (item == value) != field.endswith("!")
+
+
+def path_of(item):
+    version, word = item["apiVersion"], item["kind"].lower()
+    plural = word + "es" if word.endswith("s") else word[:-1] + "ies" if word.endswith("y") else word + "s"
+    return f"/{'apis' if '/' in version else 'api'}/{version}/{plural}"
+
+
+def version_of(path):
+    steps = path.split("/")
+    return "/".join(steps[2:4] if steps[1] == "apis" else steps[2:3])
+
+
+def is_built_in(version):
+    return version.rpartition("/")[0] in BUILT_IN
 
 
 def answer(objects, prefix, path, query):
@@ -67,6 +77,9 @@ def answer(objects, prefix, path, query):
     private = path.startswith(GROUPS) or name in ("queues", "configmaps")
     if {"denied": name == "nodes", "guest": private, "narrow": name in EVIDENCE}.get(prefix):
         return status(403, "Forbidden", name + ' is forbidden: User "bob" cannot list it')
+    version = version_of(path)
+    if not is_built_in(version) and version not in map(version_of, objects):
+        return status(404, "NotFound", "the server could not find the requested resource")
     if prefix == "busy" and path not in asked:
         asked.add(path)
         return status(503, "ServiceUnavailable", "not now")
@@ -77,17 +90,18 @@ def answer(objects, prefix, path, query):
     terms = [term for selector in query.get("fieldSelector", []) for term in selector.split(",") if name != "pods"]
     items = [item for item in objects.get(path, []) if all(matches(item, term) for term in terms)]
     size = 2 if prefix in ("paged", "expiring") else int(query["limit"][0])
-    page = {"kind": "List", "apiVersion": "v1", "metadata": {"resourceVersion": "1000"},
+    kind = objects[path][0]["kind"] if path in objects else ""
+    page = {"kind": kind + "List", "apiVersion": version, "metadata": {"resourceVersion": "1000"},
             "items": items[start:start + size]}
-    for kind, where in RESOURCES.items():
-        if where == path:
-            page["kind"] = kind + "List"
-            page["apiVersion"] = "/".join(path.split("/")[2:-1])
     if prefix == "old" and groups:
         page["apiVersion"] = "scheduling.k8s.io/v1alpha3"
     if prefix == "generic":
-        own = {"apiVersion": page["apiVersion"], "kind": page["kind"].removesuffix("List")}
-        page.update(apiVersion="v1", kind="List", items=[own | item for item in page["items"]])
+        page.update(apiVersion="v1", kind="List")
+    elif is_built_in(version):
+        page["items"] = [{key: value for key, value in item.items() if key not in ("apiVersion", "kind")}
+                         for item in page["items"]]
+    else:
+        page = dict(sorted(page.items()))
     if start + size < len(items):
         page["metadata"]["continue"] = str(start + size)
     return 200, page
@@ -131,14 +145,7 @@ class Server(http.server.ThreadingHTTPServer):
 
 def main():
     for item in json.load(open(sys.argv[1]))["items"]:
-        version, kind = item["apiVersion"], item["kind"]
-        if kind in RESOURCES and not version.startswith(("scheduling.volcano.sh", "scheduling.run.ai")):
-            path = RESOURCES[kind]
-            del item["apiVersion"], item["kind"]
-        else:
-            plural = (kind.lower() + "s").replace("ys", "ies")
-            path = f"/{'apis' if '/' in version else 'api'}/{version}/{plural}"
-        Handler.objects.setdefault(path, []).append(item)
+        Handler.objects.setdefault(path_of(item), []).append(item)
     server = Server(("127.0.0.1", 0), Handler)
     print(server.server_address[1], flush=True)
     server.serve_forever()
