@@ -91,7 +91,9 @@ static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_a
     if (shows(args, "queues"))
         return show_queues(run, args);
     top.levels = shows(args, "nodes") ? mst_run_levels(run) : NULL;
-    const mst_holdings held = top.held = mst_holdings_of(run->engine, &top.arena);
+    const mst_holdings held = top.held =
+        mst_holdings_shown(mst_engine_cluster(run->engine),
+                           mst_holdings_of(run->engine, &top.arena));
     if (shows(args, "nodes"))
         top.idle = mst_idle_of(run->engine, run->clock.start_ns, &top.arena);
     if (shows(args, "groups"))

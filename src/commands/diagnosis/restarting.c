@@ -3,6 +3,7 @@
  */
 #include "api/conditions.h"
 #include "cluster/movable.h"
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "manifest/job_names.h"
@@ -37,7 +38,7 @@ static void add_hold(struct mst_diagnosis *d, const struct mst_cluster *c,
         pending += mst_pod_awaits_attempt(&c->pods.v[pod]);
     if (pending >= held->pods)
         return;
-    const mst_entity_kind kind = held->holder.kind;
+    const mst_entity_kind kind = mst_shown_kind(c, held->holder);
     const struct mst_str job = mst_job_of_entity(d->scenario, kind, held->ns, held->name);
     const struct mst_hold gang = {
         .ns = held->ns,

@@ -5,6 +5,7 @@
  * Here those changes become forecasts again.
  */
 #include "api/members.h"
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "diagnosis/refused.h"
@@ -177,8 +178,8 @@ static void restore_counts(const struct mst_diagnosis *d, const struct mst_tally
         own.would_evict = 0;
     undo_run(&own, &e->members, &e->scheduled, &e->queued, &e->would_fit);
     MST_EACH_ITEM (b, e->tree) {
-        const uint32_t row = mst_cluster_group_as(d->cluster, b->kind == MST_ENTITY_COMPOSITE,
-                                                  mst_sym_find(d->syms, e->ns), b->name);
+        const uint32_t row = mst_shown_group_named(d->cluster, b->kind == MST_ENTITY_COMPOSITE,
+                                                   mst_sym_find(d->syms, e->ns), b->name);
         if (row == MST_ROW_NONE)
             continue;
         undo_run(&d->tallies[row], &b->members, &b->scheduled, &b->queued, &b->would_fit);

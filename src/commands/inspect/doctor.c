@@ -25,7 +25,7 @@ static struct subject *mark_in_use(struct doctor *d, const struct mst_pod *pod, 
         d->subjects[native].in_use = true;
     if (adapted != MST_ROW_NONE)
         d->subjects[adapted].in_use = true;
-    return adapted == MST_ROW_NONE || d->cluster->groups.v[adapted].composite
+    return adapted == MST_ROW_NONE || mst_shown_row(d->cluster, adapted).composite
                ? NULL
                : &d->subjects[adapted];
 }
@@ -50,6 +50,7 @@ static bool is_group_named(const struct doctor *d, const struct mst_group_row *g
     const char *colon = g->adapted && d->options->kind.n ? memchr(g->name.p, ':', g->name.n) : NULL;
     return is_named(d, g->ns, mst_str_of(g->composite ? "CompositePodGroup" : "PodGroup"),
                     g->name) ||
+           (g->split && is_named(d, g->ns, MST_STR("PodGroup"), g->name)) ||
            (colon &&
             is_named(d, g->ns, MST_STR("PodGroup"),
                      (struct mst_str){ colon + 1, (size_t)(g->name.p + g->name.n - colon - 1) }));

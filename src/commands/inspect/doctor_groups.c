@@ -58,13 +58,13 @@ static void check_agreement(struct doctor *d, struct subject *s, const struct ms
 }
 
 /* The extended resources and devices of the members on nodes; without any, their cpu. */
-static const char *held_by(const struct doctor *d, const struct mst_group_row *g)
+static const char *held_by(const struct doctor *d, uint32_t group)
 {
     const struct mst_cluster *c = d->cluster;
     const mst_sym_list classes = mst_devices_classes(c->devices, &d->out->arena);
     const uint32_t columns = c->nodes.resource_count;
     int64_t *sums = MST_NEW_N(&d->out->arena, int64_t, columns + classes.n);
-    for (uint32_t pod = g->first_pod; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next) {
+    MST_EACH_TREE_POD (pod, c, group) {
         const struct mst_usage *u = mst_cluster_usage(c, c->pods.v[pod].usage);
         if (!c->pods.v[pod].assigned || c->pods.v[pod].deleting ||
             (c->pods.v[pod].lost && d->gangs.knows_nodes))
@@ -188,8 +188,7 @@ static void check_members(struct doctor *d, struct subject *s, const struct mst_
         return;
     }
     mst_gang_credit(&d->gangs, gang, g->created, g->declared_min_count);
-    for (uint32_t pod = g->first_pod; pod != MST_ROW_NONE;
-         pod = d->cluster->pods.v[pod].group_next) {
+    MST_EACH_TREE_POD (pod, d->cluster, s->ref.row) {
         const struct mst_pod_row *p = &d->cluster->pods.v[pod]; /* of a snapshot: nominated */
         gang->held += p->placeholder && (p->assumed || p->nominated != MST_SYM_NONE);
     }
@@ -199,7 +198,7 @@ static void check_members(struct doctor *d, struct subject *s, const struct mst_
         blocker(d, s, "broken-gang",
                 TEXT(d, "only %u of its %lld required pods %s a node, holding %s",
                      n[MST_STATE_LIVE], (long long)g->declared_min_count,
-                     n[MST_STATE_LIVE] == 1 ? "has" : "have", held_by(d, g)),
+                     n[MST_STATE_LIVE] == 1 ? "has" : "have", held_by(d, s->ref.row)),
                 TEXT(d, "%s so that they restart together, or complete it: %s",
                      of_job(s->gang.newest)
                          ? "suspend its job until the pods are gone, and resume it"
@@ -226,7 +225,9 @@ static void check_members(struct doctor *d, struct subject *s, const struct mst_
 
 void mst_doctor_check_group(struct doctor *d, struct subject *s)
 {
-    const struct mst_group_row *g = &d->cluster->groups.v[s->ref.row];
+    if (mst_group_is_hidden(d->cluster, s->ref.row))
+        return;
+    const struct mst_group_row shown = mst_shown_row(d->cluster, s->ref.row), *g = &shown;
     if (mst_hold_is_brief(g->hold))
         return;
     if (g->hold.n) {

@@ -6,6 +6,7 @@
 
 #include <strings.h>
 
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis.h"
 #include "inspect/doctor.h"
@@ -57,15 +58,16 @@ static inline struct subject *root_of(const struct doctor *d, struct subject *s)
 static inline struct subject *subject_of(const struct doctor *d, uint32_t pod)
 {
     const uint32_t group = d->cluster->pods.v[pod].group;
-    return &d->subjects[group == MST_ROW_NONE ? d->group_count + pod : group];
+    return &d->subjects[group == MST_ROW_NONE ? d->group_count + pod
+                                              : mst_shown_group(d->cluster, group)];
 }
 
 /* Adds a finding about the subject. A blocker marks its whole tree as blocked. */
 static inline void report(struct doctor *d, struct subject *s, struct mst_finding f)
 {
     const struct mst_entity_meta meta = mst_ref_meta(d->cluster, s->ref);
-    f.object =
-        TEXT(d, "%s %s/%s", mst_entity_kind_name(s->ref.kind), text_of(d, meta.ns), meta.name.p);
+    f.object = TEXT(d, "%s %s/%s", mst_entity_kind_name(mst_shown_kind(d->cluster, s->ref)),
+                    text_of(d, meta.ns), meta.name.p);
     root_of(d, s)->blocked |= f.level == MST_FINDING_BLOCKER;
     mst_findings_add(d->out, f);
 }
@@ -93,8 +95,8 @@ static inline const char *explain_command(const struct doctor *d, const struct s
 {
     const struct mst_entity_meta meta = mst_ref_meta(d->cluster, s->ref);
     MST_AUTO(mst_buf) word = { 0 };
-    mst_shell_word(&word, TEXT(d, "%s/%s/%s", mst_entity_label(s->ref.kind), text_of(d, meta.ns),
-                               meta.name.p));
+    mst_shell_word(&word, TEXT(d, "%s/%s/%s", mst_entity_label(mst_shown_kind(d->cluster, s->ref)),
+                               text_of(d, meta.ns), meta.name.p));
     return TEXT(d, "muster explain%.*s", MST_ARG(word)).p;
 }
 

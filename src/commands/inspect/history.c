@@ -4,6 +4,7 @@
 #include "inspect/history.h"
 
 #include "cluster/members.h"
+#include "cluster/split.h"
 #include "inspect/top.h"
 
 /* ---- nodes ---- */
@@ -106,8 +107,7 @@ static void sum_requests(struct mst_history_group *group, const struct mst_clust
     group->requests.n = 0;
     for (uint32_t column = 0; column < top->resources.n; column++) {
         __int128 sum = 0;
-        for (uint32_t p = c->groups.v[row].first_pod; p != MST_ROW_NONE;
-             p = c->pods.v[p].group_next)
+        MST_EACH_TREE_POD (p, c, row)
             if (mst_state_is_present(mst_pod_state_of(c, p)))
                 sum += mst_top_request(top, c, top->resources.v[column], p);
         const int64_t amount = (int64_t)MST_MIN(sum, (__int128)INT64_MAX);
@@ -117,11 +117,10 @@ static void sum_requests(struct mst_history_group *group, const struct mst_clust
     }
 }
 
-static struct mst_extent extent_of(struct mst_history *h, const struct mst_cluster *c,
-                                   const struct mst_group_row *g)
+static struct mst_extent extent_of(struct mst_history *h, const struct mst_cluster *c, uint32_t row)
 {
     MST_VEC(uint32_t) rows = { 0 };
-    for (uint32_t p = g->first_pod; p != MST_ROW_NONE; p = c->pods.v[p].group_next)
+    MST_EACH_TREE_POD (p, c, row)
         if (c->pods.v[p].node != MST_ROW_NONE && mst_member_is_live(c, p) &&
             mst_levels_concern(h->levels, c, p))
             mst_vec_push(&rows, c->pods.v[p].node);
@@ -133,7 +132,7 @@ static struct mst_extent extent_of(struct mst_history *h, const struct mst_clust
 static void sample_group(struct mst_history *h, const struct mst_cluster *c,
                          const struct mst_top *top, uint32_t row)
 {
-    const struct mst_group_row *g = &c->groups.v[row];
+    const struct mst_group_row shown = mst_shown_row(c, row), *g = &shown;
     struct mst_history_group *group = group_at(h, c, row);
     struct mst_history_phase now = {
         .at_ms = h->at_ms,
@@ -142,7 +141,7 @@ static void sample_group(struct mst_history *h, const struct mst_cluster *c,
     group->sample = h->sample;
     if (!group->parent.n && g->tree.parent != MST_ROW_NONE)
         group->parent = mst_arena_str(&h->arena, c->groups.v[g->tree.parent].name);
-    for (uint32_t p = g->first_pod; p != MST_ROW_NONE; p = c->pods.v[p].group_next) {
+    MST_EACH_TREE_POD (p, c, row) {
         if (!mst_state_is_present(mst_pod_state_of(c, p)))
             continue;
         now.members++;
@@ -164,13 +163,13 @@ static void sample_group(struct mst_history *h, const struct mst_cluster *c,
     }
     if (h->levels && now.bound >= group->bound_max) {
         group->bound_max = now.bound;
-        group->extent = extent_of(h, c, g);
+        group->extent = extent_of(h, c, row);
     }
     const bool replaces = last.at_ms == now.at_ms;
     group->phases.n -= replaces;
     now.nodes.v = replaces && last.bound >= now.bound ? last.nodes.v
                                                       : MST_NEW_N(&h->arena, mst_sym, now.bound);
-    for (uint32_t p = g->first_pod; p != MST_ROW_NONE; p = c->pods.v[p].group_next)
+    MST_EACH_TREE_POD (p, c, row)
         if (c->pods.v[p].assigned && mst_member_is_live(c, p))
             now.nodes.v[now.nodes.n++] = c->pods.v[p].node_name;
     mst_vec_push(&group->phases, now);
@@ -189,7 +188,7 @@ void mst_history_sample(struct mst_history *h, const struct mst_cluster *cluster
         if (!g->live || (!g->composite && g->first_pod == MST_ROW_NONE))
             continue;
         note_topology(h, cluster, g);
-        if (!g->composite)
+        if (mst_is_shown_pod_group(cluster, row))
             sample_group(h, cluster, &top, row);
     }
     mst_top_done(&top);

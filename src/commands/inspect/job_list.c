@@ -5,6 +5,7 @@
 
 #include "api/gpu_names.h"
 #include "base/sort.h"
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "codec/doc.h"
 #include "config/queue_args.h"
@@ -56,8 +57,8 @@ static struct mst_str job_of(struct gathering *g, const struct mst_pod *pod, uin
         return mst_arena_printf(&g->list->arena, "pod/%.*s", MST_ARG(pod->meta.name));
     const struct mst_ref entity = mst_pod_entity(g->d->cluster, pod_row);
     const struct mst_str name = mst_ref_meta(g->d->cluster, entity).name;
-    return mst_arena_printf(&g->list->arena, "%s/%.*s", mst_entity_label(entity.kind),
-                            MST_ARG(name));
+    return mst_arena_printf(&g->list->arena, "%s/%.*s",
+                            mst_entity_label(mst_shown_kind(g->d->cluster, entity)), MST_ARG(name));
 }
 
 static void keep_earliest(int64_t *earliest_s, int64_t unix_s)

@@ -6,6 +6,7 @@
 #include "inspect/report.h"
 
 #include "api/conditions.h"
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "codec/doc.h"
 #include "diagnosis/diagnosis.h"
@@ -199,8 +200,8 @@ static void print_explanations(struct mst_reporting *r, struct mst_buf *out)
     for (uint32_t i = 0; i < r->groups.n; i++) {
         const struct mst_served *group = r->groups.v[i].group;
         const struct mst_meta *meta = &group->object.u.meta;
-        uint32_t row = mst_cluster_group_as(cluster, group->object.u.group.composite,
-                                            meta->namespace_, meta->name);
+        uint32_t row = mst_shown_group_named(cluster, group->object.u.group.composite,
+                                             meta->namespace_, meta->name);
         bool waits =
             r->groups.v[i].pending_pod != UINT32_MAX || !mst_report_members(&r->groups.v[i]);
         if (group->live && waits && row != MST_ROW_NONE && mst_group_root(cluster, row) == row)

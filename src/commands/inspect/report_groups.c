@@ -3,6 +3,7 @@
  */
 #include "adapters/inference.h"
 #include "base/sort.h"
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "controllers/spark.h"
 #include "engine/adapt.h"
@@ -142,10 +143,13 @@ static const struct mst_served *as_served(struct mst_reporting *r, const struct 
     *served = (struct mst_served){ .object = *object, .live = true, .ended_ns = MST_NEVER };
     struct mst_pod_group *group = &served->object.u.group;
     uint64_t entity;
-    if (mst_map_get(&r->run->entities, mst_object_key(c->syms, object, &r->arena), &entity))
+    struct mst_object attempted = *object;
+    if (group->split)
+        attempted.kind = MST_KIND_COMPOSITE_POD_GROUP;
+    if (mst_map_get(&r->run->entities, mst_object_key(c->syms, &attempted, &r->arena), &entity))
         served->attempts = r->run->entity_list.v[entity].attempts;
     const uint32_t row =
-        mst_cluster_group_as(c, group->composite, group->meta.namespace_, group->meta.name);
+        mst_shown_group_named(c, group->composite, group->meta.namespace_, group->meta.name);
     if (row == MST_ROW_NONE)
         return served;
     add_condition(r, group, mst_scheduled_condition_type(group->composite),
@@ -342,13 +346,13 @@ static void add_cause(struct mst_reporting *r, const struct mst_pod_group *group
 {
     enum { CAUSES_MAX = 200 };
     const struct mst_cluster *c = mst_engine_cluster(r->run->engine);
-    const uint32_t row = mst_cluster_group(c, group->meta.namespace_, group->meta.name);
+    const uint32_t row = mst_shown_group_named(c, false, group->meta.namespace_, group->meta.name);
     struct mst_str text = mst_report_short(standing->reason);
     MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_effects) calls = { 0 };
     struct mst_explanation e;
     if (strcmp(standing->word, "Unschedulable") == 0 && !group->composite && row != MST_ROW_NONE &&
-        !mst_in_tree(&c->groups.v[row]) && !mst_str_is(c->groups.v[row].reserved.status, "True") &&
+        !mst_shown_in_tree(c, row) && !mst_str_is(c->groups.v[row].reserved.status, "True") &&
         mst_engine_framework(r->run->engine, 0)->extender_slot == MST_ROW_NONE &&
         r->causes++ < CAUSES_MAX &&
         mst_explain_cause_only(r->run->engine, mst_group_ref(c, row), r->run->clock.now_ns, &arena,

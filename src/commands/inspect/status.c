@@ -8,6 +8,7 @@
 #include "backlog/facts.h"
 #include "backlog/reservation.h"
 #include "base/sort.h"
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "controllers/spark.h"
 #include "effects/stored_text.h"
@@ -587,12 +588,13 @@ static void collect_teams(const struct counting *counting, const struct mst_run 
     for (uint32_t i = 0; i < all.n; i++) {
         const uint32_t row = all.v[i].entity.row;
         const bool group = mst_ref_is_group(all.v[i].entity);
-        const struct mst_waiting_job job = {
+        struct mst_waiting_job job = {
             .ns = mst_sym_str(c->syms, group ? c->groups.v[row].ns : c->pods.v[row].ns),
             .name = group ? c->groups.v[row].name : c->pods.v[row].name,
             .queue = list->teams.report.queues.v[all.v[i].leaf].name,
             .place = all.v[i],
         };
+        job.place.entity.kind = mst_shown_kind(c, job.place.entity);
         const struct mst_pod_row *pod = &c->pods.v[group ? mst_tree_first_pod(c, row) : row];
         if (mst_scope_has(counting->scope, job.ns) && is_selected(counting, pod->ns, pod->name))
             list->waiting.v[list->waiting.n++] = job;
@@ -606,9 +608,10 @@ static void collect_starts(struct mst_status_list *list, const struct mst_ns_sco
         return;
     list->forecast = mst_forecast_list(list->diagnosis, starts, scope, &list->arena);
     MST_EACH_ITEM (group, list->groups) {
+        const bool is_tree = group->composite || (group->object && group->object->u.group.split);
         const struct mst_start *start =
-            mst_start_of(starts, group->composite ? MST_ENTITY_COMPOSITE : MST_ENTITY_GROUP,
-                         group->ns, group->name);
+            mst_start_of(starts, is_tree ? MST_ENTITY_COMPOSITE : MST_ENTITY_GROUP, group->ns,
+                         group->name);
         if (start && (!group->blocker || group->blocker->layer == MST_LAYER_TEAM_QUEUE))
             group->expected_start = mst_start_time(start, &list->arena);
         if (group->estimated_start.n && group->expected_start.n)

@@ -4,6 +4,7 @@
 #include "inspect/top.h"
 
 #include "base/sort.h"
+#include "cluster/split.h"
 #include "dra/report.h"
 #include "view/held_print.h"
 #include "view/job_words.h"
@@ -261,9 +262,9 @@ static void sum_pods(const struct mst_top *top, const struct mst_cluster *cluste
     mst_vec_done(&nodes);
 }
 
-static void add_group(struct mst_top *top, const struct mst_cluster *cluster,
-                      const struct mst_group_row *group)
+static void add_group(struct mst_top *top, const struct mst_cluster *cluster, uint32_t group_row)
 {
+    const struct mst_group_row *group = &cluster->groups.v[group_row];
     const struct mst_str ns = mst_sym_str(cluster->syms, group->ns);
     const struct mst_str job = mst_job_of(top->scenario, MST_KIND_POD_GROUP, ns, group->name);
     /* Every Job may get a basic PodGroup, which stays empty if its pods form another gang. */
@@ -275,7 +276,7 @@ static void add_group(struct mst_top *top, const struct mst_cluster *cluster,
     row->name = group->name;
     row->shown = mst_group_cell(top->scenario, false, ns, row->name, &top->arena);
     row->job = job;
-    for (uint32_t p = group->first_pod; p != MST_ROW_NONE; p = cluster->pods.v[p].group_next)
+    MST_EACH_TREE_POD (p, cluster, group_row)
         mst_vec_push(&pods, p);
     sum_pods(top, cluster, pods.v, pods.n, row);
     mst_vec_done(&pods);
@@ -288,9 +289,9 @@ void mst_top_groups(struct mst_top *top, const struct mst_cluster *cluster,
     mst_top_columns(top, cluster);
     for (uint32_t i = 0; i < cluster->groups.n; i++) {
         const struct mst_group_row *group = &cluster->groups.v[i];
-        if (group->live && !group->composite &&
+        if (group->live && mst_is_shown_pod_group(cluster, i) &&
             mst_scope_has(scope, mst_sym_str(cluster->syms, group->ns)))
-            add_group(top, cluster, group);
+            add_group(top, cluster, i);
     }
     sort_by_name(top);
 }

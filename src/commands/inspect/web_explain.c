@@ -3,6 +3,7 @@
  */
 #include "inspect/web_explain.h"
 
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "inspect/web_json.h"
 #include "view/explain_print.h"
@@ -18,7 +19,7 @@ bool mst_web_subject_find(struct mst_diagnosis *d, struct mst_str kind, struct m
     uint32_t row = MST_ROW_NONE;
     if (ns_sym != MST_SYM_NONE && (pod || composite || mst_str_is(kind, "PodGroup")))
         row = pod ? mst_cluster_pod(c, ns_sym, name)
-                  : mst_cluster_group_as(c, composite, ns_sym, name);
+                  : mst_shown_group_named(c, composite, ns_sym, name);
     if (row != MST_ROW_NONE) {
         *out = (struct mst_web_subject){ .entity = pod ? mst_pod_ref(row)
                                                        : mst_group_ref(c, mst_group_root(c, row)) };

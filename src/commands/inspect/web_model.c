@@ -116,8 +116,11 @@ static void nodes_json(const struct mst_web_model *m, struct mst_json_writer *w)
     const struct mst_node **nodes = MST_NEW_N(&arena, const struct mst_node *, h->nodes.n);
     const struct mst_nodes *rows = &mst_engine_cluster(m->run->engine)->nodes;
     const struct mst_idle idle = mst_idle_of(m->run->engine, m->now_s * MST_NS_PER_S, &arena);
-    const struct mst_str *notes = mst_idle_notes(server->scenario, rows, &idle,
-                                                 mst_holdings_of(m->run->engine, &arena), &arena);
+    const struct mst_str *notes =
+        mst_idle_notes(server->scenario, rows, &idle,
+                       mst_holdings_shown(mst_engine_cluster(m->run->engine),
+                                          mst_holdings_of(m->run->engine, &arena)),
+                       &arena);
     mst_jw_put_array(w, "nodes");
     for (uint32_t i = 0; i < h->nodes.n; i++) {
         const struct mst_str name = mst_sym_str(server->syms, h->nodes.v[i]);

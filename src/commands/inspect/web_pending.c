@@ -4,6 +4,7 @@
  *
  * Not here: what is pending and why (diagnosis/diagnosis.h).
  */
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "engine/adapt.h"
 #include "forecast/starts.h"
@@ -134,7 +135,7 @@ static void collect(struct pending *p)
         struct mst_hold *h = &d->holds.v[i];
         const bool has_row =
             mst_hold_bound(h) && mst_str_is(h->kind, "PodGroup") &&
-            mst_cluster_group(c, mst_sym_find(c->syms, h->ns), h->name) != MST_ROW_NONE;
+            mst_shown_group_named(c, false, mst_sym_find(c->syms, h->ns), h->name) != MST_ROW_NONE;
         if (!p->hold_shown[i] && !h->dormant && !has_row &&
             mst_map_set(&ids,
                         mst_arena_printf(&p->arena, "%.*s/%.*s/%.*s", MST_ARG(h->kind),
@@ -284,8 +285,8 @@ static void places_json(const struct pending *p, struct mst_json_writer *w)
         if (!start)
             continue;
         const struct mst_ref entity = entry->subject.entity;
-        mst_web_id_key(w, mst_str_of(mst_entity_kind_name(entity.kind)), start->ns,
-                       mst_ref_meta(p->cluster, entity).name);
+        mst_web_id_key(w, mst_str_of(mst_entity_kind_name(mst_shown_kind(p->cluster, entity))),
+                       start->ns, mst_ref_meta(p->cluster, entity).name);
         mst_jw_object_begin(w);
         mst_jw_put_nonempty(w, "queue", start->queue);
         mst_jw_put_int(w, "position", start->place);

@@ -17,6 +17,7 @@
 #include "base/sort.h"
 #include "cluster/fit.h"
 #include "cluster/nominees.h"
+#include "cluster/split.h"
 #include "placement/solver.h"
 
 enum { ROOM_MAX = 100000 };
@@ -296,10 +297,10 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
 {
     const struct mst_cluster *c = t->placer.cluster;
     const struct mst_entity_meta meta = mst_ref_meta(c, t->entity);
-    *out = (struct mst_explanation){ t->entity.kind, mst_sym_str(c->syms, meta.ns),
+    *out = (struct mst_explanation){ mst_shown_kind(c, t->entity), mst_sym_str(c->syms, meta.ns),
                                      .name = meta.name };
     if (mst_ref_is_group(t->entity)) {
-        const struct mst_group_row *g = &c->groups.v[t->entity.row];
+        const struct mst_group_row shown = mst_shown_row(c, t->entity.row), *g = &shown;
         out->policy = g->policy;
         out->notes = g->notes;
         out->notes_guess_quota =

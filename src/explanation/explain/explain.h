@@ -194,6 +194,9 @@ struct mst_held_survey mst_held_survey_of(struct mst_engine *engine, struct mst_
 void mst_explain_held(const struct mst_held_survey *survey, struct mst_ref entity,
                       mst_held_detail detail, struct mst_arena *arena, struct mst_explanation *out);
 
+/* Gives each holder its mst_shown_kind, in place. `held` of an explanation is like that. */
+mst_holdings mst_holdings_shown(const struct mst_cluster *c, mst_holdings held);
+
 /* Without a trial. A member stands for its job. Not in a preview. */
 struct mst_team_explanation mst_explain_team(struct mst_engine *engine, struct mst_ref entity,
                                              struct mst_arena *arena);

@@ -2,6 +2,7 @@
  * explain_fix.c - the cause and remedies of an explanation: those that need no trial, or else what
  * remedy/ finds.
  */
+#include "cluster/split.h"
 #include "cluster/unreadable.h"
 #include "explain/explain_internal.h"
 #include "health/successes.h"
@@ -54,7 +55,10 @@ static struct mst_fix structural_fix(const struct mst_trial *t)
         fix = mst_explain_tree_fix(t);
     const int64_t missing =
         g->declared_min_count - g->all_count - mst_successes_count(t->engine, t->entity.row);
-    if (!fix.text.p && !g->composite && !t->member_count && missing > 0) {
+    const uint32_t queued = mst_group_is_hidden(t->placer.cluster, t->entity.row)
+                                ? t->attempt.member_count
+                                : t->member_count;
+    if (!fix.text.p && !g->composite && !queued && missing > 0) {
         fix.kind = MST_FIX_MEMBERS;
         fix.count = (uint32_t)missing;
         const struct mst_cluster *c = t->placer.cluster;
@@ -64,9 +68,14 @@ static struct mst_fix structural_fix(const struct mst_trial *t)
         const struct mst_str verb =
             job.n ? mst_arena_printf(t->arena, "resolve what keeps %s from creating", job.p)
                   : MST_STR("create");
-        fix.text = mst_arena_printf(t->arena, "%s %u more pod%s of %s (it has %u of %lld)", verb.p,
-                                    fix.count, mst_plural(fix.count), g->name.p, g->all_count,
-                                    (long long)g->declared_min_count);
+        const struct mst_group_row shown = mst_shown_row(c, t->entity.row);
+        const struct mst_str lack =
+            g->masters && shown.split
+                ? MST_STR(MST_LACKS_MASTER)
+                : mst_arena_printf(t->arena, "it has %u of %lld", shown.all_count,
+                                   (long long)shown.declared_min_count);
+        fix.text = mst_arena_printf(t->arena, "%s %u more pod%s of %s (%s)", verb.p, fix.count,
+                                    mst_plural(fix.count), shown.name.p, lack.p);
         const char *text = fix.text.p;
         MST_EACH_TREE_POD (old, c, t->entity.row)
             if (c->pods.v[old].deleting) /* Some controllers replace only a pod that has stopped. */
@@ -110,7 +119,8 @@ void mst_explain_fixes(const struct mst_trial *t, struct mst_preview *preview,
         out->fixes.v[out->fixes.n++] = (struct mst_fix){
             MST_FIX_TREE,
             .text = mst_arena_printf(t->arena, "correct the %s: %.*s",
-                                     subject.kind == MST_ENTITY_COMPOSITE ? "tree" : "group",
+                                     mst_shown_kind(c, subject) == MST_ENTITY_COMPOSITE ? "tree"
+                                                                                        : "group",
                                      MST_ARG(t->refusal))
         };
     if (!out->fixes.n && !out->cause.n && out->feasible)

@@ -5,6 +5,7 @@
 #include "base/sort.h"
 #include "cluster/eligible.h"
 #include "cluster/nominees.h"
+#include "cluster/split.h"
 #include "engine/adapt.h"
 #include "engine/engine.h"
 #include "explain/explain_internal.h"
@@ -134,6 +135,13 @@ static void shorten(struct mst_explanation *e, struct mst_ref whole)
             e->held.v[e->held.n++] = *h;
 }
 
+mst_holdings mst_holdings_shown(const struct mst_cluster *c, mst_holdings held)
+{
+    MST_EACH_ITEM (h, held)
+        h->holder.kind = mst_shown_kind(c, h->holder);
+    return held;
+}
+
 void mst_explain_held(const struct mst_held_survey *survey, struct mst_ref entity,
                       mst_held_detail detail, struct mst_arena *arena, struct mst_explanation *out)
 {
@@ -155,6 +163,6 @@ void mst_explain_held(const struct mst_held_survey *survey, struct mst_ref entit
     }
     if (detail == MST_HELD_BRIEF)
         shorten(out, whole);
-    out->held = mst_holdings_measure(engine, out->held, arena);
+    out->held = mst_holdings_shown(c, mst_holdings_measure(engine, out->held, arena));
     find_protections(survey, whole, arena, out);
 }

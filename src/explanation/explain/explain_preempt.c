@@ -13,6 +13,7 @@
 #include "explain/explain.h"
 
 #include "base/sort.h"
+#include "cluster/split.h"
 
 struct look {
     struct mst_engine *engine;
@@ -270,7 +271,8 @@ static void begin(const struct look *l, struct mst_ref entity)
     const struct mst_cluster *c = l->placer->cluster;
     struct mst_preempt_answer *out = l->out;
     const struct mst_entity_meta meta = mst_ref_meta(c, entity);
-    *out = (struct mst_preempt_answer){ .kind = entity.kind, .result = MST_PREEMPT_UNSCHEDULABLE };
+    *out = (struct mst_preempt_answer){ .kind = mst_shown_kind(c, entity),
+                                        .result = MST_PREEMPT_UNSCHEDULABLE };
     out->ns = mst_sym_str(c->syms, meta.ns);
     out->name = keep(l, meta.name);
     out->priority = meta.priority;

@@ -2,6 +2,7 @@
  * explain_topology.c - how many members fit in each domain, and what the nearest one lacks.
  */
 #include "base/sort.h"
+#include "cluster/split.h"
 #include "explain/explain_internal.h"
 #include "placement/tree.h"
 
@@ -63,7 +64,7 @@ static void describe(const struct mst_trial *t, const struct mst_group_try *g,
     const struct mst_cluster *c = t->placer.cluster;
     const struct mst_domain_result *d = &g->domains;
     *out = (struct mst_topology_explanation){
-        .group = c->groups.v[g->group].name,
+        .group = c->groups.v[mst_shown_group(c, g->group)].name,
         .key = mst_sym_str(c->syms, d->key),
         .domain_count = d->count,
         .queued = g->member_count,

@@ -2,8 +2,9 @@
  * explain_tree.c - the groups of a tree, and the child that keeps it pending.
  *
  * The rest of the explanation is then about that child alone, on the cluster as the child saw it:
- * with the pods of the earlier siblings, at every level, assumed.
+ * with the pods of the earlier siblings, at every level, assumed. A split gang counts as one child.
  */
+#include "cluster/split.h"
 #include "explain/explain_internal.h"
 #include "placement/tree.h"
 
@@ -32,20 +33,22 @@ static mst_branch_result result_of(const struct mst_cluster *c, const struct mst
 static void add_branch(const struct mst_cluster *c, const struct mst_group_try *g, uint32_t parent,
                        struct mst_explanation *out)
 {
-    const struct mst_group_row *row = &c->groups.v[g->group];
+    const struct mst_group_row row = mst_shown_row(c, g->group);
     const uint32_t index = out->tree.n++;
     struct mst_branch *b = &out->tree.v[index];
     *b = (struct mst_branch){
-        .kind = mst_group_ref(c, g->group).kind,
-        .name = row->name,
+        .kind = mst_shown_kind(c, mst_group_ref(c, g->group)),
+        .name = row.name,
         .parent = parent,
-        .min_count = row->min_count,
+        .min_count = row.min_count,
         .queued = g->member_count,
         .result = result_of(c, g),
     };
     mst_explain_count_pods(c, g->group, &b->members, &b->scheduled);
     for (uint32_t i = 0; i < g->member_count; i++)
         b->would_fit += mst_member_fitted(&g->members[i]);
+    if (row.split)
+        return;
     for (uint32_t i = 0; i < g->child_count; i++)
         add_branch(c, &g->children[i], index, out);
 }
@@ -83,26 +86,34 @@ void mst_explain_tree(struct mst_trial *t, uint32_t *savepoint, struct mst_expla
     struct mst_group_try *g = &t->attempt;
     if (t->refusal.p)
         return;
-    out->tree.v = MST_NEW_N(t->arena, struct mst_branch, mst_tree_size(c, g->group));
-    add_branch(c, g, UINT32_MAX, out);
+    if (!c->groups.v[g->group].split) {
+        out->tree.v = MST_NEW_N(t->arena, struct mst_branch, mst_tree_size(c, g->group));
+        add_branch(c, g, UINT32_MAX, out);
+    }
     if (g->code == MST_SUCCESS || g->waits || !blamed_child(c, g))
         return;
     mst_placer_rollback(&t->placer, (struct mst_scope){ 0 }, *savepoint);
     *savepoint = mst_txn_begin(c);
-    for (struct mst_group_try *child; (child = blamed_child(c, g)); g = child)
+    struct mst_group_try shown = *g;
+    for (struct mst_group_try *child; (child = blamed_child(c, g)); g = child) {
         for (struct mst_group_try *sibling = g->children; sibling < child; sibling++)
             if (sibling->code == MST_SUCCESS)
                 assume_branch(&t->placer, sibling);
+        if (!mst_group_is_hidden(c, child->group))
+            shown = *child;
+    }
     assume_branch(&t->placer, g);
-    const struct mst_group_row *row = &c->groups.v[g->group];
     t->attempt = *g;
     t->entity = mst_group_ref(c, g->group);
-    t->members = g->members;
-    t->member_count = g->member_count;
+    t->members = shown.members;
+    t->member_count = shown.member_count;
     t->placed = g->placed;
-    out->failing.kind = t->entity.kind;
-    out->failing.name = row->name;
-    out->failing.message = mst_group_try_failed(g) ? g->text : MST_STR_NONE;
+    if (!out->tree.n)
+        return;
+    out->failing.kind = mst_shown_kind(c, mst_group_ref(c, shown.group));
+    out->failing.name = c->groups.v[shown.group].name;
+    if (mst_group_try_failed(&shown))
+        out->failing.message = mst_failure_text(c, &shown, t->arena);
 }
 
 struct mst_fix mst_explain_tree_fix(const struct mst_trial *t)

@@ -2,6 +2,7 @@
  * required.c - faults that no capacity makes up for: missing objects, misspelt names, gates
  * and members that disagree.
  */
+#include "cluster/split.h"
 #include "remedy/nearest.h"
 #include "remedy/remedy_internal.h"
 
@@ -157,9 +158,11 @@ static void check_quorum(struct checking *x, uint32_t group)
             edit = (struct mst_edit){ MST_FIX_MIN_COUNT, .group = group, .count = g->all_count,
                                       .mistake = true };
     }
+    const struct mst_group_row shown = mst_shown_row(a->cluster, group);
     require(x, edit, "too few pods",
-            TEXT(x, "%s has only %u of its %lld required pods", mst_in_tree(g) ? g->name.p : "it",
-                 g->all_count, (long long)g->min_count));
+            TEXT(x, "%s has only %lld of its %lld required pods",
+                 mst_in_tree(&shown) ? shown.name.p : "it", (long long)(shown.min_count - missing),
+                 (long long)shown.min_count));
 }
 
 static void check_topology_key(struct checking *x, uint32_t group)

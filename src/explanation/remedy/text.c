@@ -4,6 +4,7 @@
 #include "remedy/text_internal.h"
 
 #include "cluster/copy.h"
+#include "cluster/split.h"
 #include "codec/doc.h"
 #include "placement/solver.h"
 
@@ -241,7 +242,7 @@ static struct mst_change change_of(const struct mst_writing *w, const struct mst
         .pods = { MST_NEW_N(w->arena, struct mst_str, e->pods.n), e->pods.n },
     };
     if (KINDS[e->kind].has_group)
-        out.group = mst_arena_str(w->arena, c->groups.v[e->group].name);
+        out.group = mst_arena_str(w->arena, c->groups.v[mst_shown_group(c, e->group)].name);
     for (uint32_t i = 0; i < e->pods.n; i++)
         out.pods.v[i] = mst_engine_pod_key(w->a->preview->engine, w->arena, e->pods.v[i]);
     return out;

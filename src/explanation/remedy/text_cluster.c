@@ -3,6 +3,7 @@
  */
 #include "base/sort.h"
 #include "base/time_text.h"
+#include "cluster/split.h"
 #include "context/context.h"
 #include "remedy/text_internal.h"
 
@@ -44,7 +45,7 @@ static struct holder holder_of(struct mst_writing *w, uint32_t pod)
     h.owned = false;
     h.job = root == MST_ROW_NONE || c->groups.v[p->group].policy != MST_POLICY_GANG
                 ? MST_ADVICE(w->a, "pod/%s", p->name.p)
-                : MST_ADVICE(w->a, "%s/%s", c->groups.v[root].composite ? "cpg" : "podgroup",
+                : MST_ADVICE(w->a, "%s/%s", mst_shown_row(c, root).composite ? "cpg" : "podgroup",
                              c->groups.v[root].name.p);
     return h;
 }

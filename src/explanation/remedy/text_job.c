@@ -3,6 +3,7 @@
  */
 #include "adapters/adapters.h"
 #include "adapters/inference.h"
+#include "cluster/split.h"
 #include "remedy/text_internal.h"
 
 /* In each template with these MST_NEEDS_* bits. A volume must be that of the edit. */
@@ -85,8 +86,11 @@ void mst_write_min_count(struct mst_writing *w, struct mst_change *c)
     const struct mst_group_row *g = &w->a->cluster->groups.v[w->edit->group];
     const struct mst_minimum m = lower_minimum(w, c);
     const char *dot = m.path.n ? strrchr(m.path.p, strchr(m.path.p, '/') ? '/' : '.') : NULL;
-    const bool named = mst_in_tree(g) && !(g->adapted && m.path.n);
-    const long long now = m.path.n ? m.value : c->count;
+    const bool named =
+        mst_shown_in_tree(w->a->cluster, w->edit->group) && !(g->adapted && m.path.n);
+    const long long now =
+        m.path.n ? m.value
+                 : c->count + mst_shown_row(w->a->cluster, w->edit->group).min_count - g->min_count;
     MST_WRITE(w, "lower %s%s%s", dot ? dot + 1 : "the minimum", named ? " of " : "",
               named ? c->group.p : "");
     MST_WRITE(w, " from %lld to %lld%s", now + (long long)g->min_count - c->count, now,
@@ -101,8 +105,11 @@ void mst_write_shrink(struct mst_writing *w, struct mst_change *c)
     const struct mst_group_row *g = &w->a->cluster->groups.v[w->edit->group];
     struct mst_field fields[2];
     const uint32_t n = mst_advisor_size_fields(w->a, w->edit->pods.v[0], c->pods.n, fields);
-    MST_WRITE(w, "shrink %s from %u to %u pod%s", mst_in_tree(g) ? c->group.p : "the job",
-              c->count + c->pods.n, c->count, mst_plural(c->count));
+    const uint32_t left =
+        c->count + mst_shown_row(w->a->cluster, w->edit->group).all_count - g->all_count;
+    MST_WRITE(w, "shrink %s from %u to %u pod%s",
+              mst_shown_in_tree(w->a->cluster, w->edit->group) ? c->group.p : "the job",
+              left + c->pods.n, left, mst_plural(left));
     if (!mst_advisor_job(w->a, w->edit->pods.v[0]).n) {
         mst_buf_text(&w->text, " without ");
         mst_write_names(w, c->pods);

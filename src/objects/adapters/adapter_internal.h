@@ -100,6 +100,7 @@ struct mst_gang_part {
     struct mst_str name;
     uint32_t parent;
     bool composite;
+    bool hidden, masters;               /* see mst_layout_hide_split */
     int64_t min;                        /* pods, child groups, or MST_ALL_CHILDREN */
     struct mst_str required, preferred; /* node label keys */
     uint32_t finished; /* By its workload's status so many have succeeded, with or without pods. */
@@ -235,6 +236,8 @@ bool mst_layout_before(struct mst_layout *l, int64_t at_ns);
 uint32_t mst_layout_add(struct mst_layout *l, uint32_t parent, struct mst_str name, int64_t min);
 /* Finds or adds a leaf, whose name begins with that of its parent. A new one needs no pod. */
 uint32_t mst_layout_leaf(struct mst_layout *l, uint32_t parent, struct mst_str name);
+/* Marks the parts from `first` on, if any, as the masters and the workers of cluster/split.h. */
+void mst_layout_hide_split(struct mst_layout *l, uint32_t first);
 /* The part of this name, or MST_PART_NONE. */
 uint32_t mst_layout_find(const struct mst_layout *l, struct mst_str name);
 /* Puts each member into the leaf that its label or annotation `key` names. */

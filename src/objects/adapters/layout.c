@@ -149,6 +149,14 @@ uint32_t mst_layout_leaf(struct mst_layout *l, uint32_t parent, struct mst_str n
     return found != MST_PART_NONE ? found : mst_layout_add(l, parent, name, 0);
 }
 
+void mst_layout_hide_split(struct mst_layout *l, uint32_t first)
+{
+    for (uint32_t i = first; i < l->parts.n; i++) {
+        l->parts.v[i].hidden = true;
+        l->parts.v[i].masters = i == first;
+    }
+}
+
 uint32_t mst_layout_find(const struct mst_layout *l, struct mst_str name)
 {
     uint64_t part;

@@ -6,11 +6,16 @@
 #include "api/conditions.h"
 #include "api/unmodelled.h"
 
+static struct mst_str key_of(const struct mst_gang_listing *listing, bool composite, mst_sym ns,
+                             struct mst_str name)
+{
+    return mst_arena_printf(listing->arena, "%d/%u/%.*s", composite, ns, MST_ARG(name));
+}
+
 static struct mst_listed_group *entry_of(struct mst_gang_listing *listing, bool composite,
                                          mst_sym ns, struct mst_str name)
 {
-    const struct mst_str key =
-        mst_arena_printf(listing->arena, "%d/%u/%.*s", composite, ns, MST_ARG(name));
+    const struct mst_str key = key_of(listing, composite, ns, name);
     uint64_t index = listing->groups.n;
     if (!mst_map_get(&listing->ids, key, &index)) {
         struct mst_object *object = MST_NEW(listing->arena, struct mst_object);
@@ -31,6 +36,7 @@ static void on_group(void *ctx, const struct mst_object *object, bool exists)
     struct mst_listed_group *entry =
         entry_of(listing, from->composite, from->meta.namespace_, from->meta.name);
     entry->exists = exists;
+    entry->object->u.group.split = from->split;
     entry->object->u.meta.created = from->meta.created;
     entry->object->u.group.spec = (struct mst_group_spec){
         .parent = mst_arena_str(listing->arena, from->spec.parent),
@@ -103,10 +109,50 @@ void mst_gang_listing_init(struct mst_gang_listing *listing, struct mst_syms *sy
     *listing = (struct mst_gang_listing){ .adapters = mst_adapters_new(&options), .arena = arena };
 }
 
+/* Returns the split gang that the group is a child of, or NULL. */
+static struct mst_listed_group *split_above(struct mst_gang_listing *listing,
+                                            const struct mst_listed_group *child)
+{
+    const struct mst_pod_group *group = &child->object->u.group;
+    uint64_t index;
+    if (!group->spec.parent.n ||
+        !mst_map_get(&listing->ids,
+                     key_of(listing, true, group->meta.namespace_, group->spec.parent), &index))
+        return NULL;
+    return listing->groups.v[index].object->u.group.split ? &listing->groups.v[index] : NULL;
+}
+
+/* Makes one PodGroup of each split gang, with the pods and the minimums of its children. */
+static void join_splits(struct mst_gang_listing *listing)
+{
+    MST_EACH_ITEM (entry, listing->groups) {
+        if (!entry->object->u.group.split)
+            continue;
+        entry->object->kind = MST_KIND_POD_GROUP;
+        entry->object->u.group.composite = false;
+        entry->object->u.group.spec.min_count = 0;
+    }
+    MST_EACH_ITEM (child, listing->groups) {
+        struct mst_listed_group *gang = NULL;
+        for (struct mst_listed_group *up = child; (up = split_above(listing, up));)
+            gang = up;
+        if (!gang || !child->exists)
+            continue;
+        const struct mst_meta *meta = &child->object->u.meta;
+        gang->object->u.group.spec.min_count += child->object->u.group.spec.min_count;
+        gang->due += child->due;
+        gang->held += child->held;
+        child->exists = false;
+        mst_map_set(&listing->joined, key_of(listing, false, meta->namespace_, meta->name),
+                    (uintptr_t)gang->object);
+    }
+}
+
 void mst_gang_listing_finish(struct mst_gang_listing *listing)
 {
     uint32_t kept = 0;
     mst_adapters_sync(listing->adapters, 0);
+    join_splits(listing);
     for (uint32_t i = 0; i < listing->groups.n; i++)
         if (listing->groups.v[i].exists || listing->groups.v[i].hold.n)
             listing->groups.v[kept++] = listing->groups.v[i];
@@ -116,9 +162,14 @@ void mst_gang_listing_finish(struct mst_gang_listing *listing)
 struct mst_str mst_gang_listing_group(const struct mst_gang_listing *listing, uint32_t id,
                                       const struct mst_pod *pod)
 {
-    if (id < listing->group_names.n && listing->group_names.v[id].n)
-        return listing->group_names.v[id];
-    return pod->spec.group_name.n ? pod->spec.group_name : MST_STR("");
+    if (id >= listing->group_names.n || !listing->group_names.v[id].n)
+        return pod->spec.group_name.n ? pod->spec.group_name : MST_STR("");
+    const struct mst_str name = listing->group_names.v[id];
+    uint64_t gang;
+    if (mst_map_count(&listing->joined) &&
+        mst_map_get(&listing->joined, key_of(listing, false, pod->meta.namespace_, name), &gang))
+        return ((const struct mst_object *)(uintptr_t)gang)->u.meta.name;
+    return name;
 }
 
 void mst_gang_listing_done(struct mst_gang_listing *listing)
@@ -127,4 +178,5 @@ void mst_gang_listing_done(struct mst_gang_listing *listing)
     mst_vec_done(&listing->groups);
     mst_vec_done(&listing->group_names);
     mst_map_done(&listing->ids);
+    mst_map_done(&listing->joined);
 }

@@ -22,13 +22,14 @@ struct mst_gang_listing {
     MST_VEC(struct mst_listed_group) groups;
     MST_VEC(struct mst_str) group_names; /* by pod id */
     struct mst_map ids;
+    struct mst_map joined; /* a child of a split gang -> the object of that gang */
 };
 
 /* Objects and texts are allocated in `arena`, and outlive the listing. */
 void mst_gang_listing_init(struct mst_gang_listing *listing, struct mst_syms *syms,
                            mst_executor_reader *executors, bool team_queues,
                            struct mst_arena *arena);
-/* Fills in `groups`. */
+/* Fills in `groups`. A split gang (cluster/split.h) is one PodGroup there, which has `split`. */
 void mst_gang_listing_finish(struct mst_gang_listing *listing);
 /* The name of the pod's native or adapted group; empty if it has none. */
 struct mst_str mst_gang_listing_group(const struct mst_gang_listing *listing, uint32_t id,

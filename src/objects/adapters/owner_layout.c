@@ -215,6 +215,7 @@ static void require_masters(int64_t count, struct mst_layout *l)
     const int64_t min = l->parts.v[0].min;
     const uint32_t masters = mst_layout_add(l, 0, MST_STR(MST_PART_MASTERS), count);
     const uint32_t workers = mst_layout_add(l, 0, MST_STR(MST_PART_WORKERS), min - count);
+    mst_layout_hide_split(l, masters);
     l->parts.v[0].min = MST_ALL_CHILDREN;
     for (uint32_t i = 0; i < l->member_count; i++)
         l->members[i]->part = is_master(l, l->members[i]) ? masters : workers;

@@ -14,6 +14,7 @@ struct publishing {
     struct mst_str *names;         /* by part */
     struct mst_adapted_pod common; /* the engine needs one priority and policy in a group */
     bool *marked; /* by part: it has a non-preemptible member, or a part below it has */
+    bool *split;  /* by part: see cluster/split.h */
     bool has_class, noted_protection;
     int32_t class_priority;
     uint32_t hint; /* where the next part is expected in gang->published */
@@ -180,7 +181,7 @@ static void publish_part(struct publishing *p, uint32_t index)
                                  : mst_value_text(mst_value_get(l->annotations, MAX_RUNTIME), "");
     const uint64_t facts[] = {
         hash_text(runtime), (uint64_t)part->min,       (uint64_t)p->common.priority, disruption,
-        hash_text(parent),  hash_text(part->required), hash_text(part->preferred)
+        hash_text(parent),  hash_text(part->required), hash_text(part->preferred),   p->split[index]
     };
     const uint64_t hash = mst_hash(facts, sizeof(facts)) | 1;
     struct mst_published *record = record_of(p, part);
@@ -197,6 +198,8 @@ static void publish_part(struct publishing *p, uint32_t index)
     };
     mst_sym required = part->required.n ? mst_sym_of(l->syms, part->required) : MST_SYM_NONE;
     begin_object(p, p->names[index], part->composite, &object);
+    group->split = p->split[index];
+    group->masters = part->masters;
     group->meta.uid = qualified(p, p->gang->key, part->name);
     group->meta.created = l->created;
     group->meta.created.unix_s += index && !part->min; /* optional groups are placed last */
@@ -210,6 +213,20 @@ static void publish_part(struct publishing *p, uint32_t index)
     group->spec.disruption = disruption;
     group->spec.priority = (struct mst_opt_int){ p->common.priority, true };
     p->a->o.sink.group(p->a->o.sink.ctx, &object, true);
+}
+
+/* A part stays a tree to its user if anything below it has another purpose, as a TPU slice has. */
+static bool *find_splits(const struct mst_layout *l)
+{
+    bool *split = MST_NEW_N(l->arena, bool, l->parts.n);
+    for (uint32_t i = 0; i < l->parts.n; i++)
+        split[i] = l->parts.v[i].composite;
+    for (uint32_t i = l->parts.n; i-- > 1;) { /* children first */
+        const struct mst_gang_part *part = &l->parts.v[i];
+        if (!part->hidden || (part->composite && !split[i]))
+            split[part->parent] = false;
+    }
+    return split;
 }
 
 static mst_sym queue_of(const struct mst_gang_member *m)
@@ -329,6 +346,7 @@ void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, str
     };
     const bool active = gang->state == MST_GANG_ACTIVE;
     p.marked = MST_NEW_N(l->arena, bool, l->parts.n);
+    p.split = find_splits(l);
     find_priority(&p);
     for (uint32_t i = 0; i < l->parts.n && active && visible; i++)
         if (!l->parts.v[i].dropped)

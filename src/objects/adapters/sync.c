@@ -152,6 +152,7 @@ static void make_worker_the_minimum(struct mst_layout *l)
         return;
     const uint32_t masters = mst_layout_add(l, 0, MST_STR(MST_PART_MASTERS), 0);
     const uint32_t workers = mst_layout_add(l, 0, MST_STR(MST_PART_WORKERS), 1);
+    mst_layout_hide_split(l, masters);
     for (uint32_t i = 0; i < l->member_count; i++)
         l->members[i]->part = l->members[i]->works ? workers : masters;
 }
@@ -340,7 +341,9 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
     mst_gang_grant(a, gang, &l);
     struct census census = set_state(a, gang, state_of(gang, &l));
     if (gang->state == MST_GANG_ACTIVE) {
+        const uint32_t declared_parts = l.parts.n;
         mst_ranks_lay_out(a, gang, &l);
+        mst_layout_hide_split(&l, declared_parts);
         if (!a->o.for_display)
             census.owned -= mst_gang_detach_head(gang, &l);
         mst_gang_quorum(a, gang, &l);

@@ -353,6 +353,7 @@ struct mst_group_spec {
 struct mst_pod_group {
     struct mst_meta meta;
     bool composite;
+    bool split, masters; /* of an adapted group; see cluster/split.h */
     struct mst_group_spec spec;
     mst_conditions conditions;
     mst_claim_statuses claim_statuses;

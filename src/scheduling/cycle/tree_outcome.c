@@ -2,7 +2,8 @@
  * tree_outcome.c - the result and the messages of each group after the attempt of a tree.
  *
  * A group that failed keeps its own result. One that succeeded or was never reached takes that of
- * its nearest failed ancestor. An error of the root overrules everything.
+ * its nearest failed ancestor. An error of the root overrules everything. The children of a split
+ * gang that has failed take its messages.
  *
  * Source: spec/composite.md 8; kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
  */
@@ -87,17 +88,25 @@ static struct mst_group_texts with_suffix(struct mst_arena *arena, struct mst_gr
     return texts;
 }
 
+static bool is_split(const struct mst_engine *engine, const struct mst_group_try *t)
+{
+    return engine->cluster.groups.v[t->group].split;
+}
+
 /* "; child a/b: " and the reason of the deepest group on the path of failures. */
 static struct mst_str failed_child_text(struct mst_engine *engine, const struct mst_group_try *t)
 {
     MST_AUTO(mst_buf) path = { 0 };
-    for (const struct mst_group_try *child; (child = mst_failed_child(t)); t = child)
+    while (!is_split(engine, t) && mst_failed_child(t)) {
+        t = mst_failed_child(t);
         mst_buf_printf(&path, "%s%.*s", path.n ? "/" : "",
-                       MST_ARG(engine->cluster.groups.v[child->group].name));
+                       MST_ARG(engine->cluster.groups.v[t->group].name));
+    }
     if (!path.n)
         return MST_STR("");
+    const struct mst_str reason = mst_failure_text(&engine->cluster, t, &engine->arena);
     return mst_arena_printf(&engine->arena, "; child %.*s: %.*s", MST_ARG(mst_buf_span(&path)),
-                            MST_ARG(t->text));
+                            MST_ARG(reason));
 }
 
 static struct mst_group_texts own_texts(const struct conclusion *c, const struct mst_group_try *t)
@@ -107,6 +116,7 @@ static struct mst_group_texts own_texts(const struct conclusion *c, const struct
     if (t->code == MST_SUCCESS || t->code == MST_ERROR)
         return texts;
     struct mst_group_try final = *t;
+    final.text = mst_failure_text(&engine->cluster, t, &engine->arena);
     final.evicting = c->root->evicting;
     final.no_post_filter = c->root->code == MST_SUCCESS;
     if (!final.no_post_filter)
@@ -121,7 +131,7 @@ static struct mst_group_texts bequeathed_texts(struct mst_engine *engine,
                                                const struct mst_group_outcome *o)
 {
     if (!engine->config->behaviour.name_failed_children || o->cause != o->group ||
-        o->cause->code != MST_UNSCHEDULABLE || !o->group->child_count)
+        o->cause->code != MST_UNSCHEDULABLE || !o->group->child_count || is_split(engine, o->group))
         return o->texts;
     const struct mst_str name = engine->cluster.groups.v[o->group->group].name;
     return with_suffix(&engine->arena, o->texts,
@@ -131,15 +141,18 @@ static struct mst_group_texts bequeathed_texts(struct mst_engine *engine,
 }
 
 /* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
-static void conclude(struct conclusion *c, struct mst_group_outcome outcome)
+static void conclude(struct conclusion *c, struct mst_group_outcome outcome, bool inherits_texts)
 {
-    if (outcome.cause == outcome.group)
+    if (outcome.cause == outcome.group && !inherits_texts)
         outcome.texts = own_texts(c, outcome.group);
     c->list.v[c->list.n++] = outcome;
     const struct mst_group_texts texts = bequeathed_texts(c->engine, &outcome);
+    const bool speaks_for_all =
+        is_split(c->engine, outcome.group) && mst_group_try_failed(outcome.cause);
     for (uint32_t i = 0; i < outcome.group->child_count; i++) {
         const struct mst_group_try *child = &outcome.group->children[i];
-        conclude(c, (struct mst_group_outcome){ child, cause_of(child, outcome.cause), texts });
+        conclude(c, (struct mst_group_outcome){ child, cause_of(child, outcome.cause), texts },
+                 speaks_for_all);
     }
 }
 
@@ -149,7 +162,7 @@ mst_group_outcomes mst_tree_outcomes(struct mst_engine *engine, const struct mst
     struct conclusion c = { engine,
                             root,
                             { MST_NEW_N(&engine->arena, struct mst_group_outcome, n), 0 } };
-    conclude(&c, (struct mst_group_outcome){ .group = root, .cause = root });
+    conclude(&c, (struct mst_group_outcome){ .group = root, .cause = root }, false);
     mst_assert(c.list.n == n);
     return c.list;
 }

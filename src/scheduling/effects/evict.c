@@ -15,6 +15,7 @@
 #include "cluster/movable.h"
 #include "cluster/nominees.h"
 #include "cluster/preemptors.h"
+#include "cluster/split.h"
 #include "context/counts.h"
 #include "effects/effects.h"
 #include "effects/evict_internal.h"
@@ -91,8 +92,8 @@ void mst_engine_evict_begin(struct mst_engine *engine, const struct mst_preempto
 /* An inferred gang has the name owner:KIND-NAME, which no user has written. */
 static const char *preemptor_text(const struct mst_engine *engine, struct mst_eviction *e)
 {
-    const char *type = mst_entity_label(e->entity.kind), *name = e->name.p,
-               *dash = strchr(name, '-');
+    const char *type = mst_entity_label(mst_shown_kind(&engine->cluster, e->entity)),
+               *name = e->name.p, *dash = strchr(name, '-');
     const char *place = mst_arena_printf(&e->arena, " on node %.*s", MST_ARG(e->target)).p;
     if (!engine->config->behaviour.event_names_preemptor)
         return mst_arena_printf(&e->arena, "%s %.*s%s", type, MST_ARG(e->uid), place).p;
@@ -110,9 +111,10 @@ static const char *preemptor_text(const struct mst_engine *engine, struct mst_ev
 /* What is said about every victim. */
 static void set_texts(const struct mst_engine *engine, struct mst_eviction *e)
 {
-    const char *type = mst_entity_label(e->entity.kind);
+    const mst_entity_kind kind = mst_shown_kind(&engine->cluster, e->entity);
+    const char *type = mst_entity_label(kind);
     e->note = mst_arena_printf(&e->arena, "Preempted by %s", preemptor_text(engine, e));
-    e->related = mst_arena_printf(&e->arena, "%s %.*s/%.*s", mst_entity_kind_name(e->entity.kind),
+    e->related = mst_arena_printf(&e->arena, "%s %.*s/%.*s", mst_entity_kind_name(kind),
                                   MST_ARG(mst_sym_str(engine->syms, e->ns)), MST_ARG(e->name));
     e->why = mst_arena_printf(&e->arena, "%.*s: preempting to accommodate a higher priority %s",
                               MST_ARG(engine->frameworks[e->profile].scheduler_name), type);

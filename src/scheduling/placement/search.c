@@ -6,6 +6,7 @@
  */
 #include "placement/search.h"
 
+#include "cluster/split.h"
 #include "placement/domains.h"
 #include "placement/need.h"
 #include "placement/solver.h"
@@ -266,23 +267,25 @@ static struct mst_str proof_text(const struct search *s, const struct slot *top)
 {
     const struct mst_cluster *c = s->placer->cluster;
     struct mst_arena *arena = s->placer->arena;
+    const struct mst_group_row shown = mst_shown_row(c, top->t->group);
     struct mst_str text;
     if (top->impossible)
         text =
-            top->composite ? MST_STR("too few child groups exist") : MST_STR("too few pods exist");
+            shown.composite ? MST_STR("too few child groups exist") : MST_STR("too few pods exist");
     else if (!top->domain_count)
         text = MST_STR("no topology domain is available");
     else if (s->failures == 1)
         text = mst_shortage_text(c, &s->shortage, arena);
-    else if (top->composite)
+    else if (shown.split && shown.scheduled_count >= shown.min_count && !s->failures)
+        text = MST_STR("no pending pod fits");
+    else if (shown.composite)
         text = MST_STR("no combination of child groups and topology domains fits");
     else
         text = mst_arena_printf(arena, "the required pods fit in none of %u topology domains",
                                 top->domain_count);
-    if (!top->parent)
+    if (!top->parent || shown.tree.parent == MST_ROW_NONE)
         return text;
-    return mst_arena_printf(arena, "group %.*s: %.*s", MST_ARG(c->groups.v[top->t->group].name),
-                            MST_ARG(text));
+    return mst_arena_printf(arena, "group %.*s: %.*s", MST_ARG(shown.name), MST_ARG(text));
 }
 
 static mst_search_result decide(struct search *s, struct mst_str *ret_proof)

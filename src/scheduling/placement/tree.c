@@ -7,6 +7,7 @@
 
 #include "base/sort.h"
 #include "cluster/elastic.h"
+#include "cluster/split.h"
 
 /* ---- building an attempt ---- */
 
@@ -200,4 +201,33 @@ struct mst_group_try *mst_failed_child(const struct mst_group_try *t)
         first = first ? first : child;
     }
     return first;
+}
+
+/* Counts no spare members. MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+static int64_t required_that_fit(const struct mst_cluster *c, const struct mst_group_try *t)
+{
+    const struct mst_group_row *g = &c->groups.v[t->group];
+    int64_t n = 0;
+    for (uint32_t i = 0; i < t->child_count; i++)
+        n += required_that_fit(c, &t->children[i]);
+    if (g->composite)
+        return n;
+    n = t->code == MST_SKIP ? g->scheduled_count : t->scheduled_before + t->placed;
+    return MST_MIN(n, g->min_count);
+}
+
+struct mst_str mst_failure_text(const struct mst_cluster *c, const struct mst_group_try *t,
+                                struct mst_arena *arena)
+{
+    if (!c->groups.v[t->group].split || t->code != MST_UNSCHEDULABLE || !mst_failed_child(t))
+        return t->text;
+    const int64_t min = mst_shown_row(c, t->group).min_count, fit = required_that_fit(c, t);
+    int64_t untried = 0;
+    for (uint32_t i = 0; i < t->member_count; i++)
+        untried += t->members[i].state == MST_MEMBER_UNTRIED;
+    /* Spare workers cannot make up for a master, so only the required members remain. */
+    const int64_t remaining = MST_MAX(MST_MIN(untried, min - fit - 1), (int64_t)0);
+    return mst_arena_printf(arena, "minCount (%lld) cannot be satisfied: %lld %s, %lld remaining",
+                            (long long)min, (long long)fit, fit ? "would fit" : "scheduled",
+                            (long long)remaining);
 }

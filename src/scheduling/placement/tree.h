@@ -45,6 +45,10 @@ static inline bool mst_group_try_failed(const struct mst_group_try *t)
 /* The first child that failed, preferring one with pending pods; NULL if none failed. */
 struct mst_group_try *mst_failed_child(const struct mst_group_try *t);
 
+/* The text of a group that failed. That of a split gang counts pods, as a PodGroup's does. */
+struct mst_str mst_failure_text(const struct mst_cluster *c, const struct mst_group_try *t,
+                                struct mst_arena *arena);
+
 /* Places one child, and rolls it back unless it succeeds. */
 bool mst_place_child(const struct mst_placer *placer, struct mst_group_try *child,
                      struct mst_scope scope);

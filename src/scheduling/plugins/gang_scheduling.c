@@ -7,6 +7,7 @@
  *
  * Not here: Permit (the cycle counts the quorum once after submission).
  */
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "config/adapter_args.h"
 #include "config/gang_options.h"
@@ -41,6 +42,8 @@ static struct mst_str unknown_group_text(const struct mst_view *view,
                             MST_ARG(group->name));
 }
 
+#define TOO_FEW_PODS "waiting for minCount pods from a gang to appear in scheduling queue"
+
 /* Only the root counts: the pods of a branch that is not ready pass too, and fail in the cycle. */
 static void pre_enqueue_tree(const struct mst_cluster *cluster, uint32_t leaf,
                              struct mst_arena *arena, struct mst_status *out)
@@ -52,6 +55,11 @@ static void pre_enqueue_tree(const struct mst_cluster *cluster, uint32_t leaf,
     out->code = MST_UNRESOLVABLE;
     if (root == MST_ROW_NONE)
         out->reason = mst_tree_rootless_text(cluster, leaf, arena);
+    else if (mst_split_lacks_master(cluster, root))
+        out->reason =
+            MST_STR("waiting for the master or rank 0 of a gang to appear in scheduling queue");
+    else if (groups[root].split)
+        out->reason = MST_STR(TOO_FEW_PODS);
     else
         out->reason =
             mst_arena_printf(arena, "waiting for composite pod group \"%.*s\" tree to meet quorum",
@@ -75,8 +83,7 @@ static void pre_enqueue(const struct mst_view *view, const void *instance, uint3
         pre_enqueue_tree(view->cluster, view->cluster->pods.v[pod].group, arena, out);
     } else if (group->policy == MST_POLICY_GANG && (int64_t)group->all_count < group->min_count) {
         out->code = MST_UNRESOLVABLE;
-        out->reason =
-            MST_STR("waiting for minCount pods from a gang to appear in scheduling queue");
+        out->reason = MST_STR(TOO_FEW_PODS);
     }
 }
 

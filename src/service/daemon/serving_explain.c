@@ -1,6 +1,7 @@
 /*
  * serving_explain.c - /debug/explain: `muster explain`, of the scheduler that runs.
  */
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "daemon/serving.h"
 #include "view/explain_print.h"
@@ -11,8 +12,7 @@ static uint32_t find(const struct mst_cluster *cluster, mst_entity_kind kind, ms
 {
     if (kind == MST_ENTITY_POD)
         return mst_cluster_pod(cluster, ns, name);
-    const uint32_t row = kind == MST_ENTITY_COMPOSITE ? mst_cluster_composite(cluster, ns, name)
-                                                      : mst_cluster_group(cluster, ns, name);
+    const uint32_t row = mst_shown_group_named(cluster, kind == MST_ENTITY_COMPOSITE, ns, name);
     return row != MST_ROW_NONE && cluster->groups.v[row].known ? row : (uint32_t)MST_ROW_NONE;
 }
 

@@ -77,7 +77,7 @@ static void forget_object(struct mst_group_row *g)
     mst_cond_free(&g->reserved);
     g->max_runtime_ns = 0;
     g->topology_keys = (mst_sym_list){ 0 };
-    g->known = false;
+    g->known = g->split = g->masters = false;
     g->policy = MST_POLICY_UNSET;
     g->min_count = g->declared_min_count = 0;
     g->priority = 0;
@@ -158,6 +158,8 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
     const int32_t priority = spec->priority.set ? (int32_t)spec->priority.value : 0;
     const bool reranks = !g->known || g->priority != priority;
     g->known = true;
+    g->split = group->split;
+    g->masters = group->masters;
     g->policy = spec->policy;
     const int64_t declared = spec->policy == MST_POLICY_GANG ? spec->min_count : 1;
     if (declared != g->declared_min_count)

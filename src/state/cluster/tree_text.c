@@ -5,6 +5,8 @@
  */
 #include "cluster/tree.h"
 
+#include "cluster/split.h"
+
 enum { NAMED_MAX = 4 }; /* groups listed in one message */
 
 struct mst_str mst_group_key(const struct mst_cluster *cluster, uint32_t group,
@@ -54,18 +56,35 @@ struct mst_str mst_tree_rootless_text(const struct mst_cluster *cluster, uint32_
                             MST_ARG(groups[start].name));
 }
 
+static struct mst_str split_unready_text(const struct mst_cluster *cluster, uint32_t group,
+                                         struct mst_arena *arena)
+{
+    const struct mst_group_row g = mst_shown_row(cluster, group);
+    if (mst_split_lacks_master(cluster, group))
+        return MST_STR(MST_LACKS_MASTER);
+    if (g.all_count >= g.min_count)
+        return MST_STR("it has too few workers");
+    return mst_arena_printf(arena, "it has only %u of its %lld required pods", g.all_count,
+                            (long long)g.min_count);
+}
+
 struct mst_str mst_tree_unready_text(const struct mst_cluster *cluster, uint32_t group,
                                      struct mst_arena *arena)
 {
     const struct mst_group_row *groups = cluster->groups.v, *g = &groups[group];
+    if (g->split)
+        return split_unready_text(cluster, group, arena);
     MST_AUTO(mst_buf) text = { 0 };
     mst_buf_printf(&text, "%u/%lld child groups ready", g->tree.ready_children,
                    (long long)g->min_count);
     uint32_t named = 0;
     for (uint32_t at = g->tree.first_child; at != MST_ROW_NONE && named < NAMED_MAX;
          at = groups[at].tree.next) {
-        const struct mst_group_row *child = &groups[at];
-        if (!child->tree.ready)
+        const struct mst_group_row shown = mst_shown_row(cluster, at), *child = &shown;
+        if (mst_split_lacks_master(cluster, at))
+            mst_buf_printf(&text, "%s%.*s: " MST_LACKS_MASTER, named++ ? ", " : ": ",
+                           MST_ARG(child->name));
+        else if (!child->tree.ready)
             mst_buf_printf(&text, "%s%.*s has %u/%lld %s", named++ ? ", " : ": ",
                            MST_ARG(child->name),
                            child->composite ? child->tree.ready_children : child->all_count,
