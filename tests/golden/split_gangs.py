@@ -67,6 +67,13 @@ class Hidden(Case):
                 self.check(Run(nodes(1), o, until=60), 60, "(gang, minCount 2): 1 of 2 required pods fit",
                            "minCount (2) cannot be satisfied: 1 would fit, 0 remaining")
 
+    def test_rank_zero_below_workers_that_have_a_topology(self):
+        o = forms()["pytorch"]
+        o["metadata"]["annotations"]["scheduling.muster/topology-key"] = "model"
+        o["spec"]["elasticPolicy"]["minReplicas"] = 2
+        o["spec"]["pytorchReplicaSpecs"]["Master"] = role(1, gpus=0)
+        self.check(Run(nodes(1), o, until=60), 60, "(gang, minCount 3)", "minCount (3) cannot be satisfied")
+
     def test_a_job_that_evicts_another_and_has_spare_pods_waiting(self):
         for name, o in forms(at=60, rank="high").items():
             with self.subTest(name):
@@ -87,6 +94,11 @@ class Hidden(Case):
         kept = [o for o in items if o["kind"] != "PriorityClass" and not o["metadata"]["name"].startswith("j-0-")]
         self.check(Run(nodes(2), kept, until=120), 120, "waiting for the master or rank 0 of a gang")
 
+    def test_spare_workers_do_not_hide_the_loss_of_rank_zero(self):
+        run = Run(nodes(1, delete=100), nodes(3, 1), indexed(), until=105)
+        text = ask(dump(run, 105), "status", "-A")
+        assert re.search(r"labels:j .* Degraded .* such as rank 0", text) and not TREE.search(text), text
+
 
 class Shown(Case):
     def test_the_answers_are_those_for_a_gang_without_a_tree(self):
@@ -96,6 +108,18 @@ class Shown(Case):
                 split, flat = (muster(command, "-f", "in.yaml", *flags).partition("\n\n")[0]
                                for flags in ([], ["--feature-gates", "CompositePodGroup=false"]))
                 assert split == flat and "labels:j" in split, (split, flat)
+
+    def test_a_declared_role_with_rank_zero_is_one_child(self):
+        o = indexed()
+        o["spec"]["template"]["metadata"] |= {"labels": {}, "annotations": {
+            "scheduling.k8s.io/group-name": "g", "volcano.sh/task-spec": "train"}}
+        other = pod("other", gpus=0)
+        other["metadata"]["annotations"] = {"scheduling.k8s.io/group-name": "g", "volcano.sh/task-spec": "watch"}
+        spec = {"minMember": 3, "minTaskMember": {"train": 2, "watch": 1}}
+        run = Run(nodes(1), make("PodGroup", "g", "scheduling.volcano.sh/v1beta1", spec=spec), o, other, until=60)
+        reason = "volcano:g:train fails: minCount (2) cannot be satisfied: 1 would fit"
+        texts = run.at(60), run.at(60, "-o", "wide"), ask(dump(run, 60), "explain", "-A", "-o", "wide")
+        assert reason in texts[-1] and not re.search(r"\+(master|worker)", "".join(texts)), texts
 
     def test_the_tasks_of_a_volcano_job_stay_a_tree_whatever_their_names(self):
         tasks = [role(1) | {"name": "master", "minAvailable": 1}, role(3) | {"name": "worker", "minAvailable": 1}]

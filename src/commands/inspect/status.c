@@ -298,6 +298,9 @@ static void judge(struct mst_status_list *list, struct mst_group_status *group)
         set_state(group, "Empty", MST_STYLE_DIM,
                   group->composite ? MST_STR("its groups have no pods")
                                    : MST_STR("no pod names it"));
+    else if (group->lacks_role && group->quorum_present >= minimum)
+        set_state(group, group->gang.in[MST_STATE_LIVE] ? "Degraded" : "Incomplete", MST_STYLE_BAD,
+                  MST_STR("a pod that no other can replace is missing, such as rank 0"));
     else if (mst_gang_pending(&group->gang))
         judge_waiting(list, group);
     else if (group->quorum_bound < minimum)
@@ -422,6 +425,7 @@ static void count_pods(struct counting *c)
         struct mst_group_status *status = group_of(c, group->composite, ns, group->meta.name);
         status->hold = listed->hold;
         status->notes = listed->notes;
+        status->lacks_role = listed->lacks_role;
         status->gang.credited = listed->succeeded;
         status->gang.due = listed->due;
         status->gang.held = listed->held;

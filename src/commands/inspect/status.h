@@ -25,6 +25,7 @@ struct mst_group_status {
     bool composite;
     bool selected;        /* The job of the scope has pods in this group or below. */
     bool yielded;         /* a pod that names it belongs to an adapted gang instead */
+    bool lacks_role;      /* as in struct mst_listed_group */
     int64_t gang_min;     /* See mst_gang_jobs_min. */
     struct mst_gang gang; /* its pods, at any depth */
     uint32_t children;

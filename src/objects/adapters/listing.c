@@ -60,6 +60,8 @@ static void on_root(void *ctx, const struct mst_adapted_root *root)
     struct mst_listed_group *entry = entry_of(listing, root->composite, root->ns, root->name);
     entry->hold = mst_arena_str(listing->arena, root->hold);
     entry->notes = mst_arena_str(listing->arena, root->notes);
+    entry->lacks_role = entry->object->u.group.split && !root->progress.waived &&
+                        root->progress.present < root->progress.required;
     struct mst_group_spec *spec = &entry->object->u.group.spec;
     if (!root->composite && root->progress.completing &&
         root->progress.required > spec->min_count) {

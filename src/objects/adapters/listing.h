@@ -12,6 +12,7 @@ struct mst_listed_group {
     struct mst_str hold, notes; /* of a root */
     uint32_t succeeded; /* of a root without children: members that count in place of absent ones */
     uint32_t due, held; /* its placeholders, and those of them that have a node */
+    bool lacks_role;    /* A split gang has too few masters or too few workers. */
     bool exists;
 };
 
