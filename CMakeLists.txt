@@ -253,6 +253,11 @@ foreach(function clock_gettime pthread_create pthread_join eventfd eventfd_read 
 endforeach()
 register_test(test_daemon_sim sim test_daemon_sim)
 
+# The end-to-end tests of crash loops need a scheduler that certain jobs crash.
+add_executable(muster-faulty EXCLUDE_FROM_ALL src/commands/cli/main.c tests/e2e/planted_faults.c)
+target_link_libraries(muster-faulty PRIVATE ${everything} mst_version)
+target_link_options(muster-faulty PRIVATE -Wl,--wrap=mst_work_begin -Wl,--wrap=mst_cluster_pod_add)
+
 file(GLOB engine_sim_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/sim/engine/*.c)
 target_sources(test_engine_sim PRIVATE ${engine_sim_sources})
 # These seeds of `make hold-seeds` reach states that the default seeds do not.

@@ -22,6 +22,10 @@ run: release ## build muster and run a short demo (the default)
 release: deps-build
 	@tools/build release $(BUILD)/release muster
 
+.PHONY: faulty
+faulty: release
+	@tools/build release $(BUILD)/release muster-faulty
+
 # One test more than cores, because some only wait for timeouts.
 test: ## build with every assertion on, run all tests
 	@tools/deps --install build tests
@@ -133,11 +137,11 @@ fuzz: deps-build deps-tests deps-lint ## fuzz all decoders, or those in FUZZ, fo
 
 ### Real control planes
 
-e2e: release deps-e2e ## run muster scheduler in a real control plane (builds it once; needs Go 1.26)
+e2e: faulty deps-e2e ## run muster scheduler in a real control plane (builds it once; needs Go 1.26)
 	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/run
 
 .PHONY: e2e-v138
-e2e-v138: release deps-e2e ## the same tests on Kubernetes v1.38 (builds it once; needs Go 1.27; ARGS=WORD)
+e2e-v138: faulty deps-e2e ## the same tests on Kubernetes v1.38 (builds it once; needs Go 1.27; ARGS=WORD)
 	@MUSTER=$(BUILD_PATH)/release/muster E2E_KUBERNETES=1.38 K8S_BIN=$${K8S_BIN:+$$K8S_BIN/v1.38} tests/e2e/run $(ARGS)
 
 cluster: release deps-e2e ## a local playground with simulated GPU nodes in racks (ARGS=--help; needs micromamba or Go 1.26)
@@ -151,8 +155,9 @@ ifeq ($(ARGS),)
 endif
 
 .PHONY: containers deps-containers
-containers: dist deps-oci deps-e2e deps-containers ## test muster as a pod on real kubelets and containerd (as root, with cgroup v1; ARGS=WORD)
-	@MUSTER=$(DIST)/muster exec tests/e2e/containers --archive $(DIST).tar.gz $(ARGS)
+containers: dist faulty deps-oci deps-e2e deps-containers ## test muster as a pod on real kubelets and containerd (as root, with cgroup v1; ARGS=WORD)
+	@MUSTER=$(DIST)/muster MUSTER_FAULTY=$(BUILD_PATH)/release/muster-faulty \
+	    exec tests/e2e/containers --archive $(DIST).tar.gz $(ARGS)
 
 .PHONY: training
 training: $(if $(MUSTER),,release) deps-e2e deps-containers ## run examples/pytorch and examples/ray in those containers, through evictions and faults (MUSTER=PROGRAM, ARGS=WORD)

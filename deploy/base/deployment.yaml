@@ -57,6 +57,10 @@ spec:
         - --bind-address=0.0.0.0
         - --secure-port=10259
         - -v=2
+        env:
+        # A crash leaves a note for the next start. /dev/shm belongs to the pod and is writable.
+        # An emptyDir would make `kubectl drain` refuse the pod.
+        - {name: MUSTER_CRASH_DIR, value: /dev/shm}
         ports:
         - name: https
           containerPort: 10259

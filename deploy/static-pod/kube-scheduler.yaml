@@ -25,6 +25,9 @@ spec:
     - --bind-address=127.0.0.1
     - --secure-port=10259
     - -v=2
+    env:
+    # A crash leaves a note for the next start. /dev/shm belongs to the pod and is writable.
+    - {name: MUSTER_CRASH_DIR, value: /dev/shm}
     startupProbe:
       httpGet: {scheme: HTTPS, host: 127.0.0.1, port: 10259, path: /livez}
       periodSeconds: 10

@@ -22,7 +22,7 @@
 {{- $values := $root.Values.forecast }}
 {{- $deployment := deepCopy (index . 1) }}
 {{- $pod := $deployment.spec.template }}
-{{- $container := omit (first $pod.spec.containers) "ports" "startupProbe" "readinessProbe" "livenessProbe" }}
+{{- $container := omit (first $pod.spec.containers) "env" "ports" "startupProbe" "readinessProbe" "livenessProbe" }}
 
 {{- $args := list "--all-namespaces" "--publish" "--watch" (printf "--interval=%s" ($values.interval | default "3m")) }}
 {{- range $container.args }}

@@ -3,6 +3,7 @@
  */
 #include "engine/whereabouts.h"
 
+#include "api/refusal.h"
 #include "cluster/tree.h"
 #include "engine/policies.h"
 
@@ -17,6 +18,12 @@ static struct mst_named named(const struct mst_cluster *c, mst_kind kind, mst_sy
     return (struct mst_named){ mst_kind_name(kind), mst_sym_str(c->syms, ns), name };
 }
 
+static uint64_t gang_key(const struct mst_cluster *c, uint32_t group)
+{
+    const struct mst_group_row *root = &c->groups.v[mst_group_root(c, group)];
+    return mst_gang_key(c->syms, root->ns, root->name);
+}
+
 static struct mst_whereabouts of_pod(const struct mst_cluster *c, uint32_t row)
 {
     struct mst_whereabouts out = { 0 };
@@ -26,6 +33,9 @@ static struct mst_whereabouts of_pod(const struct mst_cluster *c, uint32_t row)
     out.object = named(c, MST_KIND_POD, p->ns, p->name);
     if (p->workload_name.n)
         out.workload = named(c, p->workload, p->ns, p->workload_name);
+    out.job.lineage = p->lineage;
+    if (p->group < c->groups.n)
+        out.job.gang = gang_key(c, p->group);
     return out;
 }
 
@@ -38,21 +48,36 @@ static struct mst_whereabouts of_group(const struct mst_cluster *c, uint32_t row
     struct mst_whereabouts out = of_pod(c, mst_tree_first_pod(c, row));
     if (!g->adapted)
         out.object = named(c, mst_entity_api_kind(mst_group_ref(c, row).kind), g->ns, g->name);
+    out.job.gang = gang_key(c, row);
     return out;
 }
 
+static struct mst_whereabouts of_object(const struct mst_cluster *c, const struct mst_object *o)
+{
+    const struct mst_meta *meta = &o->u.meta;
+    const bool composite = o->kind == MST_KIND_COMPOSITE_POD_GROUP;
+    struct mst_whereabouts out = { 0 };
+    if (composite || o->kind == MST_KIND_POD_GROUP) {
+        out = of_group(c, mst_cluster_group_as(c, composite, meta->namespace_, meta->name));
+    } else if (o->kind == MST_KIND_POD) {
+        out = of_pod(c, mst_cluster_pod(c, meta->namespace_, meta->name));
+        if (!out.job.lineage)
+            out.job.lineage = mst_pod_lineage(c->syms, &o->u.pod);
+        out.job.unread = o->u.pod.spec.node_name == MST_SYM_NONE;
+    }
+    out.object = named(c, o->kind, meta->namespace_, meta->name);
+    return out;
+}
+
+/* An event about one object can make a policy work on another job, which then counts. */
 struct mst_whereabouts mst_engine_whereabouts(const struct mst_engine *engine)
 {
     const struct mst_cluster *c = &engine->cluster;
-    const struct mst_object *o = engine->event_object;
-    struct mst_whereabouts out = { 0 };
-    if (o) {
-        if (o->kind == MST_KIND_POD)
-            out = of_pod(c, mst_cluster_pod(c, o->u.meta.namespace_, o->u.meta.name));
-        out.object = named(c, o->kind, o->u.meta.namespace_, o->u.meta.name);
-    } else if (engine->focus.entity) {
+    if (engine->focus.entity) {
         const uint32_t slot = engine->focus.entity - 1;
-        out = slot % 2 ? of_group(c, slot / 2) : of_pod(c, slot / 2);
+        return slot % 2 ? of_group(c, slot / 2) : of_pod(c, slot / 2);
     }
-    return out;
+    if (engine->event_object)
+        return of_object(c, engine->event_object);
+    return (struct mst_whereabouts){ 0 };
 }

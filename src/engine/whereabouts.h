@@ -1,9 +1,10 @@
 /*
- * whereabouts.h - what the engine is working on, for the message about a crash.
+ * whereabouts.h - what the engine is working on, for the message and the note about a crash.
  */
 #ifndef MST_WHEREABOUTS_H
 #define MST_WHEREABOUTS_H
 
+#include "cluster/aside.h"
 #include "context/protocol.h"
 
 struct mst_named {
@@ -13,6 +14,7 @@ struct mst_named {
 
 struct mst_whereabouts {
     struct mst_named object, workload;
+    struct mst_aside job; /* It has no time, and both keys are 0 if no job is in hand. */
 };
 
 /* Neither function allocates or writes, so a signal handler may call both. */

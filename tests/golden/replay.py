@@ -89,4 +89,15 @@ class Head(Case):
             self.assertIn('line 1: "unschedulableSeconds" is no duration', replay(lines, unschedulableSeconds=wrong))
 
 
+class Aside(Case):
+    def test_a_damaged_or_late_line_is_refused(self):
+        _, (head, first, *rest) = record(pod("a"))
+        good = {"lineage": -7, "gang": 0, "until": first["at"] + 10**12, "unread": False}
+        line = {"at": first["at"], "aside": good}
+        self.assertIn("same effects", replay([head, line, first, *rest]))
+        self.assertIn('line 3: "aside" must precede', replay([head, first, line, *rest]))
+        for wrong in 1, {}, good | {"gang": "g"}, good | {"until": -1}:
+            self.assertIn('line 2: "aside" needs', replay([head, line | {"aside": wrong}, first, *rest]))
+
+
 main()

@@ -1,4 +1,4 @@
-/* The last line of a process that crashes in a policy's hook. */
+/* The last line and the note of a process that crashes in a policy's hook. */
 #include <signal.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -6,12 +6,13 @@
 
 #include "context/context.h"
 #include "daemon/crash.h"
+#include "daemon/crash_note.h"
 #include "engine_helper.h"
 #include "tap.h"
 
 #define SEE "; see docs/operations.md#ending-a-crash-loop\n"
 
-static int fatal_signal;
+static int fatal_signal, note_fd;
 
 static void die(void *ctx, const struct mst_subject *subject)
 {
@@ -25,7 +26,7 @@ static _Noreturn void crash_in(const char *work)
     struct host *h = host_new(false);
     (void)setrlimit(RLIMIT_CORE, &(struct rlimit){ 0 });
     (void)signal(fatal_signal, SIG_DFL); /* A sanitizer has its own handlers. */
-    mst_crash_report_install("1.2.3");
+    mst_crash_report_install("1.2.3", note_fd);
     mst_crash_report_engine(h->engine);
     h->engine->observer = (struct mst_observer){ die, (void *)(uintptr_t)work };
     host_node(h, "n1", "cpu: 2", NULL);
@@ -39,25 +40,46 @@ static _Noreturn void crash_in(const char *work)
     _exit(0);
 }
 
+static void check_note(struct mst_test *t, int fd, const char *title)
+{
+    const struct mst_note_owner owner = { "1.2.3", MST_STR("muster") };
+    MST_AUTO(mst_crash_note) note = { 0 };
+    MST_AUTO(mst_buf) text = { 0 };
+    char line[MST_NOTE_LINE_BYTES];
+    struct mst_err err;
+    mst_crash_note_print(&note, owner, &text);
+    const ssize_t n = read(fd, line, sizeof(line));
+    mst_buf_str(&text, (struct mst_str){ line, n < 0 ? 0 : (size_t)n });
+    t_int(t, mst_crash_note_read(mst_buf_span(&text), owner, 0, &note, &err), MST_OK);
+    t_int(t, note.jobs.n, title != NULL);
+    if (title && note.jobs.n)
+        t_str(t, mst_str_of(note.jobs.v[0].title), title);
+}
+
 static void test_last_line(struct mst_test *t)
 {
     static const struct {
         const char *work;
         int signal;
         const char *line;
+        const char *noted; /* NULL: the note stays empty. */
     } cases[] = {
         { "reservation", SIGABRT,
           "muster 1.2.3 crashed with SIGABRT in policy backlog while working on PodGroup "
-          "default/g" SEE },
+          "default/g" SEE,
+          "PodGroup default/g" },
         { "attempt", SIGSEGV,
-          "muster 1.2.3 crashed with SIGSEGV while working on Pod default/first" SEE },
-        { "none", SIGBUS, "muster 1.2.3 crashed with SIGBUS" SEE },
+          "muster 1.2.3 crashed with SIGSEGV while working on Pod default/first" SEE,
+          "Pod default/first" },
+        { "none", SIGBUS, "muster 1.2.3 crashed with SIGBUS" SEE, NULL },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
-        int ends[2], status = 0;
+        int ends[2], note[2], status = 0;
         char text[400] = "";
         t_case(t, cases[i].work);
         t_int(t, pipe(ends), 0);
+        t_int(t, pipe(note), 0);
+        note_fd = note[1];
         fatal_signal = cases[i].signal;
         const pid_t child = fork();
         if (!child) {
@@ -70,6 +92,9 @@ static void test_last_line(struct mst_test *t)
         close(ends[0]);
         t_ok(t, WIFSIGNALED(status) && WTERMSIG(status) == cases[i].signal);
         t_str(t, mst_str_of(text), cases[i].line);
+        close(note[1]);
+        check_note(t, note[0], cases[i].noted);
+        close(note[0]);
     }
 }
 

@@ -184,6 +184,7 @@ static int run_scenario(struct simulation *s)
         .ends_at_once = strcmp(mst_args_text(s->args, "deletions", "graceful"), "instant") == 0,
         .times_steps = mst_args_has(s->args, "timing"),
         .attempts_soft = !attempts,
+        .tries_all = true, /* so that a snapshot repeats a crash */
         .retry_unchanged = effects || attempts,
         .send = s->setup.live.read ? mst_setup_send_no_bind : mst_setup_send,
         .send_ctx = s->client,

@@ -1,9 +1,10 @@
 /*
  * layer_pods.c - pods that exist but that no scheduler places: scheduling gates, a missing
- * ResourceClaimTemplate, or a schedulerName that no scheduler answers to.
+ * ResourceClaimTemplate, a schedulerName that no scheduler answers to, or a job that is set aside.
  */
 #include "api/availability.h"
 #include "api/devices.h"
+#include "cluster/aside.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "manifest/scheduler_names.h"
 #include "remedy/nearest.h"
@@ -125,6 +126,22 @@ static void check_profile(struct mst_diagnosis *d, uint32_t index, struct mst_st
     hold->advice = MST_STR("pass a --config with that profile, or none, to try its placement");
 }
 
+static bool check_aside(struct mst_diagnosis *d, uint32_t index, const struct mst_pod *pod)
+{
+    const struct mst_condition *said = mst_aside_condition(pod);
+    if (!said || !mst_facts_stored(&d->facts, index))
+        return false;
+    struct mst_hold *hold = mst_hold_for_pod(d, index);
+    if (!mst_hold_claim(hold, MST_LAYER_SCHEDULER))
+        return true;
+    hold->check = "set-aside";
+    hold->short_cause = MST_STR(MST_CAUSE_SET_ASIDE);
+    hold->cause = said->message;
+    hold->advice = MST_STR("muster tries the job again then; ask an administrator to report the "
+                           "bug (docs/operations.md#ending-a-crash-loop)");
+    return true;
+}
+
 static void check_scheduler(const struct survey *s, uint32_t index, const struct mst_pod *pod)
 {
     struct mst_diagnosis *d = s->d;
@@ -163,7 +180,8 @@ void mst_find_held_pods(struct mst_diagnosis *d)
     EACH_PENDING (pod, i, d)
         if (pod->spec.scheduling_gates.n)
             check_gates(d, i, pod);
-        else if (!check_claims(&s, i, pod) && mst_facts_stored(&d->facts, i))
+        else if (!check_claims(&s, i, pod) && !check_aside(d, i, pod) &&
+                 mst_facts_stored(&d->facts, i))
             check_scheduler(&s, i, pod);
     mst_map_done(&s.schedulers);
     mst_vec_done(&s.templates);

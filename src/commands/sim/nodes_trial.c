@@ -235,6 +235,7 @@ static uint64_t run_trial(const struct mst_run *base, mst_node_specs specs, stru
         .attempts_max = base->options.attempts_max,
         .ends_at_once = base->options.ends_at_once,
         .moves_nothing = base->options.moves_nothing,
+        .tries_all = base->options.tries_all,
         .attempts_soft = base->options.attempts_soft,
     };
     struct mst_run run;

@@ -15,6 +15,7 @@
 
 #include "adapters/hints.h"
 #include "base/sort.h"
+#include "cluster/aside.h"
 #include "cluster/fit.h"
 #include "cluster/nominees.h"
 #include "placement/solver.h"
@@ -472,6 +473,20 @@ static struct mst_explanation look_at_pool(struct mst_trial t, int64_t now_ns, u
     return e;
 }
 
+/* A trial could repeat the crash. */
+static void explain_aside(struct mst_trial t, const struct mst_aside *aside,
+                          struct mst_explanation *out)
+{
+    struct mst_popped popped;
+    t.placer.cluster = mst_engine_cluster(t.engine);
+    if (mst_queue_look(t.engine->queue, &t.entity, &popped))
+        t.member_count = popped.pod_count;
+    begin(&t, out);
+    const bool waits = out->scheduled < out->members;
+    out->state = out->cause = waits ? mst_aside_text(aside, t.arena) : settled_text(&t, out);
+    out->short_cause = waits ? MST_STR(MST_CAUSE_SET_ASIDE) : out->state;
+}
+
 /* Explains the job in the first pool in which it fits, else in its reserved or its best one. */
 static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *out,
                     struct mst_effects *calls)
@@ -479,6 +494,11 @@ static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *
     const struct mst_cluster *c = mst_engine_cluster(t.engine);
     if (mst_ref_is_group(t.entity))
         t.entity = mst_group_ref(c, mst_group_root(c, t.entity.row));
+    const struct mst_aside *aside = mst_aside_of(c, t.entity);
+    if (aside) {
+        explain_aside(t, aside, out);
+        return true;
+    }
     const struct mst_pool_list possible = mst_possible_pools(t.engine, t.entity);
     const mst_pool_explanations pools = {
         MST_NEW_N(t.arena, struct mst_pool_explanation, possible.n), possible.n

@@ -5,6 +5,7 @@
  *             of nodes and the generator of ties are put back: looking never changes a decision.
  * Source:     the oracle's mode `preempt`; spec/preemption.md.
  */
+#include "cluster/aside.h"
 #include "context/context.h"
 #include "cycle/pool_passes.h"
 #include "cycle/preview.h"
@@ -307,6 +308,15 @@ static bool preempt_in_pool(struct mst_engine *engine, struct mst_ref entity,
 bool mst_explain_preempt(struct mst_engine *engine, struct mst_ref entity, struct mst_arena *arena,
                          struct mst_preempt_answer *out, struct mst_effects *calls)
 {
+    const struct mst_aside *aside = mst_aside_of(&engine->cluster, entity);
+    if (aside) { /* A trial could repeat the crash. */
+        const struct mst_placer placer = { .cluster = &engine->cluster };
+        begin(&(struct look){ .engine = engine, .placer = &placer, .arena = arena, .out = out },
+              entity);
+        out->result = MST_PREEMPT_GATED;
+        out->message = mst_aside_text(aside, arena);
+        return true;
+    }
     const struct mst_pool_list open = mst_open_pools(engine, entity);
     struct mst_asks *asks = engine->evals.asks;
     uint32_t best = open.v[0];

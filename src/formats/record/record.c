@@ -4,6 +4,7 @@
 #include "record/record.h"
 
 #include "base/map.h"
+#include "cluster/aside.h"
 #include "manifest/show.h"
 #include "manifest/workloads.h"
 #include "record/effect_lines.h"
@@ -99,6 +100,16 @@ static void write_removed(struct mst_recorder *recorder, struct mst_json_writer 
     mst_jw_object_end(w);
 }
 
+static void write_aside(struct mst_json_writer *w, const struct mst_aside *aside)
+{
+    mst_jw_put_object(w, "aside");
+    mst_jw_put_int(w, "lineage", (int64_t)aside->lineage);
+    mst_jw_put_int(w, "gang", (int64_t)aside->gang);
+    mst_jw_put_int(w, "until", aside->until_ns);
+    mst_jw_put_bool(w, "unread", aside->unread);
+    mst_jw_object_end(w);
+}
+
 void mst_recorder_event(struct mst_recorder *recorder, const struct mst_event *event,
                         int64_t now_ns)
 {
@@ -122,6 +133,7 @@ void mst_recorder_event(struct mst_recorder *recorder, const struct mst_event *e
             mst_jw_put_bool(&w, "stored", true);
         break;
     case MST_EVENT_REMOVE: write_removed(recorder, &w, event->object); break;
+    case MST_EVENT_SET_ASIDE: write_aside(&w, event->aside); break;
     case MST_EVENT_EFFECT_DONE:
         mst_jw_put_int(&w, "done", (int64_t)event->effect_id);
         if (event->body.p)

@@ -10,6 +10,7 @@
  *    "cluster":"live","unschedulableSeconds":300,"seed":7}
  *   {"at":NS,"set":{object}}            {"at":NS,"remove":{"kind":..,"namespace":..,"name":..}}
  *   {"at":NS,"done":ID,"body":"..."}    {"at":NS,"failed":ID,"reason":"..."}
+ *   {"at":NS,"aside":{"lineage":N,"gang":N,"until":NS,"unread":false}}
  *   {"at":NS,"step":N,"effects":COUNT,"hash":"..."}
  *   {"at":NS,"flush":N,"effects":COUNT,"hash":"..."}      what was left when attempts were over
  *   {"end":true,"steps":N,"effects":COUNT,"hash":"..."}

@@ -3,6 +3,7 @@
  */
 #include "api/admit.h"
 #include "api/kinds.h"
+#include "cluster/aside.h"
 #include "manifest/scenario.h"
 #include "record/effect_lines.h"
 #include "record/record.h"
@@ -26,7 +27,7 @@ struct replaying {
     struct mst_diags diags;
     bool live;   /* The recording is from a scheduler, not from a simulation. */
     bool stored; /* A real API server has admitted the object on the current line. */
-    uint64_t line;
+    uint64_t line, asides;
     uint64_t differing;                /* So many steps have had other effects. */
     bool renumbered;                   /* A step has had another number of effects. */
     MST_VEC(struct answered) answered; /* ascending */
@@ -128,6 +129,29 @@ static mst_rc feed_answer(struct replaying *r, const struct mst_value *id,
         event.reason = reason && reason->type == MST_STRING ? mst_value_str(reason) : MST_STR("");
     }
     mst_engine_event(r->engine, &event, at_ns);
+    return MST_OK;
+}
+
+static bool read_int(const struct mst_value *object, const char *key, int64_t *out)
+{
+    const struct mst_value *v = mst_value_get(object, key);
+    return v && mst_value_int(v, out);
+}
+
+static mst_rc feed_aside(struct replaying *r, const struct mst_value *v, int64_t at_ns,
+                         struct mst_err *err)
+{
+    const struct mst_value *unread = mst_value_get(v, "unread");
+    struct mst_aside aside = { .unread = unread && unread->type == MST_TRUE };
+    int64_t lineage, gang;
+    if (!read_int(v, "lineage", &lineage) || !read_int(v, "gang", &gang) ||
+        !read_int(v, "until", &aside.until_ns) || aside.until_ns <= 0)
+        return damaged(r, err, "\"aside\" needs lineage, gang and until");
+    if (++r->asides != r->out->events || r->hash.steps)
+        return damaged(r, err, "\"aside\" must precede all other events and steps");
+    aside.lineage = (uint64_t)lineage;
+    aside.gang = (uint64_t)gang;
+    mst_engine_event(r->engine, &(struct mst_event){ MST_EVENT_SET_ASIDE, .aside = &aside }, at_ns);
     return MST_OK;
 }
 
@@ -234,6 +258,8 @@ static mst_rc feed_line(struct replaying *r, const struct mst_value *line, struc
         return feed_set(r, v, at_ns, err);
     if ((v = mst_value_get(line, "remove")) != NULL)
         return feed_removed(r, v, at_ns, err);
+    if ((v = mst_value_get(line, "aside")) != NULL)
+        return feed_aside(r, v, at_ns, err);
     if ((v = mst_value_get(line, "done")) != NULL)
         return feed_answer(r, v, line, false, at_ns, err);
     if ((v = mst_value_get(line, "failed")) != NULL)

@@ -6,6 +6,7 @@
  */
 #include "backlog/backlog.h"
 #include "backlog/reservation.h"
+#include "cluster/aside.h"
 #include "cluster/fit.h"
 #include "cluster/movable.h"
 #include "cluster/nominees.h"
@@ -215,7 +216,7 @@ void mst_move_take_over(struct mst_engine *engine)
     int64_t began_s = INT64_MAX; /* An older pod is no replacement. */
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const mst_sym node = destination_of(engine, &c->pods.v[pod]);
-        if (node == MST_SYM_NONE)
+        if (node == MST_SYM_NONE || mst_pod_is_aside(c, pod))
             continue;
         if (mst_pod_moves_with(c, pod) != MST_ROW_NONE)
             finish_gang(engine, pod);

@@ -2,6 +2,7 @@
  * units.c - which running pods may move for a job, and which of a node's to take first.
  */
 #include "base/sort.h"
+#include "cluster/aside.h"
 #include "cluster/job_queue.h"
 #include "consolidate/plan_internal.h"
 #include "context/context.h"
@@ -60,6 +61,8 @@ static int64_t movable_from(const struct mst_mover *m, uint32_t pod)
     const struct mst_pod_row *p = &c->pods.v[pod];
     const int32_t priority = MST_MAX(p->priority, mst_pod_victim_priority(c, pod));
     if (p->head_of != MST_SYM_NONE) /* Its job would not survive the move. */
+        return INT64_MAX;
+    if (mst_pod_is_aside(c, pod)) /* Its replacement would not be scheduled. */
         return INT64_MAX;
     if (!p->movable_owner || !p->assigned || !mst_member_is_live(c, pod) || p->non_preemptible ||
         priority > MST_MIN(mst_ref_meta(c, m->job.entity).priority, MST_USER_PRIORITY_MAX) ||

@@ -9,6 +9,7 @@
  */
 #include "health/incomplete.h"
 
+#include "cluster/aside.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
 #include "health/health.h"
@@ -63,7 +64,7 @@ static uint32_t find_incomplete(const struct mst_cluster *c, uint32_t root)
 static void watch(struct mst_engine *engine, uint32_t pod)
 {
     const uint32_t root = mst_pod_root(&engine->cluster, pod);
-    if (root == MST_ROW_NONE)
+    if (root == MST_ROW_NONE || mst_pod_is_aside(&engine->cluster, pod))
         return;
     struct mst_group_row *g = &engine->cluster.groups.v[root];
     const bool suspect = g->composite || (g->scheduled_count && g->scheduled_count < g->min_count);
@@ -117,9 +118,10 @@ static void report_due(struct mst_engine *engine)
 static void poll(struct mst_engine *engine)
 {
     MST_EACH_ITEM (root, engine->incomplete->changed) {
-        if (!engine->cluster.groups.v[*root].live)
+        const struct mst_ref gang = mst_group_ref(&engine->cluster, *root);
+        if (!engine->cluster.groups.v[*root].live || mst_aside_until(&engine->cluster, gang))
             continue;
-        mst_focus_on(engine, mst_group_ref(&engine->cluster, *root));
+        mst_focus_on(engine, gang);
         mst_interrupted_judge(engine, *root, find_incomplete(&engine->cluster, *root));
     }
     engine->incomplete->changed.n = 0;

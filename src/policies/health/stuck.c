@@ -5,6 +5,7 @@
 
 #include "api/progress.h"
 #include "api/refusal.h"
+#include "cluster/aside.h"
 #include "cluster/members.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
@@ -330,6 +331,11 @@ static void poll(struct mst_engine *engine)
         const uint32_t pod = s->watched.rows.v[i];
         if (!c->pods.v[pod].live)
             continue;
+        const int64_t back_ns = mst_aside_until(c, mst_pod_ref(pod));
+        if (back_ns) {
+            s->due_ns = MST_MIN(s->due_ns, back_ns);
+            continue;
+        }
         const uint32_t gang = gang_of(c, pod);
         mst_focus_on(engine, mst_pod_ref(pod));
         if (gang == MST_ROW_NONE)

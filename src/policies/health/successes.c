@@ -12,6 +12,7 @@
 #include "health/successes.h"
 
 #include "backlog/backlog.h"
+#include "cluster/aside.h"
 #include "cluster/text.h"
 #include "cluster/tree.h"
 #include "context/context.h"
@@ -267,6 +268,11 @@ static void review_tree(struct mst_engine *engine, uint32_t root)
 {
     mst_focus_on(engine, mst_group_ref(&engine->cluster, root));
     struct mst_cluster *c = &engine->cluster;
+    const int64_t back_ns = mst_aside_until(c, mst_group_ref(c, root));
+    if (back_ns) {
+        pause_until(engine->successes, root, back_ns);
+        return;
+    }
     const struct survey s = survey_of(engine, root);
     if (!may_change(s))
         return;

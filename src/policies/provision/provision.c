@@ -6,6 +6,7 @@
 #include "api/api.h"
 #include "backlog/reservation.h"
 #include "base/time_text.h"
+#include "cluster/aside.h"
 #include "cluster/text.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
@@ -315,7 +316,8 @@ static void respect_refusal(struct mst_engine *engine, struct mst_provision *r, 
 static bool reconcile(struct mst_engine *engine, struct mst_provision *r)
 {
     const uint32_t root = root_of(&engine->cluster, r);
-    if (root == MST_ROW_NONE)
+    if (root == MST_ROW_NONE ||
+        mst_aside_until(&engine->cluster, mst_group_ref(&engine->cluster, root)))
         return false;
     mst_focus_on(engine, mst_group_ref(&engine->cluster, root));
     if (mst_tree_satisfied(&engine->cluster, root, NULL, NULL)) {

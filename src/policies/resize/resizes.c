@@ -7,6 +7,7 @@
 #include "resize/resizes.h"
 
 #include "api/api.h"
+#include "cluster/aside.h"
 #include "context/counts.h"
 #include "effects/effects.h"
 #include "effects/evict.h"
@@ -265,6 +266,9 @@ static int64_t due_ns(const struct mst_engine *engine, const struct mst_resize *
         p->deleting || p->evictions ||
         (!r->stale && r->stamp == engine->cluster.nodes.stamp[p->node]))
         return INT64_MAX;
+    const int64_t back_ns = mst_aside_until(&engine->cluster, mst_pod_ref(r->pod));
+    if (back_ns)
+        return back_ns;
     return mst_evictions_run_for(engine, p->uid) ? INT64_MAX : r->not_before_ns;
 }
 

@@ -48,6 +48,7 @@ void mst_hold_log_update(struct mst_engine *engine, struct mst_restart_gang *gan
         [MST_HOLD_OVER_QUOTA] = "ResourceQuota",
         [MST_HOLD_OUT_OF_TIME] = "DeadlinePassed",
         [MST_HOLD_STRANGERS] = "OtherPods",
+        [MST_HOLD_SET_ASIDE] = "SetAside",
     };
     struct mst_logged_job *job = gang->logged;
     if (job && gang->holds.n > job->sum.pods) {

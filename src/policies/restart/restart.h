@@ -45,6 +45,7 @@ typedef enum {
     MST_HOLD_OVER_QUOTA,
     MST_HOLD_OUT_OF_TIME,
     MST_HOLD_STRANGERS,
+    MST_HOLD_SET_ASIDE,
     MST_HOLD_ENDS
 } mst_hold_end;
 

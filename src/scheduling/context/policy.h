@@ -45,7 +45,7 @@ enum {
     MST_POLICY_ROWS
 };
 
-/* What the engine is doing. Only the message about a crash reads this. */
+/* What the engine is doing. Only the crash handler reads this. */
 struct mst_focus {
     const struct mst_policy *policy; /* whose hook runs; may be NULL */
     uint32_t entity;                 /* mst_entity_slot + 1, or 0 */

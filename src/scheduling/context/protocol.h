@@ -7,6 +7,7 @@
 #include "eval/extender_call.h"
 #include "queue/queue.h"
 
+struct mst_aside;
 struct mst_engine;
 
 /* Whom the engine works for. The texts are borrowed for the call. */
@@ -32,6 +33,7 @@ typedef enum {
     MST_EVENT_SUCCEEDED,
     MST_EVENT_SUCCESS_WATCH, /* that watch is up to date or, with `gone`, is not */
     MST_EVENT_REFUSED,       /* A failed pod was refused, has crashed, or carries a hold. */
+    MST_EVENT_SET_ASIDE,     /* `aside` has crashed an earlier process. It precedes all objects. */
 } mst_event_kind;
 
 struct mst_event {
@@ -40,7 +42,8 @@ struct mst_event {
     uint64_t effect_id;
     bool gone;
     struct mst_str reason;
-    struct mst_str body; /* EFFECT_DONE of a call: the response */
+    struct mst_str body;           /* EFFECT_DONE of a call: the response */
+    const struct mst_aside *aside; /* borrowed for the call */
 };
 
 /* ---- effects ---- */

@@ -50,7 +50,8 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
                    .next_start = engine->evals.next_start,
                    .assumes_for_good = c->assumes_for_good,
                    .marks = engine->marks,
-                   .stats = engine->stats },
+                   .stats = engine->stats,
+                   .focus = engine->focus.entity },
     };
     struct mst_popped *popped = &preview->popped;
     bool held = true;
@@ -160,6 +161,7 @@ bool mst_preview_end(struct mst_preview *preview, struct mst_effects *calls)
     engine->cluster.assumes_for_good = preview->saved.assumes_for_good;
     engine->marks = preview->saved.marks;
     engine->stats = preview->saved.stats;
+    engine->focus.entity = preview->saved.focus; /* A later crash is not this job's. */
     engine->cycle--;
     mst_arena_reset(&engine->arena);
 

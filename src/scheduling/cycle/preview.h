@@ -25,6 +25,7 @@ struct mst_preview {
         bool assumes_for_good;
         const struct mst_marks *marks;
         struct mst_stats *stats;
+        uint32_t focus;
     } saved;
 };
 

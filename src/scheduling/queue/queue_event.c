@@ -157,6 +157,8 @@ static mst_requeue judge_group(struct mst_queue *queue, uint32_t group,
 static bool concerns_gate(const struct mst_queue *queue, const struct mst_entity *e,
                           const struct mst_cluster_event *event)
 {
+    if (e->gated && e->gate_slot == MST_Q_ASIDE_SLOT)
+        return false; /* Only time ends that. */
     if (!e->gated || event->resource == MST_ON_WILDCARD)
         return true;
     /* A preemptor's gate opens without an event, long before its victims have terminated. */

@@ -10,6 +10,7 @@
  *             hold it was made for is over.
  * Source:     spec/scheduling.md 1.3; K-5501.
  */
+#include "cluster/aside.h"
 #include "cluster/tree.h"
 #include "cluster/unreadable.h"
 #include "queue/queue_internal.h"
@@ -63,6 +64,10 @@ int64_t mst_q_hold_deadline(const struct mst_queue *queue, int64_t now_ns)
 static struct mst_str own_text(struct mst_queue *queue, const struct mst_entity *e, uint32_t pod,
                                struct mst_arena *arena)
 {
+    if (e->gate_slot == MST_Q_ASIDE_SLOT) {
+        const struct mst_aside *aside = mst_aside_of_pod(queue->o.cluster, pod);
+        return aside ? mst_aside_text(aside, arena) : MST_STR_NONE;
+    }
     const struct mst_framework *fw = mst_q_framework(queue, pod);
     const struct mst_plugin *gate = queue->o.frameworks[e->gate_profile].slots[e->gate_slot].plugin;
     uint32_t slot = 0;
@@ -127,6 +132,8 @@ static bool tell(struct mst_queue *queue, uint32_t pod, struct mst_arena *arena,
         queue->groups.v[p->group].notified = true;
     /* Its own gates are no news: the API server has said so at creation. */
     if (mst_q_row(queue, pod)->gates.n > 0)
+        return false;
+    if (mst_pod_is_aside(queue->o.cluster, pod)) /* It has a condition with its own reason. */
         return false;
     struct mst_str text = mst_queue_gate_text(queue, pod, arena);
     if (!text.p)

@@ -280,6 +280,7 @@ static void on_served(void *ctx, const struct mst_served_apis *served)
         .seed = o->seed,
         .events_qps = o->events_qps,
         .recorder = o->recorder,
+        .crash_note = o->crash_note,
         .stats = mst_serving_stats(p->serving),
         .marks = mst_serving_marks(p->serving),
         .observer = { on_subject, p },

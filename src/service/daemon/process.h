@@ -27,6 +27,7 @@ struct mst_process_options {
     bool dry_run, random_ties;
     uint64_t seed;
     struct mst_recorder *recorder;
+    const struct mst_crash_note *crash_note; /* NULL: none */
     struct mst_serving_flags serving;
     struct mst_build build;
     /* As mst_serving_options.explain. */

@@ -468,6 +468,13 @@ static void make_feeds(struct mst_scheduler *s)
     s->feeds = mst_feeds_new(&options);
 }
 
+static void set_jobs_aside(struct mst_scheduler *s, const struct mst_crash_note *note)
+{
+    MST_EACH_ITEM (job, note->jobs)
+        if (job->aside.until_ns > mst_scheduler_now(s))
+            tell_engine(s, &(struct mst_event){ MST_EVENT_SET_ASIDE, .aside = &job->aside });
+}
+
 mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst_scheduler **out,
                          struct mst_err *err)
 {
@@ -514,6 +521,8 @@ mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst
         make_writer(s);
     if (options->keep_amounts)
         s->amounts = mst_pod_amounts_new(options->syms);
+    if (options->crash_note)
+        set_jobs_aside(s, options->crash_note);
     make_feeds(s);
     *out = s;
     return MST_OK;

@@ -11,6 +11,7 @@
 #ifndef MST_SCHEDULER_H
 #define MST_SCHEDULER_H
 
+#include "daemon/crash_note.h"
 #include "daemon/feeds.h"
 #include "daemon/shadow.h"
 #include "metrics/pod_amounts.h"
@@ -31,9 +32,10 @@ struct mst_scheduler_options {
     bool dry_run;
     bool random_ties;
     uint64_t seed;
-    double events_qps;             /* 0: the writer's default */
-    struct mst_recorder *recorder; /* NULL: none */
-    void (*synced)(void *ctx);     /* everything was listed once; may be NULL */
+    double events_qps;                       /* 0: the writer's default */
+    struct mst_recorder *recorder;           /* NULL: none */
+    const struct mst_crash_note *crash_note; /* NULL: none */
+    void (*synced)(void *ctx);               /* everything was listed once; may be NULL */
     void (*drained)(void *ctx);    /* after mst_scheduler_drain: nothing is under way any more */
     struct mst_stats *stats;       /* where the engine counts; NULL: nowhere */
     const struct mst_marks *marks; /* where it tells what it does; NULL: nowhere */

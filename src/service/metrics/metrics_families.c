@@ -211,6 +211,10 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
         HISTOGRAM("placement_evaluation_duration_seconds", ALPHA,
                   "Duration of an attempt to place a pod group in one domain.",
                   0.001, 2, 15, "result", "profile"),
+    [MST_FAM_JOBS_SET_ASIDE] =
+        { .name = "muster_jobs_set_aside", .stability = "ALPHA", .type = MST_GAUGE,
+          .help = "Number of jobs that are not scheduled for a while, because muster crashed while "
+                  "it worked on them." },
     [MST_FAM_INCOMPLETE_GANGS] =
         { .name = "muster_gangs_partly_bound", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "Number of gangs that have been partly bound, with members pending, for at "

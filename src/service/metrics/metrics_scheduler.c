@@ -11,6 +11,7 @@
 #include "dra/cards.h"
 #include "engine/census.h"
 #include "engine/engine.h"
+#include "engine/set_aside.h"
 #include "explain/idle.h"
 #include "health/health.h"
 #include "health/incomplete.h"
@@ -358,6 +359,8 @@ static void look(struct mst_sched_metrics *m, struct mst_engine *engine)
         set(m, MST_FAM_INCOMPLETE_GANGS, (struct mst_label_values){ 0 }, incomplete);
         set(m, MST_FAM_INCOMPLETE_GANGS_DEPRECATED, (struct mst_label_values){ 0 }, incomplete);
     }
+    if (m->index[MST_FAM_JOBS_SET_ASIDE] != UINT32_MAX)
+        set(m, MST_FAM_JOBS_SET_ASIDE, (struct mst_label_values){ 0 }, mst_set_aside_count(engine));
     uint32_t gangs[MST_HEALTH_STATES];
     mst_health_count(engine, gangs);
     for (int i = 0; i < MST_HEALTH_STATES && m->index[MST_FAM_GANGS] != UINT32_MAX; i++)

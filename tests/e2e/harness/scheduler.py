@@ -19,10 +19,12 @@ MEMORY_MB = 64  # a cluster of ten nodes takes some 20
 
 
 class Scheduler:
-    """One instance. With `supervised` it is started again when it ends, as a kubelet would."""
+    """One instance. With `supervised` it is started again when it ends, as a kubelet would.
 
-    def __init__(self, env, name, server=None, flags=(), supervised=True, qps=None, command=None):
-        self.env, self.name, self.supervised = env, name, supervised
+    With `crashes` the test expects crashes, and checks `exits` itself."""
+
+    def __init__(self, env, name, server=None, flags=(), supervised=True, qps=None, command=None, crashes=False):
+        self.env, self.name, self.supervised, self.crashes = env, name, supervised, crashes
         self.directory = os.path.join(env.plane.directory, "schedulers", name)
         os.makedirs(self.directory, exist_ok=True)
         self.port = procs.free_port()
@@ -43,7 +45,8 @@ class Scheduler:
             "--secure-port", str(self.port), "--feature-gates", SCHEDULER_GATES,
             "--authentication-kubeconfig", kubeconfig, "--authorization-kubeconfig", kubeconfig,
             "-v", "2", *flags], self.directory)
-        self.program = procs.Program(name, argv, os.path.join(self.directory, "log"))
+        self.program = procs.Program(name, argv, os.path.join(self.directory, "log"),
+                                     env={"MUSTER_CRASH_DIR": self.directory})
         self.stopping = threading.Event()
         self.supervisor = threading.Thread(target=self._supervise, daemon=True)
         self.exits, self.memory_mb = [], 0
@@ -89,7 +92,7 @@ class Scheduler:
     def check_sound(self):
         """It was never ended by a fault of its own, could read all objects, and stayed small."""
         crashes = [code for code in self.exits if code < 0 and code != -signal.SIGKILL]
-        assert not crashes, f"{self.name}: ended by signals: {crashes}"
+        assert self.crashes or not crashes, f"{self.name}: ended by signals: {crashes}"
         with open(self.program.log, errors="replace") as f:
             bad = [line for line in f if "Ignoring invalid" in line]
         assert not bad, f"{self.name}: objects that it could not read:\n{''.join(bad)}"

@@ -10,6 +10,7 @@
 
 #include <stdio.h>
 
+#include "cluster/aside.h"
 #include "engine/engine.h"
 #include "world.h"
 
@@ -295,6 +296,9 @@ struct sim {
     unsigned homeless_groups;          /* the groups of those stand-ins, as bits */
     int64_t waits_since_s[SIM_GROUPS]; /* 0: the job has no pending pod (check_growth.c) */
     int64_t takeover_s;
+    struct mst_aside aside; /* This is the crash note, and the next two name its pod. */
+    int aside_pod;
+    uint32_t aside_uid;
     struct mst_rng pry;
     struct mst_arena pry_arena;
     bool failed; /* The run cannot go on. */
@@ -510,6 +514,8 @@ void sim_send_pool(struct sim *s, int pool);
 /* gen_failures.c: the node's pods are evicted but stay; the running members of a group fail. */
 void sim_silence_node(struct sim *s, int node);
 void sim_fail_peers(struct sim *s, int group);
+/* gen_aside.c: gives a new engine the crash note, if there is one. */
+void sim_send_note(struct sim *s);
 /* gen_rivals.c: adds a pending pod of another scheduler; returns it, or SIM_NONE. */
 int sim_add_rival(struct sim *s, struct sim_pod shape);
 /* holds.c: notes that the pod is leaving its node, and may get a stand-in. */

@@ -1,0 +1,116 @@
+"""A job crashes both instances, and the others are scheduled without an administrator."""
+import json
+import signal
+import subprocess
+import time
+
+from harness import faulty, procs
+from harness.env import SCHEDULER, condition
+from harness.tap import Skip, test
+
+
+def start_pair(env):
+    """Two supervised instances with the deployed Lease, each with its own folder for the note."""
+    program = faulty.program(env.command[0])
+    if env.stand_in or not program:
+        raise Skip(faulty.MISSING)
+    env.namespace()
+    return [env.add_scheduler(command=[str(program), "scheduler"], crashes=True) for _ in range(2)]
+
+
+def submit_job(env, name, fault):
+    container = {"name": "c", "image": "pause", "resources": {"requests": {"cpu": "100m"}},
+                 "env": [{"name": "MASTER_ADDR", "value": f"{name}-0.{name}"}]}
+    env.api.create(f"/apis/batch/v1/namespaces/{env.ns}/jobs", {"metadata": {"name": name}, "spec": {
+        "parallelism": 3, "completions": 3, "completionMode": "Indexed", "template": {
+            "metadata": {"labels": {"fault": fault}},
+            "spec": {"schedulerName": SCHEDULER, "restartPolicy": "Never", "terminationGracePeriodSeconds": 0,
+                     "subdomain": name, "containers": [container]}}}})
+
+
+def wait_aside(env, job):
+    def aside():
+        return [condition(pod, "PodScheduled")[:2] for pod in env.pods(job)] == [("False", "SetAside")] * 3
+    procs.until(f"the pods of {job} say that they are set aside", 30, aside)
+    assert procs.until("the Event exists", 30, lambda: env.events("SetAside", job))[0]["type"] == "Warning"
+
+
+def keep_submitting(env, done):
+    """Adds a gang every two seconds until `done`. Returns the gangs' sizes and their longest wait."""
+    submitted, waits = {}, {}
+    deadline = time.monotonic() + 240
+    while not done() or len(waits) < len(submitted):
+        assert time.monotonic() < deadline, f"the crash loop goes on; {len(waits)} of {len(submitted)} gangs started"
+        if not done() and time.monotonic() > max(submitted.values(), default=0) + 2:
+            name = f"g{len(submitted)}"
+            env.gang(name, 3, cpu="10m")
+            submitted[name] = time.monotonic()
+        bound = [pod["spec"]["schedulingGroup"]["podGroupName"] for pod in env.bound("g")]
+        for name in submitted.keys() - waits.keys():
+            if bound.count(name) == 3:
+                waits[name] = time.monotonic() - submitted[name]
+        time.sleep(0.3)
+    return dict.fromkeys(submitted, 3), max(waits.values())
+
+
+def answer(scheduler, *arguments):
+    """The output of a command of the faulty program, which a trial of the job would crash too."""
+    done = subprocess.run([scheduler.program.argv[0], *arguments], capture_output=True, text=True, check=False)
+    assert done.returncode in (0, 1), f"{arguments}: exit code {done.returncode}\n{done.stderr}"
+    return done.stdout
+
+
+def check_commands(env, scheduler, job):
+    live = ("--kubeconfig", env.plane.kubeconfig, "-n", env.ns)
+    dump = env.plane.path(f"{env.ns}-dump.yaml")
+    with open(dump, "w") as file:
+        file.write(answer(scheduler, "snapshot", "--kubeconfig", env.plane.kubeconfig))
+    said = condition(env.pods(job)[0], "PodScheduled")[2]
+    for source in (live, ("-f", dump, "-n", env.ns)):
+        findings = json.loads(answer(scheduler, "doctor", *source, "-o", "json"))["findings"]
+        own = [(one["check"], one["message"]) for one in findings if job in one.get("object", "")]
+        assert own == [("set-aside", said)], findings
+        assert said in " ".join(answer(scheduler, "explain", f"job/{job}", *source).split())
+        for command in ("jobs", "status"):
+            assert "aside" in answer(scheduler, command, *source), command
+        answer(scheduler, "forecast", *source)
+
+
+def survive(env, fault):
+    pair = start_pair(env)
+    submit_job(env, "bad", fault)
+    sizes, pause = keep_submitting(env, lambda: all(one.exits for one in pair))
+    env.note(f"longest pause: {pause:.1f} s, among {len(sizes)} gangs")
+    wait_aside(env, "bad")
+    procs.until("the leader counts the job", 30, lambda: sorted(
+        sum((one.gauges("muster_jobs_set_aside") or {}).values()) for one in pair) == [0, 1])
+    check_commands(env, pair[0], "bad")
+
+    old = {pod["metadata"]["uid"] for pod in env.pods("bad")}
+    env.plane.kubectl("-n", env.ns, "delete", "job", "bad")
+    procs.until("its pods are gone", 30, lambda: not old & {pod["metadata"]["uid"] for pod in env.pods("bad")})
+    submit_job(env, "bad", fault)
+    wait_aside(env, "bad")
+    env.gang("last", 3, cpu="10m")
+    env.wait_bound(3, "last-")
+
+    assert [one.exits for one in pair] == [[-signal.SIGSEGV]] * 2, [one.exits for one in pair]
+    assert all(one.logged("Setting a job aside after a crash") for one in pair)
+    assert not env.bound("bad")
+    env.check_gangs(sizes)
+    env.check_binds()
+    env.check_room()
+    return pair
+
+
+@test("a job whose trial crashes each leader is set aside, and later gangs start whole")
+def crash_in_trial(env):
+    for one in survive(env, "trial"):
+        path = f"/debug/explain/{env.ns}/{env.pods('bad')[0]['metadata']['name']}"
+        status, text = one.get(path, token=env.plane.token)
+        assert status == 200 and "set it aside until" in text, (status, text)
+
+
+@test("a job whose pods crash both instances when they are read is set aside too")
+def crash_in_reading(env):
+    survive(env, "read")
