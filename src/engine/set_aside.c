@@ -273,6 +273,22 @@ static void drop_ended(struct mst_engine *engine)
     s->jobs.list.n = kept;
 }
 
+/* An attempt replaces the condition, but a pod that is gated for another cause gets none. */
+static void correct_conditions(struct mst_engine *engine)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->live || !mst_str_is(p->scheduled.reason, MST_REASON_SET_ASIDE) ||
+            mst_pod_is_aside(c, pod))
+            continue;
+        const struct mst_str gate = mst_queue_gate_text(engine->queue, pod, &engine->arena);
+        if (gate.p)
+            mst_effect_pod_status(engine, pod, "NotReadyForScheduling", gate, MST_NNN_KEEP,
+                                  MST_SYM_NONE);
+    }
+}
+
 /* The other policies have put their work off until this time, and run later in the step. */
 static void bring_back(struct mst_engine *engine)
 {
@@ -292,6 +308,7 @@ static void bring_back(struct mst_engine *engine)
         if (engine->restarts)
             mst_restart_touch(engine, pods[i]);
     }
+    correct_conditions(engine);
     s->recall_ns = engine->now_ns;
 }
 
@@ -321,6 +338,13 @@ static void poll(struct mst_engine *engine)
     if (engine->now_ns >= sweep_due_ns(engine))
         sweep(engine);
     mst_arena_reset(&engine->arena);
+}
+
+/* A standby makes no steps, so its time may have ended long ago. Or it has no note at all. */
+static void take_over(struct mst_engine *engine)
+{
+    poll(engine);
+    correct_conditions(engine);
 }
 
 static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
@@ -355,12 +379,11 @@ static void done(struct mst_engine *engine)
     mst_free(s);
 }
 
-/* A standby makes no steps, so its time may have ended long before it takes over. */
 const struct mst_policy mst_set_aside_policy = {
     .init = init,
     .done = done,
     .deadline = deadline,
     .pod_set = pod_set,
-    .take_over = poll,
+    .take_over = take_over,
     .poll = poll,
 };

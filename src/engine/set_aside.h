@@ -8,7 +8,7 @@
  * objects, so it gets them back by patching their condition.
  *
  * Invariants: all such jobs are known before the first object, so none has been attempted.
- *             Nothing is read back from conditions: a process without the note tries the job.
+ *             No condition sets a job aside: a process without the note tries the job.
  */
 #ifndef MST_SET_ASIDE_H
 #define MST_SET_ASIDE_H

@@ -156,6 +156,17 @@ static void test_a_stored_reservation_ends(struct mst_test *t)
     }
 }
 
+/* The host keeps only the last condition of a group. */
+static void say_started(struct host *h)
+{
+    mst_conditions *conditions = &host_get(h, MST_KIND_POD_GROUP, "g")->u.group.conditions;
+    struct mst_condition *both = MST_NEW_N(&h->arena, struct mst_condition, 2);
+    both[0] = conditions->v[0];
+    both[1] = (struct mst_condition){ .type = MST_STR("PodGroupInitiallyScheduled"),
+                                      .status = MST_STR("True") };
+    *conditions = (mst_conditions){ both, 2 };
+}
+
 static void test_a_broken_gang_keeps_its_pods_and_no_node(struct mst_test *t)
 {
     for (int lost_before = 0; lost_before < 2; lost_before++) {
@@ -167,6 +178,7 @@ static void test_a_broken_gang_keeps_its_pods_and_no_node(struct mst_test *t)
             host_remove(h, MST_KIND_POD, "b");
             host_wait(h, 5);
             t_int(t, h->engine->cluster.restart_holds, 1);
+            say_started(h);
         }
         crash_on(h, "a", false);
         host_run(h);

@@ -216,10 +216,12 @@ void mst_move_take_over(struct mst_engine *engine)
     int64_t began_s = INT64_MAX; /* An older pod is no replacement. */
     for (uint32_t pod = 0; pod < c->pods.n; pod++) {
         const mst_sym node = destination_of(engine, &c->pods.v[pod]);
-        if (node == MST_SYM_NONE || mst_pod_is_aside(c, pod))
+        if (node == MST_SYM_NONE)
             continue;
         if (mst_pod_moves_with(c, pod) != MST_ROW_NONE)
             finish_gang(engine, pod);
+        if (mst_pod_is_aside(c, pod)) /* Its replacement would not be scheduled. */
+            continue;
         /* A pod that is stuck in termination must not hold a node under every leader. */
         if (c->pods.v[pod].disruption.last_transition.unix_s >
                 engine->now_ns / MST_NS_PER_S - MST_MOVE_GRACE_MAX_S &&
