@@ -56,7 +56,7 @@ def keep_submitting(env, done):
 def answer(scheduler, *arguments):
     """The output of a command of the faulty program, which a trial of the job would crash too."""
     done = subprocess.run([scheduler.program.argv[0], *arguments], capture_output=True, text=True, check=False)
-    assert done.returncode in (0, 1), f"{arguments}: exit code {done.returncode}\n{done.stderr}"
+    assert done.returncode in (0, 3), f"{arguments}: exit code {done.returncode}\n{done.stderr}"
     return done.stdout
 
 

@@ -5,6 +5,7 @@
  * without a blocker so far is explained. The checks are in doctor_groups.c, doctor_pods.c and
  * doctor_jobs.c.
  */
+#include "cluster/aside.h"
 #include "engine/adapt.h"
 #include "inspect/doctor_internal.h"
 #include "manifest/job_names.h"
@@ -77,8 +78,8 @@ static void assign_pod(struct doctor *d, uint32_t index)
     const uint32_t group = pod->spec.group_name.n
                                ? mst_cluster_group(d->cluster, ns, pod->spec.group_name)
                                : (uint32_t)MST_ROW_NONE;
-    const bool unseen =
-        row == MST_ROW_NONE && !mst_served_finished(server, &server->served.v[index]);
+    const bool unseen = row == MST_ROW_NONE && !mst_aside_condition(pod) &&
+                        !mst_served_finished(server, &server->served.v[index]);
     if (unseen && is_named(d, ns, MST_STR("Pod"), pod->meta.name) && !d->unseen_count++)
         d->unseen = pod;
     if (row == MST_ROW_NONE && group == MST_ROW_NONE) {
