@@ -5,8 +5,6 @@
  * A pod with the label `fault: trial` crashes every attempt, plan and explanation of its job.
  * One with `fault: read` crashes the engine that reads it while it is pending.
  */
-#include <signal.h>
-
 #include "cluster/affinity.h"
 #include "context/context.h"
 #include "context/work.h"
@@ -28,15 +26,14 @@ void __wrap_mst_work_begin(struct mst_engine *engine, mst_work_kind kind,
     for (uint32_t i = 0; i < popped->pod_count; i++) {
         const struct mst_label_set set =
             mst_cluster_labels(c, c->pods.v[popped->pods[i]].labels)->set;
-        if (has_fault(c, (mst_labels){ (void *)set.v, set.n }, "trial"))
-            (void)raise(SIGSEGV);
+        mst_assert(!has_fault(c, (mst_labels){ (void *)set.v, set.n }, "trial"));
     }
 }
 
 uint32_t __wrap_mst_cluster_pod_add(struct mst_cluster *cluster, const struct mst_pod *pod,
                                     uint32_t profile)
 {
-    if (pod->spec.node_name == MST_SYM_NONE && has_fault(cluster, pod->meta.labels, "read"))
-        (void)raise(SIGSEGV);
+    if (pod->spec.node_name == MST_SYM_NONE)
+        mst_assert(!has_fault(cluster, pod->meta.labels, "read"));
     return __real_mst_cluster_pod_add(cluster, pod, profile);
 }

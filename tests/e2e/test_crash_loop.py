@@ -10,12 +10,12 @@ from harness.tap import Skip, test
 
 
 def start_pair(env):
-    """Two supervised instances with the deployed Lease, each with its own folder for the note."""
+    """Two instances with the deployed Lease, each with its own folder for the note."""
     program = faulty.program(env.command[0])
     if env.stand_in or not program:
         raise Skip(faulty.MISSING)
     env.namespace()
-    return [env.add_scheduler(command=[str(program), "scheduler"], crashes=True) for _ in range(2)]
+    return [env.add_scheduler(command=[str(program), "scheduler"], supervised=False) for _ in range(2)]
 
 
 def submit_job(env, name, fault):
@@ -37,11 +37,12 @@ def wait_aside(env, job):
 
 def keep_submitting(env, done):
     """Adds a gang every two seconds until `done`. Returns the gangs' sizes and their longest wait."""
-    submitted, waits = {}, {}
+    submitted, waits, over = {}, {}, False
     deadline = time.monotonic() + 240
-    while not done() or len(waits) < len(submitted):
+    while not over or len(waits) < len(submitted):
         assert time.monotonic() < deadline, f"the crash loop goes on; {len(waits)} of {len(submitted)} gangs started"
-        if not done() and time.monotonic() > max(submitted.values(), default=0) + 2:
+        over = done()
+        if not submitted or (not over and time.monotonic() > max(submitted.values()) + 2):
             name = f"g{len(submitted)}"
             env.gang(name, 3, cpu="10m")
             submitted[name] = time.monotonic()
@@ -76,10 +77,20 @@ def check_commands(env, scheduler, job):
         answer(scheduler, "forecast", *source)
 
 
+def restart_both(pair):
+    """Restarts the instances once both have crashed, which is the worst order. Returns whether it has."""
+    if not any(one.program.alive or one.program.starts > 1 for one in pair):
+        for one in pair:
+            assert one.program.process.returncode == -signal.SIGABRT, one.program.tail()
+            one.program.start()
+    return pair[0].program.starts > 1
+
+
 def survive(env, fault):
     pair = start_pair(env)
     submit_job(env, "bad", fault)
-    sizes, pause = keep_submitting(env, lambda: all(one.exits for one in pair))
+    procs.until("an instance crashes", 60, lambda: not all(one.program.alive for one in pair), every=0.05)
+    sizes, pause = keep_submitting(env, lambda: restart_both(pair))
     env.note(f"longest pause: {pause:.1f} s, among {len(sizes)} gangs")
     wait_aside(env, "bad")
     procs.until("the leader counts the job", 30, lambda: sorted(
@@ -94,7 +105,7 @@ def survive(env, fault):
     env.gang("last", 3, cpu="10m")
     env.wait_bound(3, "last-")
 
-    assert [one.exits for one in pair] == [[-signal.SIGSEGV]] * 2, [one.exits for one in pair]
+    assert all(one.program.alive for one in pair), "an instance has crashed again"
     assert all(one.logged("Setting a job aside after a crash") for one in pair)
     assert not env.bound("bad")
     env.check_gangs(sizes)

@@ -19,12 +19,10 @@ MEMORY_MB = 64  # a cluster of ten nodes takes some 20
 
 
 class Scheduler:
-    """One instance. With `supervised` it is started again when it ends, as a kubelet would.
+    """One instance. With `supervised` it is started again when it ends, as a kubelet would."""
 
-    With `crashes` the test expects crashes, and checks `exits` itself."""
-
-    def __init__(self, env, name, server=None, flags=(), supervised=True, qps=None, command=None, crashes=False):
-        self.env, self.name, self.supervised, self.crashes = env, name, supervised, crashes
+    def __init__(self, env, name, server=None, flags=(), supervised=True, qps=None, command=None):
+        self.env, self.name, self.supervised = env, name, supervised
         self.directory = os.path.join(env.plane.directory, "schedulers", name)
         os.makedirs(self.directory, exist_ok=True)
         self.port = procs.free_port()
@@ -92,7 +90,7 @@ class Scheduler:
     def check_sound(self):
         """It was never ended by a fault of its own, could read all objects, and stayed small."""
         crashes = [code for code in self.exits if code < 0 and code != -signal.SIGKILL]
-        assert self.crashes or not crashes, f"{self.name}: ended by signals: {crashes}"
+        assert not crashes, f"{self.name}: ended by signals: {crashes}"
         with open(self.program.log, errors="replace") as f:
             bad = [line for line in f if "Ignoring invalid" in line]
         assert not bad, f"{self.name}: objects that it could not read:\n{''.join(bad)}"
