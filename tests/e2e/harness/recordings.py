@@ -20,6 +20,11 @@ def recorded(argv: list[str], directory: str) -> list[str]:
     return argv
 
 
+def replay_with(program: str) -> None:
+    """Has another program replay what the schedulers so far record."""
+    _pending.update(dict.fromkeys(_pending, program))
+
+
 def written(path: Path) -> list[Path]:
     """A restart renames PATH to PATH.N. A pipe, or a scheduler stopped before its first line, leaves nothing."""
     candidates = [*sorted(path.parent.glob(f"{path.name}.[0-9]*")), path]
