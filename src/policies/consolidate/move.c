@@ -6,6 +6,7 @@
  */
 #include "backlog/backlog.h"
 #include "backlog/reservation.h"
+#include "cluster/aside.h"
 #include "cluster/fit.h"
 #include "cluster/movable.h"
 #include "cluster/nominees.h"
@@ -219,6 +220,8 @@ void mst_move_take_over(struct mst_engine *engine)
             continue;
         if (mst_pod_moves_with(c, pod) != MST_ROW_NONE)
             finish_gang(engine, pod);
+        if (mst_pod_is_aside(c, pod)) /* Its replacement would not be scheduled. */
+            continue;
         /* A pod that is stuck in termination must not hold a node under every leader. */
         if (c->pods.v[pod].disruption.last_transition.unix_s >
                 engine->now_ns / MST_NS_PER_S - MST_MOVE_GRACE_MAX_S &&

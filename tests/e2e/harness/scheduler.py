@@ -43,7 +43,8 @@ class Scheduler:
             "--secure-port", str(self.port), "--feature-gates", SCHEDULER_GATES,
             "--authentication-kubeconfig", kubeconfig, "--authorization-kubeconfig", kubeconfig,
             "-v", "2", *flags], self.directory)
-        self.program = procs.Program(name, argv, os.path.join(self.directory, "log"))
+        self.program = procs.Program(name, argv, os.path.join(self.directory, "log"),
+                                     env={"MUSTER_CRASH_DIR": self.directory})
         self.stopping = threading.Event()
         self.supervisor = threading.Thread(target=self._supervise, daemon=True)
         self.exits, self.memory_mb = [], 0
