@@ -42,8 +42,8 @@ static const struct row events[] = {
       "InvalidAnnotation InvalidMaxRuntime InvalidQueue InvalidQueueUsage MaintenanceTimeIgnored "
       "MaxRuntimeIgnored MissedRetry MixedAcceleratorModels NodeClosed NotEnqueued NotProvisioned "
       "PartialStart PlaceholdersRefused PreemptionSuspended ProvisioningFailed "
-      "QueuePartlySupported ReservationLapsed RestartHoldExpired RuntimeExceeded SeveralGroups "
-      "WaitingToStart" },
+      "QueuePartlySupported ReservationLapsed RestartHoldExpired RuntimeExceeded SetAside "
+      "SeveralGroups WaitingToStart" },
     { WHOLE, NULL, "cluster-autoscaler karpenter", NULL },
     { WHOLE, "Job", "job-controller", JOB_FAILURES },
     { CLAUSES, POD_CREATORS, NULL, "FailedCreate FailedCreatePod" },
