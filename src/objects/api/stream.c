@@ -198,9 +198,12 @@ static mst_rc json_next(struct mst_list_reader *list, struct mst_api *api,
     if (token != MST_TOKEN_OBJECT_BEGIN)
         return json_broken(list, "expected an item");
     mst_rc rc = mst_json_value(&list->js, api->arena, api->diags, out, &list->err);
-    if (rc == MST_OK)
-        *out = mst_item_typed(*out, list->api_version, list->kind, api->arena);
-    return rc;
+    if (rc)
+        return rc;
+    /* The list's kind may come after its items. */
+    const struct mst_str kind = list->kind.n ? list->kind : mst_text_member(*out, "kind");
+    *out = mst_item_typed(*out, list->api_version, kind, api->arena);
+    return MST_OK;
 }
 
 mst_rc mst_list_next(struct mst_list_reader *list, struct mst_api *api, struct mst_list_item *out,
