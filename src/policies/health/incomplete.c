@@ -10,6 +10,7 @@
 #include "health/incomplete.h"
 
 #include "cluster/aside.h"
+#include "cluster/split.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
 #include "health/health.h"
@@ -79,7 +80,7 @@ static void watch(struct mst_engine *engine, uint32_t pod)
 static void report(struct mst_engine *engine, uint32_t group)
 {
     const struct mst_cluster *c = &engine->cluster;
-    const struct mst_group_row *g = &c->groups.v[group];
+    const struct mst_group_row shown = mst_shown_row(c, group), *g = &shown;
     const struct mst_pod_row *p = blocker(c, group);
     mst_assert(p);
     const struct mst_str note =
