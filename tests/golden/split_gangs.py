@@ -26,6 +26,7 @@ def indexed(least=2, **how):
     o["metadata"]["annotations"].pop("scheduling.muster/gang")
     o["spec"] |= {"completionMode": "Indexed", "backoffLimitPerIndex": 9}
     o["spec"]["template"]["metadata"]["labels"] = {GANG + "name": "j", GANG + "min-available": str(least)}
+    o["spec"]["template"]["spec"]["subdomain"] = "j"
     return o
 
 

@@ -197,7 +197,7 @@ static void test_a_search_keeps_what_others_assumed(struct mst_test *t)
     host_node(h, "n1", "cpu: 2", NULL);
     host_node(h, "n2", "cpu: 3", NULL);
     host_apply(h, CLASSES);
-    claim(h, "shared", "made", "ReadWriteMany");
+    claim(h, "shared", "made", "ReadWriteOnce"); /* Another mode would not confine a gang. */
     host_add(h, (struct host_pod_spec){
                     .name = "first",
                     .priority = 200,

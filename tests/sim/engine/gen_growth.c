@@ -20,7 +20,7 @@ static void probe(struct sim *s)
     while (group && !(w->groups[group].led && w->groups[group].live && w->groups[group].min > 1))
         group--;
     struct sim_group *g = &w->groups[group];
-    if (!g->led || !g->live || sim_chance(w, 50))
+    if (!g->led || !g->live)
         return;
     int node = 0;
     for (int i = 0; i < SIM_NODES; i++)
