@@ -91,7 +91,8 @@ class Pools(Case):
         ending = pod("blue/ending", 4, on="h2", delete=3590, grace=60)
         for second, other in itertools.product((0, 4), ([], [ending])):
             teams = [team("red", {"nvidia.com/gpu@A": 16, "nvidia.com/gpu@H": second}), team("blue"), FILLER_QUEUE[1]]
-            running = job("blue/borrow", 2), pod("red/base", 4, on="h2"), other, sweep("f/fill", 2, at=60, rank="filler")
+            fillers = sweep("f/fill", 2, at=60, rank="filler")
+            running = job("blue/borrow", 2), pod("red/base", 4, on="h2"), other, fillers
             run = Run(CLASSES, pools, *running, job("red/train", 2, at=3600), teams=teams, pools=True, until=3700)
             assert run.nodes["train"] == ["a0", "a1"], run.nodes
 

@@ -25,8 +25,8 @@ def evicted(run):
 class EmptyMinimum(Case):
     @each("flat", "tasks")
     def test_a_teammate_evicts_one_of_the_covered_fillers(self, form):
-        jobs = pod("a/old", rank="filler", on="n0"), bereft(form, "a/fill", 1, 3, "filler"), pod("a/urgent", at=2 * HOUR)
-        run = Run(FILLER, nodes(1), *jobs, teams=[team("a", 32)])
+        fillers = pod("a/old", rank="filler", on="n0"), bereft(form, "a/fill", 1, 3, "filler")
+        run = Run(FILLER, nodes(1), *fillers, pod("a/urgent", at=2 * HOUR), teams=[team("a", 32)])
         assert run.starts["urgent"] == [2 * HOUR + 30], (run.starts, run.evictions)
         for command in ("explain", "-na", "urgent"), ("jobs", "-A"), ("forecast", "-A"), ("doctor", "-A"):
             assert "urgent" in ask(dump(run, 2 * HOUR + 5), *command) or command[0] == "doctor"

@@ -81,7 +81,8 @@ class LatePod(Case):
     """The gang needs all four nodes. The pod on n0 ends when that node is reachable again."""
 
     def cluster(self, stuck_s, back_s):
-        return [hanging("n0", stuck_s), *([node("n0", at=back_s)] if back_s else []), *(node(f"n{i}") for i in (1, 2, 3))]
+        returning = [node("n0", at=back_s)] if back_s else []
+        return [hanging("n0", stuck_s), *returning, *(node(f"n{i}") for i in (1, 2, 3))]
 
     def reserving(self, back_s):
         last = pod("a/last", on="n0", delete=3 * HOUR, deadline=4 * HOUR, grace=30, **TOLERANT)

@@ -71,7 +71,7 @@ static struct mst_minimum *highest_lost(struct mst_minimum *m)
 
 /*
  * A tree that is broken already goes whole with any victim. If that is not allowed, its intact
- * groups still give up their spare members. Otherwise a lost master would shield all that they borrow.
+ * groups still give up their spare members. Otherwise a lost master would shield borrowed GPUs.
  */
 static void detach_from_broken_tree(const struct mst_preempt *x, struct mst_minimum *m)
 {
