@@ -84,11 +84,12 @@ class LatePod(Case):
         returning = [node("n0", at=back_s)] if back_s else []
         return [hanging("n0", stuck_s), *returning, *(node(f"n{i}") for i in (1, 2, 3))]
 
-    def reserving(self, back_s):
-        last = pod("a/last", on="n0", delete=3 * HOUR, deadline=4 * HOUR, grace=30, **TOLERANT)
-        old = [pod(f"a/old-{i}", at=1, run=2 * HOUR, deadline=2 * HOUR) for i in range(3)]
+    def reserving(self, back_s, end=3 * HOUR):
+        last = pod("a/last", on="n0", delete=end, deadline=end + HOUR, grace=30, **TOLERANT)
+        old = [pod(f"a/old-{i}", at=1, run=end - HOUR, deadline=end - HOUR) for i in range(3)]
         small = [pod(f"a/small-{i}", at=1800, run=9 * HOUR) for i in range(3)]
-        return Run(self.cluster(3 * HOUR - 5, back_s), last, old, job("a/big", 4, 600, run=HOUR, **TOLERANT), small)
+        big = job("a/big", 4, 600, run=HOUR, **TOLERANT)
+        return Run(self.cluster(end - 5, back_s), last, old, big, small, until=end + 20 * HOUR)
 
     def test_a_gang_keeps_its_reserved_nodes(self):
         self.expect(self.reserving(3 * HOUR + 480), big=[3 * HOUR + 480])
@@ -100,6 +101,9 @@ class LatePod(Case):
 
     def test_the_nodes_idle_for_two_hours_if_it_never_ends(self):
         self.expect(self.reserving(None), big=[], small=[5 * HOUR])
+
+    def test_a_long_wait_does_not_add_to_those_hours(self):
+        self.expect(self.reserving(None, 30 * HOUR), big=[], small=[32 * HOUR + 30])
 
 
 class HungStorage(Case):
