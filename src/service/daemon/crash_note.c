@@ -62,10 +62,12 @@ static void print_head(struct mst_note_owner owner, struct mst_buf *out)
 void mst_crash_note_print(const struct mst_crash_note *note, struct mst_note_owner owner,
                           struct mst_buf *out)
 {
-    char line[MST_NOTE_LINE_BYTES];
     print_head(owner, out);
-    MST_EACH_ITEM (job, note->jobs)
-        mst_buf_str(out, (struct mst_str){ line, mst_crash_note_line(job, line) });
+    MST_EACH_ITEM (job, note->jobs) {
+        char line[MST_NOTE_LINE_BYTES];
+        const size_t length = mst_crash_note_line(job, line);
+        mst_buf_str(out, (struct mst_str){ line, length });
+    }
 }
 
 /* ---- reading ---- */
