@@ -89,6 +89,19 @@ static void end_job(struct sim *s, int group)
     sim_send_group_gone(s, group);
 }
 
+/* Returns whether any pod was terminating. */
+static bool end_victims(struct sim *s)
+{
+    bool any = false;
+    for (int i = 0; i < SIM_PODS; i++) {
+        if (!s->world.pods[i].live || !s->world.pods[i].deleting)
+            continue;
+        sim_remove_pod(s, i);
+        any = true;
+    }
+    return any;
+}
+
 /* Once its restart hold has ended, a job with a minimum of one has nothing but spare members. */
 static void lose_master(struct sim *s, int group)
 {
@@ -100,7 +113,11 @@ static void lose_master(struct sim *s, int group)
         }
     }
     sim_wait(s, 0);
-    sim_wait(s, MST_MAX(s->restart_holds_until_ns - s->now, (int64_t)0));
+    /* A victim that stayed for the whole wait would be overdue, and justify another. */
+    while (s->now < s->restart_holds_until_ns && !s->failed) {
+        sim_wait(s, MST_MIN(s->restart_holds_until_ns - s->now, GRACE_S * SIM_SECOND));
+        (void)end_victims(s);
+    }
 }
 
 static bool lacks_master(const struct sim_world *w, int group)
@@ -124,20 +141,16 @@ static bool is_outranked(const struct sim_world *w, const struct sim_pod *waiter
 /* Waits until no pod has been evicted for QUIET_S. A new reservation can cause late evictions. */
 static void settle(struct sim *s)
 {
-    const struct sim_world *w = &s->world;
     int rounds = 0;
     for (int quiet_s = 0; quiet_s < QUIET_S && !s->failed; quiet_s += GRACE_S) {
-        bool evicted = false, suspended = false;
+        bool suspended = false;
         sim_wait(s, GRACE_S * SIM_SECOND);
-        for (int i = 0; i < SIM_PODS; i++) {
+        for (int i = 0; i < SIM_PODS; i++)
             suspended |= s->attempts[i].suspended;
-            if (!w->pods[i].live || !w->pods[i].deleting)
-                continue;
-            sim_remove_pod(s, i);
-            evicted = true;
+        if (end_victims(s)) {
             quiet_s = 0;
+            rounds++;
         }
-        rounds += evicted;
         if (suspended || rounds > SIM_NODES)
             sim_fail(s, "jobs keep evicting each other");
     }
