@@ -6,6 +6,8 @@
 
 #include "context/context.h"
 
+/* Index of the profile by schedulerName, UINT32_MAX: another scheduler's pod. */
+uint32_t mst_engine_profile_of(const struct mst_engine *engine, const struct mst_pod *pod);
 /* The pod is deleted or has finished. */
 void mst_engine_pod_removed(struct mst_engine *engine, uint32_t row);
 

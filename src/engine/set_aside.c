@@ -10,6 +10,7 @@
 #include "effects/pre_bind.h"
 #include "effects/requeue.h"
 #include "effects/stored_text.h"
+#include "engine/handlers.h"
 #include "engine/placeholders.h"
 #include "restart/restart.h"
 
@@ -76,10 +77,7 @@ static const struct mst_aside *withheld_for(const struct mst_engine *engine,
                                             const struct mst_pod *pod)
 {
     const struct mst_cluster *c = &engine->cluster;
-    const struct mst_str scheduler = mst_sym_str(engine->syms, pod->spec.scheduler_name);
-    bool ours = false;
-    for (uint32_t i = 0; i < engine->framework_count; i++)
-        ours |= mst_str_eq(engine->frameworks[i].scheduler_name, scheduler);
+    const bool ours = mst_engine_profile_of(engine, pod) != UINT32_MAX;
     /* A bound pod has to be read, or its node would be overcommitted. */
     if (!ours || pod->spec.node_name != MST_SYM_NONE ||
         mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name) != MST_ROW_NONE)
@@ -174,7 +172,7 @@ static void report_pending(struct mst_engine *engine, uint32_t pod, struct mst_s
     const struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
     const uint32_t root = mst_pod_root(c, pod);
-    if (p->gates.n) /* Its condition is the API server's. */
+    if (p->gates.n) /* The API server owns a gated pod's condition. */
         return;
     mst_effect_pod_status(engine, pod, MST_REASON_SET_ASIDE, text, MST_NNN_KEEP, MST_SYM_NONE);
     mst_claim_releases_note(engine, pod);
