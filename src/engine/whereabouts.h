@@ -14,7 +14,7 @@ struct mst_named {
 
 struct mst_whereabouts {
     struct mst_named object, workload;
-    struct mst_aside job; /* It has no time, and both keys are 0 if no job is in hand. */
+    struct mst_aside job; /* The time is unset, and both keys are 0 if no job is in hand. */
 };
 
 /* Neither function allocates or writes, so a signal handler may call both. */

@@ -312,7 +312,7 @@ static void add_report(const struct mst_diagnosis *d, uint32_t index, struct mst
         mst_evidence_about(&d->scenario->evidence, d->syms, MST_STR("Pod"), &pod->meta,
                            MST_SAID_UNSCHEDULED);
     s->scheduler = s->reporter = SYM_STR(d, pod->spec.scheduler_name);
-    if (mst_aside_condition(pod)) /* That message is the cause itself. */
+    if (mst_aside_condition(pod)) /* The hold has this condition's message as its cause. */
         return;
     if (refusal && !mst_str_is(refusal->reason, "SchedulingGated"))
         s->reported = refusal->message.n ? refusal->message : refusal->reason;

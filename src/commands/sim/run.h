@@ -30,7 +30,7 @@ struct mst_run_options {
     bool ends_at_once;     /* deleted pods go without their grace period */
     bool moves_nothing;    /* consolidation begins no move */
     bool forecasts;        /* The engine takes over as a new leader would (forecast/starts.h). */
-    bool tries_all;        /* It also tries the jobs that the cluster's scheduler has set aside. */
+    bool tries_all;        /* Jobs that the cluster's scheduler has set aside are tried too. */
     bool times_steps;      /* It measures each step; no decision depends on that. */
     bool skips_repeats;    /* See mst_engine_repeat; nothing may record or show the attempts. */
     bool attempts_soft;    /* the limit counts only once nothing more can change */

@@ -25,7 +25,7 @@ enum {
     EXCLUSIVE_TOPOLOGY,
     SIZE,
     ROWS,
-    /* These flags of a command are no evidence of a gang. */
+    /* The rows below stand for flags that are no evidence of a gang. */
     ELASTIC_SLICES,
     MEETING_HOST
 };

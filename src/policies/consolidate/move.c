@@ -220,7 +220,7 @@ void mst_move_take_over(struct mst_engine *engine)
             continue;
         if (mst_pod_moves_with(c, pod) != MST_ROW_NONE)
             finish_gang(engine, pod);
-        if (mst_pod_is_aside(c, pod)) /* Its replacement would not be scheduled. */
+        if (mst_pod_is_aside(c, pod)) /* A replacement would not be scheduled. */
             continue;
         /* A pod that is stuck in termination must not hold a node under every leader. */
         if (c->pods.v[pod].disruption.last_transition.unix_s >

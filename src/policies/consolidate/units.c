@@ -62,7 +62,7 @@ static int64_t movable_from(const struct mst_mover *m, uint32_t pod)
     const int32_t priority = MST_MAX(p->priority, mst_pod_victim_priority(c, pod));
     if (p->head_of != MST_SYM_NONE) /* Its job would not survive the move. */
         return INT64_MAX;
-    if (mst_pod_is_aside(c, pod)) /* Its replacement would not be scheduled. */
+    if (mst_pod_is_aside(c, pod)) /* A replacement would not be scheduled. */
         return INT64_MAX;
     if (!p->movable_owner || !p->assigned || !mst_member_is_live(c, pod) || p->non_preemptible ||
         priority > MST_MIN(mst_ref_meta(c, m->job.entity).priority, MST_USER_PRIORITY_MAX) ||
