@@ -4,6 +4,7 @@
  * Pods are identified by their index in `served`. This file also stands in for the controllers that
  * act on the created objects: ephemeral volumes, immediate provisioning, pods of deleted nodes.
  */
+#include "adapters/inference.h"
 #include "api/kinds.h"
 #include "codec/doc.h"
 #include "manifest/workloads.h"
@@ -126,6 +127,18 @@ void mst_apiserver_refill_workload_at(struct mst_apiserver *server, uint32_t wor
     schedule(server, REFILL, workload, at_ns);
 }
 
+/* A RayJob that restarts gets a new cluster, for which the old object stands here. */
+static void report_ray_cluster(struct mst_apiserver *server, struct mst_served *cluster,
+                               const struct mst_workload_status *status)
+{
+    const bool shown = mst_ray_is_provisioned(cluster->object.source);
+    if (shown == status->ray_is_ready || (shown && !status->restarted))
+        return;
+    struct mst_doc *doc = mst_doc_of(&server->arena, cluster->object.source);
+    mst_apiserver_set_condition(server, doc, MST_RAY_PROVISIONED, shown ? "False" : "True", NULL);
+    mst_apiserver_rewrite(server, cluster, doc);
+}
+
 /* A Job has an interim condition at once, and the final one when no pod terminates. */
 static void on_report(void *ctx, uint32_t workload, struct mst_str failed_indexes)
 {
@@ -133,6 +146,8 @@ static void on_report(void *ctx, uint32_t workload, struct mst_str failed_indexe
     const struct mst_workload_status status = mst_reconciler_status(server->reconciler, workload);
     struct mst_served *owner = status.plan->owner ? find_live(server, status.plan->owner) : NULL;
     const mst_kind kind = owner ? owner->object.kind : MST_KIND_UNKNOWN;
+    if (kind == MST_KIND_RAY_CLUSTER)
+        report_ray_cluster(server, owner, &status);
     if (kind != MST_KIND_JOB && kind != MST_KIND_JOB_SET && kind != MST_KIND_MPI_JOB)
         return;
     const bool new_indexes =

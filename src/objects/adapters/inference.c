@@ -416,6 +416,17 @@ int64_t mst_ray_group_minimum(const struct mst_value *spec, const struct mst_val
     return is_true(group, "suspend") ? 0 : capped(replicas * count_at(group, "numOfHosts", 1));
 }
 
+bool mst_ray_is_provisioned(const struct mst_value *cluster)
+{
+    const struct mst_value *conditions = mst_value_at(cluster, "status.conditions");
+    if (!conditions || conditions->type != MST_ARRAY)
+        return false;
+    MST_EACH_ELEMENT (condition, conditions)
+        if (mst_str_is(mst_value_text(condition, "type"), MST_RAY_PROVISIONED))
+            return mst_str_is(mst_value_text(condition, "status"), "True");
+    return false;
+}
+
 static void read_ray_cluster(struct reading *r)
 {
     const struct mst_value *groups = mst_value_at(r->spec, "workerGroupSpecs");

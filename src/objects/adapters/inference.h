@@ -105,6 +105,9 @@ struct mst_str mst_foreign_gang_advice(const char *kind, const struct mst_infere
 bool mst_gang_declined(const struct mst_value *manifest);
 /* Returns how many pods of a worker group a RayCluster with this spec needs. */
 int64_t mst_ray_group_minimum(const struct mst_value *spec, const struct mst_value *group);
+#define MST_RAY_PROVISIONED "RayClusterProvisioned"
+/* KubeRay sets that condition when all pods first run, and takes it back only at a suspension. */
+bool mst_ray_is_provisioned(const struct mst_value *cluster);
 /* By the conditions in its status. */
 bool mst_workload_has_ended(const struct mst_value *manifest);
 /* Returns how many of its gangs the workload keeps running, or INT64_MAX for all. */

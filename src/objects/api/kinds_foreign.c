@@ -132,6 +132,7 @@ SELECT(ray_group, KEEP("groupName"), KEEP("replicas"), KEEP("minReplicas"), KEEP
        KEEP("numOfHosts"), KEEP("suspend"), INLINE(template, "template"));
 SELECT(ray_spec, KEEP("suspend"), KEEP("enableInTreeAutoscaling"),
        INLINE(ray_group, "headGroupSpec"), INLINE(ray_group, "workerGroupSpecs"));
+SELECT(ray_status, INLINE(job_condition, "conditions"));
 
 /* Other properties may hold credentials. */
 SELECT(spark_conf, KEEP("spark.executor.instances"), KEEP("spark.executor.cores"),
@@ -174,7 +175,6 @@ OBJECT(hyper_node, hyper_node_spec);
 OBJECT(network, network_spec);
 
 OBJECT(leader_worker, leader_worker_spec);
-OBJECT(ray_cluster, ray_spec);
 OBJECT(spark, spark_spec);
 OBJECT(internal, mst_schema_empty);
 
@@ -189,6 +189,7 @@ OBJECT(internal, mst_schema_empty);
 WITH_STATUS(kubeflow, kubeflow_spec, job_status);
 WITH_STATUS(job_set, job_set_spec, job_set_status);
 WITH_STATUS(mpi_job, mpi_spec, job_status);
+WITH_STATUS(ray_cluster, ray_spec, ray_status);
 WITH_STATUS(batch_job, job_spec, job_status);
 
 #define FOREIGN(group_, version, name_, plural_, schema_)                                          \

@@ -124,22 +124,25 @@ static void check_failures(struct mst_workload_state *w, int64_t now_ns, struct 
 
 /* ---- the head of a RayJob ---- */
 
-void mst_endings_note_start(struct mst_workload_state *w)
+bool mst_endings_note_start(struct mst_workload_state *w)
 {
-    if (!w->status.plan || w->status.plan->head_loss == MST_HEAD_IRRELEVANT)
-        return;
+    const struct mst_plan *plan = w->status.plan;
+    if (!plan || w->submitted || !plan->is_ray)
+        return false;
     for (uint32_t i = 0; i < w->sets.n; i++) {
         const struct mst_set_state *state = w->sets.v[i];
         if (!state->set->job && state->counts[MST_SLOT_RUNNING] < state->set->total)
-            return;
+            return false;
     }
     w->submitted = true;
+    return true;
 }
 
 void mst_endings_note_loss(struct mst_workload_state *w, const struct mst_set_state *state,
                            int64_t now_ns)
 {
-    const bool runs = w->submitted && !w->status.failed && !w->status.plan->finished;
+    const bool runs = w->submitted && w->status.plan->head_loss != MST_HEAD_IRRELEVANT &&
+                      !w->status.failed && !w->status.plan->finished;
     if (runs && state == w->sets.v[0] && !w->head_due_ns)
         w->head_due_ns = now_ns + HEAD_TIMEOUT_S * MST_NS_PER_S;
 }

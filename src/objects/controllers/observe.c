@@ -367,12 +367,11 @@ void mst_reconciler_pod(struct mst_reconciler *r, uint32_t id, const struct mst_
     if (to == MST_SLOT_DONE || to == MST_SLOT_FREE)
         r->pods.v[id].slot = UINT32_MAX;
     struct mst_workload_state *workload = &r->workloads[place.state->workload];
-    if (to == MST_SLOT_RUNNING)
-        mst_endings_note_start(workload);
+    const bool got_ready = to == MST_SLOT_RUNNING && mst_endings_note_start(workload);
     /* A binding matters only while pods wait for others, or a RayJob for its head. */
     const bool waits = workload->status.withheld || workload->head_due_ns ||
                        from == MST_SLOT_FREE || (exclusive.n && !place.slot);
-    if (to != MST_SLOT_PENDING && (to != MST_SLOT_RUNNING || waits))
+    if (to != MST_SLOT_PENDING && (to != MST_SLOT_RUNNING || waits || got_ready))
         mst_reconciler_enqueue(r, place.state->workload);
 }
 

@@ -301,6 +301,7 @@ static void ray_gang(struct mst_planner *p, const struct ray_cluster *cluster)
     else if (!cluster->autoscales && mst_str_is(own_label(p, MST_RAY_GANG_LABEL), "true"))
         mst_plan_gang(p, (struct mst_gang){ .name = name, .requested = !p->options->infer_gangs });
     plan_owner(p, cluster);
+    p->plan->is_ray = true;
 }
 
 /* ---- kinds ---- */

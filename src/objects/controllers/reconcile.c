@@ -494,6 +494,8 @@ static void report(const struct sync *s, uint32_t id)
                 mst_buf_printf(&indexes, "%s%u", indexes.n ? "," : "", i);
         w->status.failed |= job->failed_indexes && !mst_set_wanted_pods(job);
     }
+    w->status.ray_is_ready = w->submitted;
+    w->status.restarted = w->restarts > 0;
     s->r->driver.report(s->r->driver.ctx, id, mst_buf_span(&indexes));
 }
 
@@ -519,7 +521,8 @@ void mst_reconciler_sync(struct mst_reconciler *r, int64_t now_ns)
     w->restarting &= w->status.terminating > 0;
     for (uint32_t i = 0; i < w->sets.n; i++)
         sync_set(&s, w->sets.v[i]);
-    if (w->status.failed || w->status.succeeded || w->status.failed_indexes)
+    const bool ray_changed = w->status.plan && w->submitted != w->status.ray_is_ready;
+    if (w->status.failed || w->status.succeeded || w->status.failed_indexes || ray_changed)
         report(&s, id);
     if (s.wake_ns != INT64_MAX && s.wake_ns != w->wake_ns)
         r->driver.enqueue_at(r->driver.ctx, id, s.wake_ns);

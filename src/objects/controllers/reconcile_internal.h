@@ -63,7 +63,7 @@ struct mst_workload_state {
     mst_set_states retired; /* of earlier plans, until the next sync */
     uint32_t restarts;      /* those that count, since the simulation began */
     int64_t failed_ns;
-    bool submitted;      /* A RayJob's cluster has been ready. */
+    bool submitted;      /* Its Ray cluster has been ready. */
     int64_t head_due_ns; /* when that RayJob stops waiting for a new head; 0: it does not wait */
     int64_t wake_ns;
     bool queued;
@@ -121,8 +121,9 @@ void mst_set_start_over(struct mst_workload_state *w, struct mst_set_state *stat
 void mst_set_fail(struct mst_set_state *state, struct mst_job_end end, const char *text);
 /* Returns until when a set of a failed workload keeps its pods; INT64_MAX: for ever. */
 int64_t mst_set_kept_until(const struct mst_workload_state *w, const struct mst_pod_set *set);
-/* Record that a pod has got a node, or that a set has lost a pod. Only a RayJob reacts. */
-void mst_endings_note_start(struct mst_workload_state *w);
+/* Records that a pod has got a node. Returns whether a Ray cluster has become ready by that. */
+bool mst_endings_note_start(struct mst_workload_state *w);
+/* Records that a set has lost a pod. Only a RayJob reacts. */
 void mst_endings_note_loss(struct mst_workload_state *w, const struct mst_set_state *state,
                            int64_t now_ns);
 /* Ends or restarts the workload or its Jobs. Sets `recreate` where pods must be deleted. */
