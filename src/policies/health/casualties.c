@@ -41,6 +41,11 @@ void mst_casualties_pod_placed(struct mst_casualties *all, uint32_t pod)
     mark(all, pod, PLACED);
 }
 
+bool mst_casualties_was_placed(const struct mst_casualties *all, uint32_t pod)
+{
+    return mark_of(all, pod) == PLACED;
+}
+
 void mst_casualties_pod_removed(struct mst_casualties *all, const struct mst_cluster *c,
                                 uint32_t pod)
 {

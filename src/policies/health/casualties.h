@@ -22,6 +22,7 @@ void mst_casualties_done(struct mst_casualties *all);
 void mst_casualties_set(struct mst_casualties *all, uint32_t group, bool any);
 /* The pod has been given a node, by this leader or perhaps by the last one. */
 void mst_casualties_pod_placed(struct mst_casualties *all, uint32_t pod);
+bool mst_casualties_was_placed(const struct mst_casualties *all, uint32_t pod);
 void mst_casualties_pod_removed(struct mst_casualties *all, const struct mst_cluster *cluster,
                                 uint32_t pod);
 

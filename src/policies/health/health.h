@@ -32,6 +32,7 @@ struct mst_health {
     MST_VEC(struct mst_member_health) members; /* by pod row, likewise */
     MST_VEC(struct mst_losses) losses;         /* A root has lost these since it was last whole. */
     MST_VEC(uint32_t) watched;                 /* groups with a check ahead */
+    MST_VEC(uint32_t) doubted;                 /* repairable roots that have changed */
     int64_t due_ns;                            /* the earliest of those checks */
     int64_t successes_known_ns;                /* from when the watch of successes is trusted */
     struct mst_rescues rescues;
@@ -62,6 +63,8 @@ uint32_t mst_health_group_of_finished(struct mst_engine *engine, const struct ms
 /* Lets replacements that need no more than was lost wait since then, and reserve at once. */
 void mst_health_expedite(struct mst_engine *engine, uint32_t root, struct mst_time created,
                          const struct mst_losses *lost);
+/* For a new leader: whether the gang's condition says Broken, and no member was bound since. */
+bool mst_health_is_as_recorded(const struct mst_engine *engine, uint32_t root);
 /* For a new leader: the last one has recorded that the gang lost a member. */
 void mst_health_note_loss(struct mst_engine *engine, uint32_t root);
 void mst_health_take_over(struct mst_engine *engine);

@@ -5,7 +5,7 @@
  * pending members is not reported: it looks the same as a job that is finishing.
  *
  * Invariants: engine->incomplete->check_ns is no later than that of any watched root group.
- * Not here:   the place in line of a gang whose start was interrupted (interrupted.h).
+ * Not here:   the rights of a gang that has become Broken (health.c).
  */
 #include "health/incomplete.h"
 
@@ -14,15 +14,13 @@
 #include "cluster/tree.h"
 #include "effects/effects.h"
 #include "health/health.h"
-#include "health/interrupted.h"
 #include "queue/queue_backlog.h"
 
 #define GRACE_NS INT64_C(10000000000) /* the first retries of a binding fit in */
 #define REPEAT_NS (30 * GRACE_NS)
 
 struct mst_incomplete {
-    int64_t check_ns;          /* INT64_MAX: no gang is watched */
-    MST_VEC(uint32_t) changed; /* roots that may have become or ceased to be interrupted */
+    int64_t check_ns; /* INT64_MAX: no gang is watched */
 };
 
 /* The first pending member, or rather one that failed with an error. NULL: none is pending. */
@@ -116,27 +114,6 @@ static void report_due(struct mst_engine *engine)
     mst_arena_reset(&engine->arena);
 }
 
-static void poll(struct mst_engine *engine)
-{
-    MST_EACH_ITEM (root, engine->incomplete->changed) {
-        const struct mst_ref gang = mst_group_ref(&engine->cluster, *root);
-        if (!engine->cluster.groups.v[*root].live || mst_aside_until(&engine->cluster, gang))
-            continue;
-        mst_focus_on(engine, gang);
-        mst_interrupted_judge(engine, *root, find_incomplete(&engine->cluster, *root));
-    }
-    engine->incomplete->changed.n = 0;
-    report_due(engine);
-}
-
-/* The next poll judges the gang once for a whole burst of events. */
-static void note_change(struct mst_engine *engine, uint32_t root)
-{
-    struct mst_incomplete *all = engine->incomplete;
-    if (root != MST_ROW_NONE && (!all->changed.n || all->changed.v[all->changed.n - 1] != root))
-        mst_vec_push(&all->changed, root);
-}
-
 uint32_t mst_incomplete_count(const struct mst_cluster *cluster)
 {
     uint32_t n = 0;
@@ -160,50 +137,20 @@ static void take_over(struct mst_engine *engine)
         if (!mst_queue_group(engine->queue, root).queued ||
             find_incomplete(&engine->cluster, root) == MST_ROW_NONE)
             continue;
-        mst_interrupted_recall(engine, root);
-        note_change(engine, root);
+        /* The last leader had judged this gang, so its start was not cut short. */
+        if (mst_health_is_as_recorded(engine, root))
+            continue;
         mst_queue_set_since(engine->queue, root, oldest_ns - 1);
-        mst_queue_set_ahead(engine->queue, root, true);
+        mst_queue_set_ahead(engine->queue, root);
         if (engine->cluster.victim_rule)
             mst_queue_set_first(engine->queue, root, true);
     }
 }
 
-static void binding_failed(struct mst_engine *engine, uint32_t pod)
-{
-    engine->cluster.pods.v[pod].had_turn = true;
-    note_change(engine, mst_pod_root(&engine->cluster, pod));
-}
-
-static void group_changing(struct mst_engine *engine, uint32_t group)
-{
-    const uint32_t root = mst_group_root(&engine->cluster, group);
-    if (engine->cluster.groups.v[root].interrupted)
-        note_change(engine, root);
-}
-
-static void pod_changing(struct mst_engine *engine, uint32_t pod)
-{
-    struct mst_pod_row *p = &engine->cluster.pods.v[pod];
-    if (p->had_turn) {
-        note_change(engine, mst_pod_root(&engine->cluster, pod));
-        p->had_turn = !p->assigned;
-    } else if (p->group != MST_ROW_NONE) {
-        group_changing(engine, p->group);
-    }
-}
-
-static void pod_set(struct mst_engine *engine, uint32_t pod, const struct mst_object *object,
-                    bool added)
-{
-    (void)object;
-    (void)added;
-    pod_changing(engine, pod);
-}
-
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
-    return engine->incomplete->changed.n ? now_ns : engine->incomplete->check_ns;
+    (void)now_ns;
+    return engine->incomplete->check_ns;
 }
 
 static bool init(struct mst_engine *engine)
@@ -218,7 +165,6 @@ static bool init(struct mst_engine *engine)
 
 static void done(struct mst_engine *engine)
 {
-    mst_vec_done(&engine->incomplete->changed);
     mst_free(engine->incomplete);
 }
 
@@ -226,11 +172,7 @@ const struct mst_policy mst_incomplete_policy = {
     .init = init,
     .done = done,
     .deadline = deadline,
-    .pod_set = pod_set,
-    .pod_removed = pod_changing,
-    .group_changing = group_changing,
-    .binding_failed = binding_failed,
     .pod_unscheduled = watch,
     .take_over = take_over,
-    .poll = poll,
+    .poll = report_due,
 };

@@ -5,6 +5,7 @@
 
 #include "cluster/members.h"
 #include "cluster/tree.h"
+#include "health/health.h"
 
 void mst_losses_done(struct mst_losses *losses)
 {
@@ -62,7 +63,10 @@ void mst_losses_assume(struct mst_losses *losses, const struct mst_engine *engin
             merge(losses, engine, pod, missing, true);
 }
 
-/* Adds the group's leaving members to `left`, subtracts its needs, and returns their run time. */
+/*
+ * Adds the group's members that leave or whose binding has failed to `left`, subtracts its needs,
+ * and returns their run time.
+ */
 static int64_t balance(struct mst_losses *left, const struct mst_engine *engine,
                        const struct mst_group_row *g)
 {
@@ -72,7 +76,9 @@ static int64_t balance(struct mst_losses *left, const struct mst_engine *engine,
     MST_AUTO(mst_losses) largest = { 0 };
     for (uint32_t pod = g->first_pod; pod != MST_ROW_NONE; pod = c->pods.v[pod].group_next) {
         const struct mst_pod_row *p = &c->pods.v[pod];
-        if (p->assigned && !mst_member_counts(c, p))
+        const bool unbound = !p->assigned && !p->assumed &&
+                             mst_casualties_was_placed(&engine->health->casualties, pod);
+        if (unbound || (p->assigned && !mst_member_counts(c, p)))
             merge(left, engine, pod, 1, false);
         if (p->assigned || p->assumed || p->deleting || missing <= 0)
             continue;

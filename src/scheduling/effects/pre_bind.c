@@ -154,7 +154,6 @@ void mst_engine_bind_failed(struct mst_engine *engine, uint32_t pod, struct mst_
                                                .nominated = node == MST_SYM_NONE ? MST_NNN_CLEAR
                                                                                  : MST_NNN_SET,
                                                .node = node });
-    MST_CALL_HOOKS(binding_failed, engine, pod);
 }
 
 /* NULL without a state: the pod waits only for its gang. */

@@ -25,6 +25,7 @@
 /* ---- DisruptionTarget ---- */
 
 #define MST_TEAM_TRACE " queue \"" /* precedes the queue for which gangs were evicted whole */
+#define MST_SAYS_FOR_RANK_ZERO ": this spare rank makes room for its job's lost master or rank 0"
 #define MST_SAYS_MOVING_TO ": moving to node "
 
 /* ---- a reservation; backlog/facts.h has the layout ---- */
@@ -46,6 +47,7 @@
 /* ---- the health of gangs and nodes ---- */
 
 #define MST_SAYS_INTACT "; no member is known to be lost, so the gang will not be released"
+#define MST_SAYS_NEEDS_MORE "; its pending members ask for more than it has lost"
 #define MST_SAYS_SUSPENDED_FROM "nothing is evicted for this job from "
 #define MST_SAYS_CLOSED_FROM "the node keeps refusing pods, and gets none from "
 #define MST_SAYS_UNTIL " until "

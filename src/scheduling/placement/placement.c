@@ -100,11 +100,12 @@ static uint32_t class_end(const struct mst_cluster *c, const struct mst_group_tr
 static bool is_deferred(const struct mst_placer *placer, const struct mst_group_try *t, uint32_t i)
 {
     const struct mst_cluster *c = placer->cluster;
-    if (!placer->turn || c->pods.v[t->members[i].pod].nominated != MST_SYM_NONE)
+    const uint32_t turn = c->minimum_only ? MST_TURN_SPENT : placer->turn;
+    if (!turn || c->pods.v[t->members[i].pod].nominated != MST_SYM_NONE)
         return false;
     if (t->scheduled_before + t->placed < c->groups.v[t->group].min_count)
         return false;
-    return placer->turn == MST_TURN_SPENT || (i >= placer->turn && t->placed);
+    return turn == MST_TURN_SPENT || (i >= turn && t->placed);
 }
 
 void mst_place_members(const struct mst_placer *placer, struct mst_group_try *t,

@@ -170,9 +170,9 @@ void mst_queue_set_since(struct mst_queue *queue, uint32_t group, int64_t since_
     mst_q_reorder(queue, mst_q_group_id(group));
 }
 
-void mst_queue_set_ahead(struct mst_queue *queue, uint32_t group, bool ahead)
+void mst_queue_set_ahead(struct mst_queue *queue, uint32_t group)
 {
-    queue->groups.v[group].e.ahead = ahead;
+    queue->groups.v[group].e.ahead = true;
     mst_q_reorder(queue, mst_q_group_id(group));
 }
 

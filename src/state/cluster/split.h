@@ -5,7 +5,7 @@
  * cannot reach the minimum without rank 0, a master or a head. The row of that composite has
  * `split`, and the row of its child with the masters has `masters`.
  *
- * Invariants: only messages and reports use this file; no decision does.
+ * Invariants: only messages and reports use these functions; no decision does.
  * Source:     spec/adapters.md 1.9.
  */
 #ifndef MST_SPLIT_H

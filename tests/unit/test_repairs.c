@@ -1,7 +1,5 @@
-/* The place in line of a gang that a failed binding has left incomplete. Each pod fills a node. */
-#include "context/context.h"
+/* A gang that a failed binding has broken passes a reservation. Each pod fills a node. */
 #include "engine_helper.h"
-#include "queue/queue_backlog.h"
 #include "tap.h"
 
 #define TEXT(h, ...) mst_arena_printf(&(h)->arena, __VA_ARGS__).p
@@ -67,11 +65,6 @@ static struct host *start(const struct site *site)
     return h;
 }
 
-static struct mst_time now_of(const struct host *h)
-{
-    return (struct mst_time){ .unix_s = h->now / HOST_SECOND, .set = true };
-}
-
 static void fail_b(struct host *h)
 {
     host_answer(h, h->last_bind.id, "conflict");
@@ -107,12 +100,12 @@ static void test_no_reservation_keeps_the_member_out(struct mst_test *t)
     }
 }
 
-static void test_a_spare_member_counts_only_if_the_minimum_rises(struct mst_test *t)
+static void test_a_higher_minimum_earns_nothing(struct mst_test *t)
 {
-    for (size_t i = 0; i < 2 * MST_COUNT(SITES); i++) {
-        const bool rises = i & 1;
-        t_case(t, SITES[i / 2].name);
-        struct host *h = start(&SITES[i / 2]);
+    for (size_t i = 0; i < 4 * MST_COUNT(SITES); i++) {
+        const bool rises = i & 1, failover = i & 2;
+        t_case(t, SITES[i / 4].name);
+        struct host *h = start(&SITES[i / 4]);
         host_bind(h, "a", "n1");
         fail_b(h);
         host_wait(h, 60);
@@ -121,44 +114,31 @@ static void test_a_spare_member_counts_only_if_the_minimum_rises(struct mst_test
         if (rises)
             host_gang(h, "g", 3, NULL);
         host_wait(h, 600);
-        t_bool(t, mst_queue_group(h->engine->queue, host_group(h, "g")).ahead, !rises);
-        t_bool(t, starts_when_n2_is_free(h, "b"), !rises);
+        if (failover)
+            host_restart(h);
+        host_wait(h, 60);
+        t_bool(t, starts_when_n2_is_free(h, "b") || host_saw(h, "bind default/c *"), !rises);
         host_free(h);
     }
 }
 
-static void test_a_new_member_respects_the_reservation(struct mst_test *t)
+static void test_a_replacement_passes_like_the_member_that_it_replaces(struct mst_test *t)
 {
-    for (size_t i = 0; i < MST_COUNT(SITES); i++) {
-        t_case(t, SITES[i].name);
-        struct host *h = start(&SITES[i]);
+    for (size_t i = 0; i < 2 * MST_COUNT(SITES); i++) {
+        t_case(t, SITES[i / 2].name);
+        struct host *h = start(&SITES[i / 2]);
         host_bind(h, "a", "n1");
         fail_b(h);
         host_wait(h, 60);
         add_member(h, "g", "c", ANN);
         host_remove(h, MST_KIND_POD, "b");
         host_wait(h, 600);
-        t_ok(t, !starts_when_n2_is_free(h, "c"));
+        if (i & 1)
+            host_restart(h);
+        host_wait(h, 60);
+        t_ok(t, starts_when_n2_is_free(h, "c"));
         host_free(h);
     }
-}
-
-/* A new leader puts every incomplete gang ahead, but a later pod has had no turn. */
-static void test_a_new_member_respects_another_team_after_a_failover(struct mst_test *t)
-{
-    struct host *h = start(&SITES[MST_COUNT(SITES) - 1]);
-    host_bind(h, "a", "n1");
-    host_get(h, MST_KIND_POD, "a")->u.pod.status.start_time = now_of(h);
-    fail_b(h);
-    host_wait(h, 60);
-    host_remove(h, MST_KIND_POD, "b");
-    add_member(h, "g", "c", ANN);
-    host_get(h, MST_KIND_POD, "c")->u.meta.created = now_of(h);
-    host_wait(h, 600);
-    host_restart(h);
-    host_wait(h, 60);
-    t_ok(t, !starts_when_n2_is_free(h, "c"));
-    host_free(h);
 }
 
 static void test_a_gang_without_a_bound_member_is_not_ahead(struct mst_test *t)
@@ -174,8 +154,6 @@ static void test_a_gang_without_a_bound_member_is_not_ahead(struct mst_test *t)
     host_free(h);
 }
 
-MST_TEST_MAIN(T(test_no_reservation_keeps_the_member_out),
-              T(test_a_new_member_respects_the_reservation),
-              T(test_a_new_member_respects_another_team_after_a_failover),
-              T(test_a_spare_member_counts_only_if_the_minimum_rises),
+MST_TEST_MAIN(T(test_no_reservation_keeps_the_member_out), T(test_a_higher_minimum_earns_nothing),
+              T(test_a_replacement_passes_like_the_member_that_it_replaces),
               T(test_a_gang_without_a_bound_member_is_not_ahead))
