@@ -61,6 +61,58 @@ def claims(**how):
     return [pod("owner/long", at=HOUR, run=4 * HOUR, **how), pod("owner/short", at=2 * HOUR, run=HOUR, **how)]
 
 
+class SpareRank(Case):
+    """The node of rank 0 leaves after an hour, and the other ranks fill the cluster."""
+
+    def lost(self, o, *others, **args):
+        return Run(node("a", delete=HOUR), nodes(3), o, *others, **args)
+
+    def restarting(self, form="flat", least=2):
+        o = elastic(form, "j", least, 4)
+        for role in o["spec"]["pytorchReplicaSpecs"].values():
+            role["restartPolicy"] = role["template"]["spec"]["restartPolicy"] = "OnFailure"
+        return o
+
+    def late(self, run, op):
+        return [found for at, found in ranks(run, op).items() if at]
+
+    def test_rank_zero_takes_the_node_of_the_highest_rank(self):
+        for o in self.restarting(), indexed(4, 2):
+            for teams in [], [team("default", 16)]:
+                run = self.lost(o, job("other", at=60), teams=teams)
+                assert (self.late(run, "delete"), self.late(run, "bind")) == ([{3}], [{0}]), ranks(run, "bind")
+
+    def test_a_master_does_too(self):
+        run = self.lost(self.restarting("master"))
+        assert (self.late(run, "delete"), self.late(run, "bind")) == ([{2}], [{-1}])
+
+    def test_a_free_node_or_a_lower_priority_spares_the_rank(self):
+        high = indexed(4, 2, rank="high")
+        for o, others in (self.restarting(), [node("z", at=60)]), (high, [node("z", at=60), job("low", at=60)]):
+            run = self.lost(o, *others)
+            assert (self.late(run, "delete"), self.late(run, "bind")) == ([], [{0}])
+
+    def test_a_job_without_a_spare_rank_waits(self):
+        short = Run(node("a", delete=HOUR), nodes(2), self.restarting(least=3))
+        assert self.late(short, "delete") == []
+
+    def test_an_eviction_that_could_fail_the_job_is_not_made(self):
+        o = indexed(4, 2)
+        del o["spec"]["backoffLimitPerIndex"]
+        o["spec"]["backoffLimit"] = 1
+        assert self.late(self.lost(o), "delete") == []
+
+    def test_a_disruption_budget_protects_the_rank(self):
+        budget = make("PodDisruptionBudget", "b", "policy/v1", spec={"selector": {}, "minAvailable": 3},
+                      status={"disruptionsAllowed": 0})
+        assert self.late(self.lost(self.restarting(), budget), "delete") == []
+
+    def test_a_new_leader_evicts_no_further_rank(self):
+        items = json.loads(dump(self.lost(self.restarting()), HOUR + 45))["items"]
+        resumed = Run([o for o in items if o["kind"] != "PriorityClass"])
+        assert (ranks(resumed, "delete"), list(ranks(resumed, "bind").values())) == ({}, [{0}])
+
+
 class Returns(Case):
     @each(*FORMS)
     def test_the_lowest_ranks_return_although_others_have_waited_longer(self, form):
@@ -150,7 +202,7 @@ class Sweeps(Case):
 
     def test_a_release_spares_the_healthy_tasks_if_task_zero_is_lost(self):
         cluster = node("n0", delete=HOUR), [node(f"n{i}") for i in (1, 2, 3)]
-        for subdomain, released in (None, []), ("j", [{1, 2, 3}]):
+        for subdomain, released in (None, []), ("j", [{3}]):
             run = Run(*cluster, indexed(4, 2, subdomain=subdomain), releaseBrokenAfter="10m")
             assert list(ranks(run, "delete").values())[:1] == released, ranks(run, "delete")
 

@@ -486,6 +486,11 @@ static void test_elastic_failures(struct mst_test *t)
     t_ok(t, take_option("--without", "fillers"));
     for (size_t i = 0; i < MST_COUNT(seeds); i++)
         run_seed(seeds[i], MUSTER, &outcome);
+    common = (struct sim_options){ 0 };
+    feature_flags[0] = '\0';
+    t_ok(t, take_option("--with", "queues"));
+    run_seed(519, MUSTER,
+             &outcome); /* The victim of its own native tree passed for a spare rank. */
     t_ok(t, !outcome.unsafe && !outcome.flaws);
 }
 

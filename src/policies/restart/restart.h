@@ -268,6 +268,14 @@ void mst_restart_review_rights(struct mst_engine *engine, struct mst_restart_gan
 bool mst_restart_pod_yields(const void *ctx, uint32_t root, uint32_t pod);
 /* Notes whether the Job would replace pods that are evicted. */
 void mst_restart_note_job(struct mst_engine *engine, const struct mst_object *job, bool exists);
+/* Returns whether the pod's job outlives its eviction, and creates it again. */
+bool mst_restart_is_recreated(const struct mst_engine *engine, const struct mst_pod_row *p);
+
+/* ---- spare_ranks.c ---- */
+
+/* Leaves `own` empty unless the gang lacks only its master or rank 0. O(members log members). */
+void mst_restart_list_spare_ranks(struct mst_engine *engine, uint32_t root,
+                                  struct mst_own_victims *own);
 
 /* ---- services.c ---- */
 

@@ -260,6 +260,7 @@ const struct mst_policy mst_restarts_policy = {
     .other_object = mst_restart_workload,
     .trial_begins = trial_begins,
     .trial_ends = trial_ends,
+    .list_own_victims = mst_restart_list_spare_ranks,
     .pod_assumed = pod_assumed,
     .standby_review = mst_standby_review,
     .poll = mst_restart_poll,

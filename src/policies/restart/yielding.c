@@ -58,7 +58,7 @@ void mst_restart_note_job(struct mst_engine *engine, const struct mst_object *jo
         mst_map_delete(&engine->restarts->retrying_jobs, MST_KEY(key));
 }
 
-static bool is_recreated(const struct mst_engine *engine, const struct mst_pod_row *p)
+bool mst_restart_is_recreated(const struct mst_engine *engine, const struct mst_pod_row *p)
 {
     const uint64_t key[] = { p->ns, p->runtime.job };
     if (p->runtime.kubeflow_restart != MST_SYM_NONE) /* With Never, a failed pod fails its job. */
@@ -136,7 +136,7 @@ bool mst_restart_pod_yields(const void *ctx, uint32_t root, uint32_t pod)
     const struct mst_pod_row *p = &c->pods.v[pod];
     const uint32_t job = mst_pod_root(c, pod);
     mst_assert(right->after_s);
-    if (!p->known_profile || job == root || !(p->deleting || is_recreated(engine, p)))
+    if (!p->known_profile || job == root || !(p->deleting || mst_restart_is_recreated(engine, p)))
         return false;
     if (mst_pod_victim_priority(c, pod) > c->groups.v[root].priority ||
         mst_runtime_first_start(c, pod, INT64_MAX) / MST_NS_PER_S <= right->after_s ||

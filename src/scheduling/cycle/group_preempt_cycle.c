@@ -99,6 +99,11 @@ static void preempt(void *ctx, struct mst_status *status)
     struct mst_preempt x = mst_engine_preempt(engine, t->fw);
     mst_mark_begin(engine->marks, MST_PART_PREEMPTION);
     mst_preempt_group(&x, &group, out);
+    struct mst_own_victims own = { 0 };
+    if (engine->pass.real && (out->code == MST_UNSCHEDULABLE || out->code == MST_UNRESOLVABLE))
+        MST_CALL_HOOKS(list_own_victims, engine, t->group, &own);
+    if (own.n)
+        mst_preempt_own(&x, &group, &own, out);
     if (engine->pass.real && out->code == MST_SUCCESS)
         MST_CALL_HOOKS(victims_found, engine, mst_group_ref(&engine->cluster, t->group), out);
     status->code = out->code;

@@ -160,6 +160,14 @@ static void explain_restart(const struct mst_engine *engine, struct mst_eviction
 {
     const struct mst_cluster *c = &engine->cluster;
     for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++) {
+        const bool own = mst_ref_is_group(e->entity) && mst_pod_root(c, v->pod) == e->entity.row;
+        /* A native tree has no ranks. Its branches can be victims by priority or by queue. */
+        if (own && c->groups.v[e->entity.row].adapted) {
+            v->yields = true;
+            v->why = mst_arena_printf(&e->arena, "%.*s" MST_SAYS_FOR_RANK_ZERO,
+                                      MST_ARG(engine->frameworks[e->profile].scheduler_name));
+            continue;
+        }
         v->yields = !v->why.n && mst_yields_to_restart(c, e->entity, v->pod) &&
                     !mst_outranks(c, e->entity, v->pod);
         if (v->yields)

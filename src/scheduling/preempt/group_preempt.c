@@ -8,6 +8,7 @@
  *             (podgrouppreemption.go).
  */
 #include "base/sort.h"
+#include "cluster/elastic.h"
 #include "placement/tree.h"
 #include "preempt/domain_choice.h"
 
@@ -697,6 +698,42 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
         preempt_on(x, g, sample, out);
     if (out->code != MST_WAIT && (out->code != MST_SUCCESS || out->victims.violations))
         preempt_on(x, g, rows, out);
+}
+
+/* Spare members would only take the places of other spare members. */
+static struct mst_preempting_group without_spares(const struct mst_preempt *x,
+                                                  const struct mst_preempting_group *g)
+{
+    const struct mst_cluster *c = x->fw->view.cluster;
+    struct mst_group_try *t = mst_group_try_clone(g->attempt, x->arena);
+    t->member_count = 0;
+    for (uint32_t i = 0; i < g->attempt->member_count; i++)
+        if (mst_group_missing(&c->groups.v[c->pods.v[t->members[i].pod].group]))
+            t->members[t->member_count++] = t->members[i];
+    mst_group_try_expand(c, t, x->arena);
+    return (struct mst_preempting_group){ .attempt = t, .never = g->never, .placer = g->placer };
+}
+
+void mst_preempt_own(const struct mst_preempt *x, const struct mst_preempting_group *g,
+                     const struct mst_own_victims *own, struct mst_preemption *out)
+{
+    const struct mst_preemption none = { .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };
+    struct mst_preemption found = none;
+    const struct mst_preempting_group needed = without_spares(x, g);
+    if (answer_early(x, g, &found) || !needed.attempt->member_count)
+        return;
+    struct mst_units units = { .v = MST_NEW_N(x->arena, struct mst_unit, own->n) };
+    /* The list of candidates doubles, so that an early one goes if it can. */
+    for (uint32_t n = MST_MAX(own->terminating, 1U); units.n < own->n; n = 2 * n) {
+        for (units.n = 0; units.n < MST_MIN(n, own->n); units.n++)
+            units.v[units.n] = mst_unit_alone(x, own->pods[units.n]);
+        found = none;
+        (void)search(x, &needed, &units, &found);
+        if (found.code == MST_WAIT || (found.code == MST_SUCCESS && !found.victims.violations)) {
+            *out = found;
+            return;
+        }
+    }
 }
 
 bool mst_preempt_fits(const struct mst_preempt *x, const struct mst_placer *placer,

@@ -129,6 +129,15 @@ bool mst_awaits_volumes(const struct mst_view *view, struct mst_str uid, mst_sym
 void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_group *group,
                        struct mst_preemption *out);
 
+/* Running members of a gang that may go for the members that its minimum lacks. */
+struct mst_own_victims {
+    uint32_t *pods; /* Those that terminate anyway come first, and the others in their order. */
+    uint32_t n, terminating;
+};
+/* Replaces `out` only if some of them make room, and no disruption budget protects those. */
+void mst_preempt_own(const struct mst_preempt *x, const struct mst_preempting_group *group,
+                     const struct mst_own_victims *own, struct mst_preemption *out);
+
 /* Returns whether some victim is not terminating yet. */
 static inline bool mst_evicts_running_pod(const struct mst_cluster *cluster,
                                           const struct mst_preemption *found)

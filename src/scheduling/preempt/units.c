@@ -126,6 +126,11 @@ static inline struct mst_unit unit_of(const struct mst_preempt *x, uint32_t pod,
     return unit;
 }
 
+struct mst_unit mst_unit_alone(const struct mst_preempt *x, uint32_t pod)
+{
+    return unit_of(x, pod, MST_ROW_NONE);
+}
+
 struct mst_unit mst_unit_of_group(const struct mst_preempt *x, uint32_t group)
 {
     const struct mst_cluster *c = x->fw->view.cluster;
