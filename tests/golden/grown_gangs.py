@@ -96,11 +96,11 @@ class Growth(Case):
 
     def test_a_later_loss_has_the_whole_delay(self):
         run = Run(node("n0", delete=3 * HOUR), node("n1"), ray(2), ray(4, HOUR), **RELEASE)
-        self.expect(run, {"j": [3 * HOUR + 600]}, j=[0])
+        self.expect(run, {"j": [3 * HOUR + 600]}, j=[0, 3 * HOUR + 5])  # The lost head returns alone.
 
     def test_a_mended_loss_is_forgotten(self):
         run = Run(node("n0", delete=600), node("n1"), node("n2", at=900), ray(2), ray(4, HOUR), **RELEASE)
-        self.expect(run, j=[0, 900])
+        self.expect(run, j=[0, 605, 900])
 
 
 class HalfBoundReplicas(Case):

@@ -4,7 +4,7 @@ import copy
 import json
 from collections import Counter
 
-from builders import GPU
+from builders import GPU, make
 from elastic_jobs import each, elastic, node, nodes
 from timeline import GANG, HOUR, Case, Run, job, main, pod, team
 from timeline_dumps import ask, dump
@@ -40,6 +40,57 @@ def steps(run):
 START = {(0, "bind", "head"): 1, (0, "bind", "worker"): 2}
 PAUSE = START | {(HOUR, "delete", "worker"): 2, (2 * HOUR + 30, "bind", "worker"): 2}
 END = START | {(HOUR, "delete", "worker"): 2, (HOUR, "delete", "head"): 1}
+
+
+class LostHead(Case):
+    """A drain takes the head's node after an hour, and with it one worker."""
+
+    def drained(self, form, *others, workers=2, **args):
+        cluster = ray(form, workers, workers)
+        cluster["spec"]["headGroupSpec"]["template"]["spec"]["affinity"] = {"nodeAffinity": {
+            "preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": {
+                "matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["n0"]}]}}]}}
+        return Run(node("n0", delete=HOUR), [node(f"n{i}") for i in range(1, workers)], cluster, *others, **args)
+
+    def binds(self, run, role):
+        return sorted(at for at, op, who in steps(run) if op == "bind" and who == role and at)
+
+    @each("fixed", "autoscaling", "labels")
+    def test_the_new_head_starts_before_the_worker_has_a_node(self, form):
+        for teams in [], [team("a", 16)]:
+            run = self.drained(form, node("n9", at=2 * HOUR), teams=teams)
+            assert (self.binds(run, "head"), self.binds(run, "worker")) == ([HOUR + 5], [2 * HOUR])
+
+    def test_it_starts_once_it_has_room_although_no_worker_is_left(self):
+        run = self.drained("fixed", node("c", gpus=0, at=HOUR + 120), workers=1)
+        assert (self.binds(run, "head"), self.binds(run, "worker")) == ([HOUR + 125], [])
+
+    def test_a_new_leader_starts_it_too(self):
+        items = json.loads(dump(self.drained("fixed", workers=1), HOUR + 60))["items"]
+        resumed = Run([o for o in items if o["kind"] != "PriorityClass"], node("c", gpus=0))
+        assert [who for _, op, who in steps(resumed) if op == "bind"] == ["head"]
+
+    def test_the_first_head_waits_for_its_workers(self):
+        assert steps(Run(nodes(1), node("n1", at=HOUR), ray())) == {(HOUR, *key[1:]): n for key, n in START.items()}
+
+    def test_no_worker_starts_without_it(self):
+        lost = node("c", gpus=0, delete=HOUR), node("n0", delete=HOUR)
+        run = Run(*lost, node("n1", at=2 * HOUR), ray(least=1, most=1, on="c"))
+        assert self.binds(run, "worker") == []
+
+    def test_the_gang_still_reclaims_for_a_head_that_fits_nowhere(self):
+        borrower = job("b/wide", cpu=64, at=60)
+        run = self.drained("fixed", node("m0", at=30), borrower, workers=1, teams=[team("a", 8), team("b")])
+        assert self.binds(run, "head") == self.binds(run, "worker") == [HOUR + 30]
+
+    def test_a_ray_job_outlives_the_drain(self):
+        cluster = ray()
+        o = make("RayJob", "a/ray", "ray.io/v1", spec={"entrypoint": "x", "rayClusterSpec": cluster["spec"]})
+        o["metadata"]["annotations"] = cluster["metadata"]["annotations"]
+        o["spec"]["rayClusterSpec"]["headGroupSpec"]["template"]["spec"]["nodeSelector"] = {"model": "C"}
+        heads = node("c0", gpus=0, delete=HOUR), node("c1", gpus=0, at=HOUR + 120)
+        run = Run(*heads, node("n0", delete=HOUR), node("n1"), node("n2", at=2 * HOUR), o)
+        assert "gives up" not in run.at(3 * HOUR) and self.binds(run, "worker")[-1] == 2 * HOUR
 
 
 class Evictions(Case):

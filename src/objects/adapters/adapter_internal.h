@@ -55,6 +55,7 @@ struct mst_gang_member {
     bool has_claims;             /* it names ResourceClaims or their templates */
     bool works;                  /* The pod has accelerators or claims. */
     bool ray_head;
+    bool starts_alone;   /* See mst_adapters_head_alone. */
     bool needs_zone;     /* See mst_pod_needs_zone. */
     int64_t slice_hosts; /* of the TPU slice that muster must find for it, or 0 */
     bool had_hold;       /* It has carried a restart hold of its gang. */
@@ -169,6 +170,7 @@ struct mst_layout {
     mst_kind lacks;     /* it is held for want of an object of this kind */
     bool lacks_level;   /* it is held for want of a topology level */
     bool unreadable;    /* it is held because a list cannot be read */
+    bool lacks_head;    /* A head has been lost, and its replacement is a pending member. */
     bool uses_bindings; /* the layout depends on which members are bound */
     int64_t wake_ns;
 };

@@ -131,6 +131,7 @@ struct mst_adapted_root {
     MST_LIST(struct mst_adapted_branch) branches;
     struct mst_str release_after; /* the annotation, or absent */
     mst_conditions conditions;    /* see mst_adapters_carry */
+    bool lacks_head;              /* see mst_adapters_returning_head */
 };
 
 /* For each gang: changed groups (parents first), every member, removed groups, then the root. */
@@ -227,6 +228,11 @@ struct mst_leader_view mst_adapters_leader(struct mst_adapters *a, mst_sym ns, s
 /* Suspends the placeholders of the gang's pending leaders until they are bound, or for seconds. */
 void mst_adapters_start_alone(struct mst_adapters *a, mst_sym ns, struct mst_str root,
                               int64_t now_ns);
+/* Finds the gang's pending Ray head, if that replaces one that has run. */
+bool mst_adapters_returning_head(struct mst_adapters *a, mst_sym ns, struct mst_str root,
+                                 uint32_t *ret_id);
+/* Takes such a head out of its gang before it is bound. */
+void mst_adapters_head_alone(struct mst_adapters *a, uint32_t id);
 /* Has the next sync describe the gang to the sink again, if it exists. */
 void mst_adapters_resend(struct mst_adapters *a, mst_sym ns, struct mst_str root);
 /* The marker by which a pod asks not to be preempted, whether it is honoured or not; else NULL. */

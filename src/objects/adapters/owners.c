@@ -98,6 +98,7 @@ void mst_owners_done(struct mst_adapters *a)
     mst_map_done(&a->owners);
     mst_map_done(&a->ordinary);
     mst_map_done(&a->serving);
+    mst_map_done(&a->provisioned);
     mst_map_done(&a->ranked_jobs);
     mst_map_done(&a->outsiders);
     mst_undeclared_done(a);
@@ -390,6 +391,7 @@ void mst_owner_object(struct mst_adapters *a, const struct mst_object *object, b
             mst_map_set(&a->serving, meta->uid, 0);
         else
             mst_map_delete(&a->serving, meta->uid);
+        mst_heads_see_cluster(a, object, exists);
     }
     struct mst_known_owner *owner =
         record_of(a, object->kind, object->u.meta.namespace_, object->u.meta.name);

@@ -372,6 +372,7 @@ void mst_gang_publish(struct mst_adapters *a, struct mst_foreign_gang *gang, str
         .progress = l->progress,
         .release_after = mst_layout_annotation(l, MST_ANN_RELEASE_AFTER),
         .conditions = l->conditions,
+        .lacks_head = l->lacks_head,
     };
     if (root.composite)
         list_branches(&p, &root);

@@ -4,9 +4,11 @@
  * The head has the job's state, and waits for new workers. So it starts with its gang, but then
  * runs as a standalone pod, and the workers leave, wait and return as a job of their own.
  *
- * Not here: the workers go if their head is evicted (preempt/minimums.c).
+ * Not here: the workers go if their head is evicted (preempt/minimums.c); when a replacement may
+ *           leave before it is bound (restart/lost_heads.c).
  * Source:   spec/adapters.md 1.9.
  */
+#include "adapters/inference.h"
 #include "adapters/store_internal.h"
 
 /*
@@ -54,16 +56,86 @@ static bool is_confined(const struct mst_layout *l, uint32_t part)
     return l->parts.v[part].required.n > 0;
 }
 
-bool mst_gang_detach_head(const struct mst_foreign_gang *gang, struct mst_layout *l)
+/* ---- heads that replace a lost one ---- */
+
+static void touch_if_of_cluster(struct mst_adapters *a, struct mst_foreign_gang *gang,
+                                struct mst_str uid)
+{
+    MST_EACH_ITEM (m, gang->members)
+        if ((*m)->ray_head && mst_str_eq((*m)->workload.uid, uid))
+            mst_gang_touch(a, gang);
+}
+
+void mst_heads_see_cluster(struct mst_adapters *a, const struct mst_object *cluster, bool exists)
+{
+    const struct mst_str uid = cluster->u.meta.uid;
+    const bool provisioned = exists && mst_ray_is_provisioned(cluster->source);
+    if (provisioned == mst_map_has(&a->provisioned, uid))
+        return;
+    if (provisioned)
+        mst_map_set(&a->provisioned, uid, 0);
+    else
+        mst_map_delete(&a->provisioned, uid);
+    const struct mst_map_entry *e;
+    for (uint32_t i = 0; mst_map_next(&a->pending_heads, &i, &e);)
+        touch_if_of_cluster(a, (struct mst_foreign_gang *)(uintptr_t)e->value, uid);
+}
+
+/* A worker that runs is evidence too, for sites where muster cannot read the RayCluster. */
+static bool replaces_lost_head(const struct mst_adapters *a, const struct mst_layout *l,
+                               const struct mst_gang_member *head)
+{
+    for (uint32_t i = 0; i < l->member_count; i++) {
+        const struct mst_gang_member *m = l->members[i];
+        if (m->bound && !m->succeeded && mst_gang_member_counts(m) &&
+            mst_str_eq(m->workload.uid, head->workload.uid) &&
+            m->meta.created.unix_s < head->meta.created.unix_s)
+            return true;
+    }
+    return head->workload.uid.n && mst_map_has(&a->provisioned, head->workload.uid);
+}
+
+bool mst_adapters_returning_head(struct mst_adapters *a, mst_sym ns, struct mst_str root,
+                                 uint32_t *ret_id)
+{
+    const struct mst_foreign_gang *gang = mst_gang_named(a, ns, root);
+    if (!gang || !gang->lacks_head)
+        return false;
+    const struct mst_gang_member *head = only_head(
+        &(struct mst_layout){ .members = gang->members.v, .member_count = gang->members.n });
+    if (!head || head->bound)
+        return false;
+    *ret_id = head->id;
+    return true;
+}
+
+void mst_adapters_head_alone(struct mst_adapters *a, uint32_t id)
+{
+    struct mst_gang_member *head = a->pods.v[id];
+    mst_assert(head && head->ray_head);
+    head->starts_alone = true;
+    for (uint32_t i = 0; i < head->ref_count; i++)
+        mst_gang_touch(a, head->refs[i].gang);
+}
+
+/* ---- the layout ---- */
+
+bool mst_gang_detach_head(struct mst_adapters *a, struct mst_foreign_gang *gang,
+                          struct mst_layout *l)
 {
     struct mst_gang_member *head = only_head(l);
+    mst_map_delete(&a->pending_heads, gang->key);
     if (!head || head->works || mst_gang_owning(head) != gang)
         return false;
     if (l->disruption == MST_DISRUPT_ALL || is_confined(l, head->part))
         return false;
     if (!head->bound) {
+        const bool returns = replaces_lost_head(a, l, head);
+        mst_map_set(&a->pending_heads, gang->key, (uintptr_t)gang);
         l->uses_bindings = true;
-        return false;
+        l->lacks_head = returns && !head->starts_alone;
+        if (!returns || !head->starts_alone)
+            return false;
     }
     struct mst_gang_part *part = &l->parts.v[head->part];
     if (!part->composite && part->min)

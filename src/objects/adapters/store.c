@@ -58,6 +58,7 @@ void mst_adapters_free(struct mst_adapters *a)
     mst_map_done(&a->gangs);
     mst_map_done(&a->timed);
     mst_map_done(&a->ranked_gangs);
+    mst_map_done(&a->pending_heads);
     mst_map_done(&a->unreported);
     mst_map_done(&a->classes);
     mst_map_done(&a->default_classes);
@@ -142,6 +143,7 @@ void mst_gang_free(struct mst_adapters *a, struct mst_foreign_gang *gang)
     mst_map_delete(&a->timed, gang->key);
     if (gang->ranks.workload)
         mst_map_delete(&a->ranked_gangs, gang->key);
+    mst_map_delete(&a->pending_heads, gang->key);
     mst_map_delete(&a->unreported, gang->key);
     a->recent = NULL;
     release(gang);

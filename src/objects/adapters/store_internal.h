@@ -102,6 +102,7 @@ struct mst_foreign_gang {
         uint64_t workload;        /* whose ranks have exceeded the minimum, or 0 (ranks.c) */
         int64_t awaited_until_ns; /* 0 while rank 0 has a pod */
     } ranks;
+    bool lacks_head; /* as in its last layout */
     bool dormant; /* its workload is no gang: members come and go without a layout */
 
     mst_gang_state state;
@@ -145,6 +146,8 @@ struct mst_adapters {
     int64_t wake_ns;                 /* no later than that of any gang */
     uint32_t needs, report_at;
     struct mst_map serving;    /* It has the UIDs of the RayClusters that no RayJob owns. */
+    struct mst_map provisioned;   /* the UIDs of the RayClusters whose pods have all run */
+    struct mst_map pending_heads; /* key -> gang whose Ray head is not bound */
     struct mst_map undeclared; /* It has the records of undeclared.h. */
     bool requires_admission;   /* see admission.h */
     struct mst_map efa_zones;  /* The zone of each node with EFA, by the symbol of its name. */
@@ -165,7 +168,10 @@ void mst_gang_touch(struct mst_adapters *a, struct mst_foreign_gang *gang);
 void mst_gangs_touch_all(struct mst_adapters *a);
 void mst_gang_free(struct mst_adapters *a, struct mst_foreign_gang *gang);
 /* Returns whether a head has left the active gang, whose minimum is then its workers'. */
-bool mst_gang_detach_head(const struct mst_foreign_gang *gang, struct mst_layout *l);
+bool mst_gang_detach_head(struct mst_adapters *a, struct mst_foreign_gang *gang,
+                          struct mst_layout *l);
+/* Records or forgets whether a RayCluster has run (ray_heads.c). */
+void mst_heads_see_cluster(struct mst_adapters *a, const struct mst_object *cluster, bool exists);
 
 /* The gang to which the member belongs. */
 static inline const struct mst_foreign_gang *mst_gang_owning(const struct mst_gang_member *m)

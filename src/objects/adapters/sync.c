@@ -345,7 +345,7 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
         mst_ranks_lay_out(a, gang, &l);
         mst_layout_hide_split(&l, declared_parts);
         if (!a->o.for_display)
-            census.owned -= mst_gang_detach_head(gang, &l);
+            census.owned -= mst_gang_detach_head(a, gang, &l);
         mst_gang_quorum(a, gang, &l);
     } else {
         gang->short_since_ns = INT64_MAX;
@@ -355,6 +355,7 @@ static void sync_gang(struct mst_adapters *a, struct mst_foreign_gang *gang, int
     mst_gang_publish(a, gang, &l, census.owned || !l.newest);
     queue_report(a, gang, &l, &census);
     gang->uses_bindings = l.uses_bindings;
+    gang->lacks_head = l.lacks_head;
     gang->wake_ns = l.wake_ns;
     a->wake_ns = MST_MIN(a->wake_ns, l.wake_ns);
     if (l.wake_ns != INT64_MAX)
