@@ -78,6 +78,7 @@ enum world {
     COLLEAGUES,
     NUISANCE,
     BORDER,
+    REPAIR,
     CONTEST /* Further rounds follow. */
 };
 
@@ -91,7 +92,7 @@ static const struct sim_script *const scripts[] = {
     [TRICKLE] = &sim_trickle,       [LINE] = &sim_line,
     [UPGRADE] = &sim_upgrade,       [COLLEAGUES] = &sim_colleagues,
     [NUISANCE] = &sim_nuisance,     [BORDER] = &sim_border,
-    [CONTEST] = &sim_contest,
+    [REPAIR] = &sim_repair,         [CONTEST] = &sim_contest,
 };
 
 /* The findings of a repeated run count for the first one. */
@@ -231,6 +232,8 @@ static void run_worlds(uint64_t seed, struct sim_outcome *outcome)
         run_seed(seed, NUISANCE, outcome);
     if (one_in(seed, 47, 2))
         run_seed(seed, BORDER, outcome);
+    if (one_in(seed, 48, 4))
+        run_seed(seed, REPAIR, outcome);
     if (one_in(seed, 34, 8))
         run_seed(seed, SLOTS, outcome);
     if (one_in(seed, 35, 8))

@@ -208,6 +208,16 @@ static bool may_run_singly(const struct sim_world *w, int group)
     return g->elastic && g->min == 1 && differ;
 }
 
+/* Returns whether this step binds only the head of a Ray cluster that has run. */
+static bool head_returns(const struct sim *s, int group)
+{
+    const struct sim_world *w = &s->world;
+    for (int i = 0; i < SIM_PODS; i++)
+        if (w->pods[i].group == group && s->attempts[i].bound_now && !sim_is_lasting_head(w, i))
+            return false;
+    return w->groups[group].provisioned || was_running(s, group);
+}
+
 /* Whether the group reaches its minimum, or may run without. */
 static bool may_run(struct sim *s, int group, struct tally t)
 {
@@ -218,6 +228,10 @@ static bool may_run(struct sim *s, int group, struct tally t)
         return true;
     if (sim_suffice(g, placed) || (g->led && t.binds && leader_may_run(s, group, m, t)))
         return true;
+    if (t.binds && head_returns(s, group)) {
+        s->counts[SIM_COUNT_LONE_HEAD]++;
+        return true;
+    }
     /* Ranks share a template, so a second pod with index 0 counts like any other. */
     if (sim_has_ranks(&s->world, group) && placed.n[0] && sim_total(placed) >= g->min)
         return true;

@@ -173,6 +173,18 @@ static bool yields_to_restart(const struct sim *s, const struct sim_pod *victim)
     return lacks && victim->owned && (s->world.evicts_always || has_new_node(s, victim));
 }
 
+/* A job evicts a member only for its lost rank 0, and keeps the other ranks of its minimum. */
+static void check_own_spare(struct sim *s, int victim)
+{
+    const int group = s->world.pods[victim].group;
+    struct sim_roles live = sim_members_of(s, group).live;
+    live.n[1] -= sim_is_live(s, victim);
+    s->counts[SIM_COUNT_OWN_SPARE]++;
+    if (!sim_has_ranks(&s->world, group) || !s->world.pods[victim].role || live.n[0] ||
+        live.n[1] < sim_role_min(&s->world.groups[group], 1))
+        sim_fail(s, "p%d is evicted for its own job, which needs it or has its rank 0", victim);
+}
+
 static void effect(struct sim *s, const struct mst_effect *e)
 {
     const struct sim_world *w = &s->world;
@@ -188,6 +200,11 @@ static void effect(struct sim *s, const struct mst_effect *e)
         sim_fail(s, "p%d is evicted in vain", pod);
     if (s->forbidden)
         sim_fail(s, "p%d is evicted although budgets cannot be listed", pod);
+    if (p->group != SIM_NONE && p->group == w->pods[s->attempted].group &&
+        sim_is_for_rank_zero(e)) {
+        check_own_spare(s, pod);
+        return;
+    }
     s->counts[SIM_COUNT_EXPIRED] += sim_has_expired(s, pod);
     if (victim_priority(w, p) - (sim_has_expired(s, pod) || yields_to_restart(s, p)) >=
             preemptor_priority(s) &&

@@ -25,8 +25,9 @@ struct mst_object *sim_elastic_object(struct sim_world *w, int i)
         o = sim_object(w,
                        "{'apiVersion':'ray.io/v1','kind':'RayCluster'," METADATA
                        "'spec':{'enableInTreeAutoscaling':true,'headGroupSpec':{},"
-                       "'workerGroupSpecs':[{'minReplicas':%d,'maxReplicas':%d}]}}",
-                       i, i, g->life, workers, SIM_PODS);
+                       "'workerGroupSpecs':[{'minReplicas':%d,'maxReplicas':%d}]},"
+                       "'status':{'conditions':[{'type':'RayClusterProvisioned','status':'%s'}]}}",
+                       i, i, g->life, workers, SIM_PODS, g->provisioned ? "True" : "False");
     else
         o = sim_object(w,
                        "{'apiVersion':'kubeflow.org/v1','kind':'PyTorchJob'," METADATA
@@ -71,6 +72,8 @@ static void decorate(struct sim *s, const struct sim_pod *p, struct mst_pod *pod
         return;
     }
     const bool has_ranks = sim_has_ranks(w, p->group);
+    if (has_ranks) /* Such a job may evict a spare rank for its rank 0. */
+        pod->spec.restart_policy = sim_sym(w, "OnFailure");
     sim_label(w, &pod->meta, "training.kubeflow.org/replica-type",
               mst_str_of(is_head && !has_ranks ? "master" : "worker"));
     if (has_ranks)

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "api/unmodelled.h"
+#include "effects/stored_text.h"
 #include "world.h"
 
 /* ---- names ---- */
@@ -277,7 +278,8 @@ static void sim_pod_status(struct sim_world *w, const struct sim_pod *p,
             .type = MST_STR("DisruptionTarget"),
             .status = MST_STR("True"),
             .reason = mst_str_of(p->released ? "GangBroken" : "PreemptionByScheduler"),
-            .message = MST_STR("default-scheduler: preempting"),
+            .message = p->for_rank_zero ? MST_STR("default-scheduler" MST_SAYS_FOR_RANK_ZERO)
+                                        : MST_STR("default-scheduler: preempting"),
             .last_transition = { .unix_s = p->disrupted_s, .set = true }
         };
     if (p->allocated || p->waiting) {

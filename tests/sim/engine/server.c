@@ -208,6 +208,7 @@ static struct sim_request request_of(struct sim *s, const struct mst_effect *e)
                                  .uid = (uint32_t)sim_index(e->uid),
                                  .cycle = s->cycles_before + e->cycle,
                                  .release = sim_is_release(e) || sim_is_move(e),
+                                 .for_rank_zero = sim_is_for_rank_zero(e),
                                  .move = sim_is_move(e)
                                              ? mst_arena_str(&s->world.arena, e->condition.message)
                                              : MST_STR_NONE };

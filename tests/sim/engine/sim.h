@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 #include "cluster/aside.h"
+#include "effects/stored_text.h"
 #include "engine/engine.h"
 #include "world.h"
 
@@ -41,6 +42,7 @@ struct sim_request {
     int pod, node;
     uint32_t uid, cycle;
     bool release;        /* or a move: not a preemption */
+    bool for_rank_zero;  /* The victim is a spare rank of the preemptor. */
     struct mst_str move; /* its message */
 };
 
@@ -426,6 +428,11 @@ void sim_take_effects(struct sim *s);
 struct sim_group *sim_group_of(struct sim *s, const struct mst_effect *e);
 bool sim_is_release(const struct mst_effect *e);
 bool sim_is_move(const struct mst_effect *e);
+
+static inline bool sim_is_for_rank_zero(const struct mst_effect *e)
+{
+    return mst_str_contains(e->condition.message, MST_SAYS_FOR_RANK_ZERO);
+}
 
 /* ---- answers.c ---- */
 

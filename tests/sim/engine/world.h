@@ -146,6 +146,7 @@ struct sim_pod {
     bool reclaimed;           /* It may have evicted pods of another queue. */
     bool evicted_others;      /* of any queue */
     bool disrupted, released; /* evicted; and that for a broken gang */
+    bool for_rank_zero;       /* evicted for its own job */
     bool unreachable;         /* evicted from a node that does not answer */
     bool drained;             /* evicted through the Eviction API */
     bool stalled;             /* Its container has had an error at some time. */
@@ -196,6 +197,7 @@ struct sim_group {
     /* SIM_OWNER */
     int owner_kind;
     bool elastic;
+    bool provisioned;   /* The RayCluster says that all its pods have run. */
     bool failing;       /* The Job has the condition FailureTarget. */
     bool led;           /* its leader may start with placeholders for the others */
     int life;           /* counts the objects of this name that are gone */
