@@ -42,8 +42,23 @@ spec:
       containers:
       - name: worker
         image: example.com/pytorch:2.13  # image
-        # Without is_host, rank 0 asks DNS whether to host the others, and may get the address of its predecessor.
-        command: [sh, -c, 'exec torchrun --rdzv-conf=is_host=$((JOB_COMPLETION_INDEX == 0)) "$@"', sh]
+        command:
+        - sh
+        - -c
+        - |
+          # Rank 0 may still be pulling its image. torchrun would fail after two minutes, and use a retry.
+          [ "$JOB_COMPLETION_INDEX" = 0 ] || python -c "
+          import socket, time
+          end = time.time() + 900
+          while time.time() < end:
+              try:
+                  socket.create_connection(('$NAME-0.$NAME', 29400), 5).close()
+                  break
+              except OSError:
+                  time.sleep(1)"
+          # Without is_host, rank 0 asks DNS whether to host the others, and may get the address of its predecessor.
+          exec torchrun --rdzv-conf=is_host=$((JOB_COMPLETION_INDEX == 0)) "$@"
+        - sh
         args:
         - --nnodes=2:4  # pods, after the minimum
         - --nproc-per-node=8  # GPUs
