@@ -98,11 +98,10 @@ def start_mpi(one):
     one.start("Started workers", "--lock-namespace=kube-system")
 
 
-def start_ray(one, *flags):
+def start_ray(one):
     """KubeRay's webhooks are off by default."""
     one.install_crds("-f", "config/crd/bases")
-    one.start("Starting workers", "--metrics-addr=0", "--health-probe-bind-address=0", "--enable-leader-election=false",
-              *flags)
+    one.start("Starting workers", "--metrics-addr=0", "--health-probe-bind-address=0", "--enable-leader-election=false")
 
 
 OPERATORS = {"jobset": start_jobset, "lws": start_lws, "trainer": start_trainer, "mpi": start_mpi, "ray": start_ray}

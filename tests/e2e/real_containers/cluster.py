@@ -16,7 +16,8 @@ DEVICE_PLUGIN, DRA = "device-plugin", "dra"
 JOBS = "/apis/batch/v1/namespaces/{}/jobs"
 SLICES = "/apis/resource.k8s.io/v1/resourceslices"
 MUSTER_PODS = PODS.format("kube-system") + "?labelSelector=app.kubernetes.io/name%3Dmuster"
-COREFILE = ".:53 {{\n bind {}\n kubernetes cluster.local {{\n  kubeconfig {} e2e\n  ttl 1\n }}\n}}\n"
+# The controllers run outside the pods. Their resolv.conf is empty, so they ask loopback.
+COREFILE = ".:53 {{\n bind {} 127.0.0.1\n kubernetes cluster.local {{\n  kubeconfig {} e2e\n  ttl 1\n }}\n}}\n"
 
 
 class NodePlane(Plane):

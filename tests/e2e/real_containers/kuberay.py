@@ -41,9 +41,7 @@ class ClusterWithRay(TrainingCluster):
     def start_nodes(self, runtime: Path, capture: bool, archive: Path | None) -> None:
         self.site = Path(self.binaries, "ray").readlink().parents[1]
         super().start_nodes(runtime, capture, archive)
-        # The controller runs outside the pods, where the dashboard's name does not resolve.
-        controllers.start_ray(LocalController(self, Path(self.binaries, "kuberay").readlink().parent, "ray"),
-                              "--use-kubernetes-proxy")
+        controllers.start_ray(LocalController(self, Path(self.binaries, "kuberay").readlink().parent, "ray"))
 
     def _images(self, runtime: Path) -> list[bytes]:
         files = [*system_files("libstdc++.so.6"), *(Path("/bin", name) for name in ("bash", "sleep", "uname"))]

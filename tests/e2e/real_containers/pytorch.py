@@ -106,13 +106,17 @@ class TrainingCluster(Cluster):
     def apply(self, objects: list[dict]) -> None:
         self.plane.kubectl("apply", "-f", "-", input="\n".join(map(json.dumps, objects)))
 
-    def submit(self, kind: str, command: list[str] | None = None, pods: int = RANKS, steps: int = STEPS) -> "Training":
+    def submit(self, kind: str, command: list[str] | None = None, pods: int = RANKS, steps: int = STEPS,
+               rank_zero_delay: int = 0) -> "Training":
         objects = self.edited(EXAMPLE / f"{kind}.yaml", edits(pods, steps))
         job = objects[-1]["spec"]["replicatedJobs"][0]["template"] if kind == JOBSET else objects[-1]
         pod = job["spec"]["template"]["spec"]
         mount(pod, "torch", self.torch)
         if command:
             pod["containers"][0]["command"] = command
+        if rank_zero_delay:  # As during a pull, the pod has its address and no process.
+            pause = f"import os, time; time.sleep({rank_zero_delay} * (os.environ['JOB_COMPLETION_INDEX'] == '0'))"
+            pod["initContainers"] = [pod["containers"][0] | {"name": "pull", "command": ["python", "-c", pause]}]
         self.apply(objects)
         self.trainings.append(Training(self, kind, steps))
         return self.trainings[-1]
