@@ -298,9 +298,12 @@ static bool order_for(struct mst_engine *engine, const struct mst_group_try *t,
     /* Reserve has selected no node if a volume that exists suits the claim. */
     if (node == MST_SYM_NONE || mst_pvc_selected_node(&engine->cluster, claim->pvc) == MST_SYM_NONE)
         return false;
+    /* A new leader knows only the node of the last request. */
+    const struct order *order = find_order(engine, claim->pvc);
+    const bool may_ask = !order || engine->now_ns >= order->next_ns;
     if (claim->stamp.node == MST_SYM_NONE)
         claim->stamp = (struct stamp){ engine->now_ns - engine->now_ns % MST_NS_PER_S, node };
-    else if (claim->selected == MST_SYM_NONE)
+    else if (claim->selected == MST_SYM_NONE && may_ask)
         claim->stamp.node = node;
     watch_order(engine, claim);
     keep_ordered(engine, claim);
