@@ -489,11 +489,25 @@ static void test_elastic_failures(struct mst_test *t)
     t_ok(t, take_option("--without", "fillers"));
     for (size_t i = 0; i < MST_COUNT(seeds); i++)
         run_seed(seeds[i], MUSTER, &outcome);
+    t_ok(t, !outcome.unsafe && !outcome.flaws);
+}
+
+/* Unlike those of test_campaign_failures, these seeds need elastic owners or fillers. */
+static void test_queue_failures(struct mst_test *t)
+{
+    static const uint64_t with_holds[] = {
+        13430498, /* An order named a node that only the leader knew, and began again without it. */
+        13430631, /* A pod that a cap stopped and no node took reordered the users without end. */
+    };
+    struct sim_outcome outcome = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
     t_ok(t, take_option("--with", "queues"));
-    run_seed(519, MUSTER,
-             &outcome); /* The victim of its own native tree passed for a spare rank. */
+    run_seed(519, MUSTER, &outcome); /* A victim of its own native tree was called a spare rank. */
+    t_ok(t, take_option("--with", "pools") && take_option("--with", "moves"));
+    t_ok(t, take_option("--without", "no_holds") && take_option("--without", "racks"));
+    for (size_t i = 0; i < MST_COUNT(with_holds); i++)
+        run_seed(with_holds[i], MUSTER, &outcome);
     t_ok(t, !outcome.unsafe && !outcome.flaws);
 }
 
@@ -501,7 +515,8 @@ int main(int argc, char **argv)
 {
     static const struct mst_test_entry tests[] = {
         T(test_engine_sim),        T(test_scenarios),        T(test_past_failures),
-        T(test_campaign_failures), T(test_elastic_failures), T(test_campaign_verdict)
+        T(test_campaign_failures), T(test_elastic_failures), T(test_queue_failures),
+        T(test_campaign_verdict)
     };
     const size_t count = argc >= 3 ? 1 : MST_COUNT(tests); /* options choose the seeds */
     (void)setvbuf(stdout, NULL, _IOLBF, 0); /* an assertion must not lose the trace */

@@ -434,6 +434,7 @@ void mst_job_update(struct mst_share *s, uint32_t slot)
     if (job->next) {
         read_pending(s, slot, job, old.pools);
         job->pause_ns = old.pause_ns;
+        job->was_sent_back = old.was_sent_back;
         job->spared = old.spared;
         job->yielding = old.yielding; /* Pools are reviewed before mst_holders_review renews it. */
         mst_job_recount(s, job);
