@@ -241,6 +241,16 @@ static void filter(const struct mst_view *view, const void *instance, void *stat
     }
 }
 
+/* An explanation needs this for each node, where printf would take most of its time. */
+static struct mst_str insufficient(struct mst_str resource, struct mst_arena *arena)
+{
+    const struct mst_str word = MST_STR("Insufficient ");
+    char *text = MST_NEW_N(arena, char, word.n + resource.n + 1);
+    memcpy(text, word.p, word.n);
+    memcpy(text + word.n, resource.p, resource.n);
+    return (struct mst_str){ text, word.n + resource.n };
+}
+
 static void explain(const struct mst_view *view, const void *instance, const void *state_,
                     uint32_t row, mst_verdict verdict, struct mst_reasons *out)
 {
@@ -255,8 +265,7 @@ static void explain(const struct mst_view *view, const void *instance, const voi
             lacks = c->amount > view->nodes->allocatable[c->column][row] -
                                     view->nodes->requested[c->column][row];
         if (lacks)
-            mst_reason_add(out, mst_arena_printf(out->arena, "Insufficient %.*s",
-                                                 MST_ARG(mst_sym_str(view->syms, c->name))));
+            mst_reason_add(out, insufficient(mst_sym_str(view->syms, c->name), out->arena));
     }
 }
 
