@@ -8,6 +8,7 @@
 struct rig {
     struct mst_client client;
     struct mst_snapshot *snapshot;
+    const char *discovery; /* the answer to it; NULL: 404 */
     uint32_t told, progress;
     bool failed;
     struct mst_err err;
@@ -48,9 +49,13 @@ static void rig_done(struct rig *rig)
     fake_done(&rig->client);
 }
 
-/* The oldest question, which must be for this path; NULL when there is none. */
+/* Returns the oldest request for a list, or NULL. Discovery is answered on the way. */
 static struct mst_request_handle *next(struct rig *rig)
 {
+    struct mst_request_handle *h = fake_next(&rig->client, 2000);
+    if (!h || !mst_str_is(mst_buf_span(&h->path), "/apis"))
+        return h;
+    fake_answer(h, rig->discovery ? 200 : 404, rig->discovery ? rig->discovery : "");
     return fake_next(&rig->client, 2000);
 }
 
@@ -112,7 +117,7 @@ static void test_snapshot_lists_every_kind(struct mst_test *t)
     t_bool(t, rig.failed, false);
     t_int(t, rig.told, 1);
     /* Groups in the newest version only, composites, priority classes. */
-    t_int(t, rig.client.sent, listed);
+    t_int(t, rig.client.sent, listed + 1);
     t_int(t, rig.progress, listed);
     const struct mst_snapshot_document *list;
     t_int(t, documents(&rig, &list), listed);
@@ -246,6 +251,48 @@ static void test_snapshot_older_groups(struct mst_test *t)
     rig_done(&rig);
 }
 
+#define DISCOVERY(version)                                                                         \
+    "{\"kind\":\"APIGroupDiscoveryList\",\"items\":[{\"metadata\":{\"name\":"                      \
+    "\"scheduling.k8s.io\"},\"versions\":[" version "]}]}"
+
+static void test_snapshot_asks_only_for_what_is_installed(struct mst_test *t)
+{
+    static const struct {
+        const char *name, *discovery;
+        const char *asked; /* the versions of the native PodGroups */
+    } cases[] = {
+        { "an older version",
+          DISCOVERY("{\"version\":\"v1alpha3\",\"resources\":[{\"resource\":\"podgroups\"}]}"),
+          "v1alpha3 " },
+        { "another resource",
+          DISCOVERY("{\"version\":\"v1beta1\",\"resources\":[{\"resource\":\"workloads\"}]}"), "" },
+        { "its server is down", DISCOVERY("{\"version\":\"v1beta1\",\"freshness\":\"Stale\"}"),
+          "v1beta1 " },
+        { "no aggregated discovery", "{\"kind\":\"APIGroupList\"}", "v1beta1 v1alpha3 " },
+        { "damaged", DISCOVERY("1,{\"resources\":2}"), "v1beta1 v1alpha3 " },
+    };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        struct rig rig;
+        MST_AUTO(mst_buf) asked = { 0 };
+        t_case(t, cases[i].name);
+        rig_init(&rig);
+        rig.discovery = cases[i].discovery;
+        while (!rig.told) {
+            struct mst_request_handle *h = next(&rig);
+            mst_assert(h);
+            if (asks(h, "/scheduling.k8s.io/v1beta1/podgroups"))
+                mst_buf_text(&asked, "v1beta1 ");
+            if (asks(h, "/scheduling.k8s.io/v1alpha3/podgroups"))
+                mst_buf_text(&asked, "v1alpha3 ");
+            fake_answer(h, asks(h, "/podgroups") ? 404 : 200, EMPTY);
+        }
+        mst_buf_char(&asked, '\0');
+        t_str(t, mst_str_of(asked.p), cases[i].asked);
+        t_bool(t, rig.failed, false);
+        rig_done(&rig);
+    }
+}
+
 static void test_snapshot_refusals(struct mst_test *t)
 {
     static const struct {
@@ -326,5 +373,5 @@ static void test_snapshot_can_be_left(struct mst_test *t)
 MST_TEST_MAIN(T(test_snapshot_lists_every_kind), T(test_snapshot_pages),
               T(test_snapshot_begins_again_after_410), T(test_snapshot_410_has_an_end),
               T(test_snapshot_without_groups), T(test_snapshot_older_groups),
-              T(test_snapshot_failing_group), T(test_snapshot_refusals),
-              T(test_snapshot_asks_again), T(test_snapshot_can_be_left))
+              T(test_snapshot_failing_group), T(test_snapshot_asks_only_for_what_is_installed),
+              T(test_snapshot_refusals), T(test_snapshot_asks_again), T(test_snapshot_can_be_left))

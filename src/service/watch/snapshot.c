@@ -4,6 +4,7 @@
  * Every kind is a list of its own, some at a time, page by page. A list whose continuation expired
  * (410) begins again. What the server refuses for good, or does not answer after some tries, ends
  * everything; an optional kind that is forbidden or fails gets an APIAvailability object instead.
+ * Discovery runs beside the core group's lists. Without its answer, every API is asked for.
  */
 #include "watch/snapshot.h"
 
@@ -12,6 +13,7 @@
 #include "api/availability.h"
 #include "api/kinds.h"
 #include "codec/json.h"
+#include "watch/installed.h"
 
 enum {
     AT_ONCE = 4,      /* lists under way */
@@ -20,6 +22,7 @@ enum {
     RESTARTS_MAX = 5, /* of one kind, because of 410 */
     RETRY_MIN_MS = 500,
     TIMEOUT_MS = 60000,
+    DISCOVERY_TIMEOUT_MS = 5000,
 };
 
 typedef enum { LIST_WAITS, LIST_ASKS, LIST_SLEEPS, LIST_DONE } list_state;
@@ -44,7 +47,9 @@ struct list {
 struct mst_snapshot {
     struct mst_snapshot_options options;
     MST_VEC(struct list) lists;
-    struct event *begin; /* so that nothing is told from within mst_snapshot_new */
+    struct event *begin;                  /* so that nothing is told from within mst_snapshot_new */
+    struct mst_request_handle *discovery; /* NULL once it has ended */
+    struct mst_installed installed;
     struct mst_arena arena;
     MST_VEC(struct mst_snapshot_document) documents;
     MST_VEC(struct mst_snapshot_list) answered;
@@ -61,7 +66,32 @@ static const struct mst_kind_info *info_of(const struct list *list)
     return list->info;
 }
 
+static bool is_optional(const struct list *list)
+{
+    return list->snapshot->options.confined ? list->kind != MST_KIND_POD : list->info->optional;
+}
+
+/* Moves to the first version from `from` on that the server may have. False: there is none. */
+static bool seek_version(struct list *list, uint32_t from)
+{
+    const struct mst_kind_info *f = list->info;
+    for (uint32_t i = from; i < MST_KIND_VERSIONS_MAX && f->versions[i]; i++) {
+        if (mst_installed_lacks(&list->snapshot->installed, f->group, f->versions[i], f->plural))
+            continue;
+        list->version_i = i;
+        return true;
+    }
+    return false;
+}
+
 /* ---- the end ---- */
+
+static void stop_discovery(struct mst_snapshot *s)
+{
+    if (s->discovery)
+        mst_client_cancel(s->options.client, s->discovery);
+    s->discovery = NULL;
+}
 
 static void stop_list(struct list *list)
 {
@@ -76,6 +106,7 @@ static void end(struct mst_snapshot *s, const struct mst_err *err)
 {
     mst_assert(!s->over);
     s->over = true;
+    stop_discovery(s);
     for (uint32_t i = 0; i < s->lists.n; i++)
         stop_list(&s->lists.v[i]);
     s->options.done(s->options.ctx, err);
@@ -221,17 +252,27 @@ static void drop_pages(struct list *list)
 
 static void ask(struct list *list);
 
-static void list_is_done(struct list *list)
+static void count_done(struct list *list)
 {
     struct mst_snapshot *s = list->snapshot;
     list->state = LIST_DONE;
     s->stats.kinds_done++;
     if (s->options.progress)
         s->options.progress(s->options.ctx);
+}
+
+static void go_on(struct mst_snapshot *s)
+{
     if (s->stats.kinds_done == s->stats.kinds)
         hand_out(s);
     else
         start_some(s);
+}
+
+static void list_is_done(struct list *list)
+{
+    count_done(list);
+    go_on(list->snapshot);
 }
 
 /* Counts the elements of an array whose beginning was read. */
@@ -361,17 +402,14 @@ static void refused(struct list *list, const struct mst_reply *reply)
     /* The core group fails only with the whole server. */
     const bool failing = reply->status >= 500 && *info_of(list)->group;
     const bool confined = list->snapshot->options.confined;
-    const bool optional = confined ? list->kind != MST_KIND_POD : info_of(list)->optional;
-    if (!optional || (!absent && !denied && !failing)) {
+    if (!is_optional(list) || (!absent && !denied && !failing)) {
         list->snapshot->denied = denied ? info_of(list)->plural : NULL;
         explain(list, reply, &err);
         end(list->snapshot, &err);
         return;
     }
     drop_pages(list);
-    if (!failing && list->version_i + 1 < MST_KIND_VERSIONS_MAX &&
-        info_of(list)->versions[list->version_i + 1]) {
-        list->version_i++;
+    if (!failing && seek_version(list, list->version_i + 1)) {
         ask(list);
         return;
     }
@@ -462,18 +500,44 @@ static void start_some(struct mst_snapshot *s)
     for (uint32_t i = 0; i < s->lists.n; i++)
         busy += s->lists.v[i].state == LIST_ASKS || s->lists.v[i].state == LIST_SLEEPS;
     for (uint32_t i = 0; i < s->lists.n && busy < AT_ONCE; i++) {
-        if (s->lists.v[i].state != LIST_WAITS)
+        if (s->lists.v[i].state != LIST_WAITS || (s->discovery && *s->lists.v[i].info->group))
             continue;
         ask(&s->lists.v[i]);
         busy++;
     }
 }
 
+/* A failure is not retried: the lists find out the same, and report what is wrong. */
+static void discovered(void *ctx, const struct mst_reply *reply)
+{
+    struct mst_snapshot *s = ctx;
+    s->discovery = NULL;
+    if (reply->net == MST_NET_OK && reply->status == 200)
+        mst_installed_read(&s->installed, reply->body);
+    MST_EACH_ITEM (list, s->lists) {
+        if (list->state != LIST_WAITS || !is_optional(list) || seek_version(list, 0))
+            continue;
+        list->availability = MST_API_NOT_SERVED;
+        count_done(list);
+    }
+    go_on(s);
+}
+
 static void on_begin(evutil_socket_t fd, short what, void *ctx)
 {
+    struct mst_snapshot *s = ctx;
+    const struct mst_request_spec spec = {
+        .method = MST_GET,
+        .path = MST_STR(MST_INSTALLED_PATH),
+        .accept = MST_INSTALLED_ACCEPT,
+        .timeout_ms = DISCOVERY_TIMEOUT_MS,
+        .done = discovered,
+        .ctx = s,
+    };
     (void)fd;
     (void)what;
-    start_some(ctx);
+    s->discovery = mst_client_send(s->options.client, &spec);
+    start_some(s);
 }
 
 /* ---- life ---- */
@@ -539,6 +603,8 @@ void mst_snapshot_free(struct mst_snapshot *s)
         mst_buf_done(&list->next);
     }
     mst_vec_done(&s->lists);
+    stop_discovery(s);
+    mst_installed_done(&s->installed);
     if (s->begin)
         event_free(s->begin);
     mst_vec_done(&s->answered);
