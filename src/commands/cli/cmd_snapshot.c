@@ -121,6 +121,11 @@ static bool is_repeated(struct printing *p, struct mst_str label, const struct m
                         0);
 }
 
+static bool is_routine(struct mst_str label, const struct mst_value *item)
+{
+    return mst_str_has_prefix(label, "cluster/events") && !mst_event_is_wanted(item);
+}
+
 static int print_document(struct printing *p, const struct mst_snapshot_document *document)
 {
     struct mst_arena arena = { 0 };
@@ -134,7 +139,8 @@ static int print_document(struct printing *p, const struct mst_snapshot_document
     items = mst_value_get(list, "items");
     if (items && items->type == MST_ARRAY) {
         MST_EACH_ELEMENT (item, items) {
-            if (code || item->type != MST_OBJECT || is_repeated(p, document->label, item))
+            if (code || item->type != MST_OBJECT || is_repeated(p, document->label, item) ||
+                is_routine(document->label, item))
                 continue;
             if (!p->yaml)
                 print_json(p, list, item);

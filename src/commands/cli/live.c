@@ -112,7 +112,6 @@ enum {
     }
 #define CORE(plural, selector) "", { "v1" }, plural, "fieldSelector=" selector
 #define CONFIG_MAP(name) CORE("configmaps", "metadata.name%3D" name)
-#define OTHER_EVENTS(selector) CORE("events", "type%21%3DWarning," selector)
 
 /* A server also denies a kind that is not installed, so only some refusals get a warning. */
 static const struct extra {
@@ -130,13 +129,6 @@ static const struct extra {
     { DIAGNOSIS, 0, KUEUE, "topologies", NULL },
     { DIAGNOSIS, 0, "karpenter.sh", { "v1" }, "nodeclaims", NULL },
     { DIAGNOSIS, 0, "apps", { "v1" }, "deployments", NULL },
-    { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPod,source%3Dkarpenter") },
-    { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPod,source%3Dcluster-autoscaler") },
-    { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPod,reason%3DPreempted") },
-    { DIAGNOSIS, 0, OTHER_EVENTS("involvedObject.kind%3DPersistentVolumeClaim") },
-    { CONFINED, 0, OTHER_EVENTS("reason%3DWaitingToStart") },
-    { CONFINED | PUBLISHING, PUBLISHING, OTHER_EVENTS("reason%3D" MST_REASON_EXPECTED_START) },
-    { DIAGNOSIS, DIAGNOSIS, CORE("events", "type%3DWarning") },
     { DIAGNOSIS | HISTORY, DIAGNOSIS | HISTORY, CORE("pods", "status.phase%3DSucceeded") },
     { DIAGNOSIS | HOLDS | HISTORY, DIAGNOSIS | HISTORY, CORE("pods", "status.phase%3DFailed") },
     { DIAGNOSIS | ADDITIONS, ADDITIONS, "node.k8s.io", { "v1" }, "runtimeclasses", NULL },
@@ -160,11 +152,29 @@ bool mst_live_asks_what_if(const struct mst_args *args)
     return adds_objects(args) || mst_args_has(args, "queues") || mst_args_has(args, "reclaim");
 }
 
+/*
+ * Each list of Events scans all of them, so there is only one. A selector cannot express "or". So
+ * it leaves out the most frequent reasons that nothing reads, and mst_event_is_wanted the others.
+ */
+static struct mst_kind_info events_for(unsigned purposes, struct mst_arena *arena)
+{
+#define BUT(reason) ",reason%21%3D" reason
+    const struct mst_str query =
+        mst_arena_printf(arena, "fieldSelector=reason%%21%%3DScheduled%s%s%s%s",
+                         BUT("Pulling") BUT("Pulled") BUT("Created") BUT("Started") BUT("Killing"),
+                         BUT("SuccessfulCreate") BUT("SuccessfulDelete") BUT("Completed"),
+                         purposes & CONFINED ? "" : BUT("WaitingToStart"),
+                         purposes & (CONFINED | PUBLISHING) ? "" : BUT(MST_REASON_EXPECTED_START));
+    return (struct mst_kind_info){
+        .group = "", .versions = { "v1" }, .plural = "events", .query = query.p, .optional = true
+    };
+}
+
 static void add_extras(struct mst_live *live, unsigned purposes, struct mst_snapshot_options *to)
 {
     const struct mst_workload_kind *w = live->workload;
     struct mst_kind_info *out =
-        MST_NEW_N(&live->arena, struct mst_kind_info, MST_COUNT(extras) + 3);
+        MST_NEW_N(&live->arena, struct mst_kind_info, MST_COUNT(extras) + 4);
     /* Volcano's Job has the name of a kind that is always listed. */
     bool has_target = !w || mst_kind_named(mst_kind_title(mst_str_of(w->api_version),
                                                           mst_str_of(w->name))) != MST_KIND_UNKNOWN;
@@ -173,6 +183,8 @@ static void add_extras(struct mst_live *live, unsigned purposes, struct mst_snap
     out[n++] = *mst_kind_info(MST_KIND_KAI_QUEUE);
     for (int warns = 0; warns <= 1; warns++) { /* The quiet ones come first. */
         to->quiet_count = n;
+        if (warns && purposes & (DIAGNOSIS | CONFINED | PUBLISHING))
+            out[n++] = events_for(purposes, &live->arena);
         for (const struct extra *x = extras; x < extras + MST_COUNT(extras); x++) {
             const bool target = w && strcmp(w->plural, x->plural) == 0;
             if (!(x->needed & purposes) || (target || (x->warns & purposes)) != warns)

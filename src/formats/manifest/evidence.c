@@ -54,6 +54,22 @@ static bool may_report(const struct mst_value *event, const struct mst_value *su
            mst_str_eq(own, other.n ? other : MST_STR("default"));
 }
 
+bool mst_event_is_wanted(const struct mst_value *event)
+{
+    const struct mst_str kind = mst_value_text(event, "involvedObject.kind");
+    const struct mst_str reason = mst_value_text(event, "reason");
+    const struct mst_str component = mst_value_text(event, "source.component");
+    const struct mst_str source =
+        component.n ? component : mst_value_text(event, "reportingComponent");
+    if (mst_str_is(mst_value_text(event, "type"), "Warning") ||
+        mst_str_is(kind, "PersistentVolumeClaim"))
+        return true;
+    if (mst_str_is(reason, "WaitingToStart") || mst_str_is(reason, MST_REASON_EXPECTED_START))
+        return true;
+    const bool scales = mst_str_is(source, "karpenter") || mst_str_is(source, "cluster-autoscaler");
+    return mst_str_is(kind, "Pod") && (scales || mst_str_is(reason, "Preempted"));
+}
+
 struct mst_failure_event *mst_evidence_add_event(struct mst_evidence *evidence,
                                                  struct mst_syms *syms,
                                                  const struct mst_value *event)

@@ -44,6 +44,9 @@ struct mst_evidence {
     int64_t now_s; /* the present (present.h); 0: the input has no dates */
 };
 
+/* Returns whether an Event of a cluster (core/v1) can matter to a command. Most are routine. */
+bool mst_event_is_wanted(const struct mst_value *event);
+
 /* Each returns what it has added, or NULL. The pointer is valid until the next addition. */
 struct mst_failure_event *mst_evidence_add_event(struct mst_evidence *evidence,
                                                  struct mst_syms *syms,

@@ -193,6 +193,8 @@ static void take_runtime(struct mst_scenario *scenario, const struct mst_api *ap
 /* False if the Event names no object. */
 static bool take_event(struct mst_scenario *scenario, const struct mst_other_doc *doc)
 {
+    if (doc->listed && !mst_event_is_wanted(doc->source))
+        return true;
     struct mst_failure_event *event =
         mst_evidence_add_event(&scenario->evidence, scenario->syms, doc->source);
     if (!event)
