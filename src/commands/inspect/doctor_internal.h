@@ -21,8 +21,10 @@ struct subject {
     uint32_t workload;                      /* the controller of its pods + 1; 0: none */
     const struct mst_pod *first, *other;    /* on a root: pods that name different schedulers */
     const struct mst_pod *lowest, *highest; /* likewise, by priority */
-    bool unseen; /* it has pending pods that no scheduler profile takes */
-    bool in_use; /* pods name it, even if they are not its members now */
+    bool unseen;  /* it has pending pods that no scheduler profile takes */
+    bool in_use;  /* pods name it, even if they are not its members now */
+    bool in_line; /* The summary counts it among the jobs that wait their turn, without a trial. */
+    const struct subject *shown_as; /* the first of equal pods, for the others; or NULL */
     uint32_t events;
     uint32_t event_finding; /* the index of the finding about the events + 1; 0: none */
     const struct mst_failure_event *event; /* the newest */
@@ -143,6 +145,10 @@ void mst_doctor_check_loops(struct doctor *d);
 void mst_doctor_check_overdue(struct doctor *d);
 /* doctor_summary.c; the first notes that the newest finding is about a job that waits its turn. */
 void mst_doctor_note_turn(struct doctor *d, struct mst_ref entity);
+/* Sets `in_line` if the summary will have one row for those jobs. After the attempt. */
+void mst_doctor_find_line(struct doctor *d);
+/* Notes that the finding about the subject's Events says no more than a row for many jobs. */
+void mst_doctor_fold_events(struct doctor *d, const struct subject *s);
 void mst_doctor_summarise(struct doctor *d);
 /* doctor_queues.c */
 void mst_doctor_check_amounts(struct doctor *d);

@@ -209,6 +209,7 @@ static void mark_equal_pods(struct doctor *d)
              p = equal.next[p]) {
             count += pods[p].selected;
             d->subjects[d->group_count + p].selected = false;
+            d->subjects[d->group_count + p].shown_as = &pods[row];
         }
         if (count > 1)
             mst_map_set(&d->out->equal,
@@ -235,13 +236,18 @@ void mst_doctor_check_placements(struct doctor *d)
     }
     mst_diagnosis_attempt(&d->diagnosis);
     mark_equal_pods(d);
+    mst_doctor_find_line(d);
     for (struct subject *s = d->subjects; s < d->subjects + d->count; s++) {
         if (!s->selected || s->blocked || !mst_ref_exists(d->cluster, s->ref, s->uid) ||
             !is_pending(d, s->ref))
             continue;
         check_deadline(d, s);
-        if (!is_held(d, s) && ++pending <= explained_max)
+        if (s->in_line || is_held(d, s))
+            continue;
+        if (++pending <= explained_max)
             omitted += check_placement(d, s);
+        else
+            mst_doctor_fold_events(d, s);
     }
     if (omitted)
         mst_findings_add(d->out, (struct mst_finding){

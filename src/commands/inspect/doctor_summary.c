@@ -5,6 +5,12 @@
 #include "manifest/job_names.h"
 
 enum { LISTED_MAX = 3 };
+enum { SOON_S = 60 }; /* A job that starts by then may wait for something else than its turn. */
+
+static bool summarises(const struct doctor *d)
+{
+    return !d->options->lists_all && !d->options->name.p && !d->options->all_remedies;
+}
 
 static struct mst_str job_key(struct doctor *d, struct mst_ref entity)
 {
@@ -23,15 +29,62 @@ void mst_doctor_note_turn(struct doctor *d, struct mst_ref entity)
     mst_map_set(&d->jobs_in_line, job_key(d, entity), 0);
 }
 
+/* Returns whether no pod of the job has a node or a nomination, even after the attempt. */
+static bool is_unplaced(const struct mst_cluster *c, struct mst_ref job)
+{
+    if (!mst_ref_is_group(job))
+        return mst_pod_awaits_attempt(&c->pods.v[job.row]) &&
+               c->pods.v[job.row].nominated == MST_SYM_NONE;
+    MST_EACH_TREE_POD (pod, c, job.row)
+        if (!mst_pod_awaits_attempt(&c->pods.v[pod]) || c->pods.v[pod].nominated != MST_SYM_NONE)
+            return false;
+    return true;
+}
+
+static bool waits_its_turn(struct doctor *d, const struct subject *s)
+{
+    if (!s->selected || s->blocked || !mst_ref_exists(d->cluster, s->ref, s->uid) ||
+        !is_unplaced(d->cluster, s->ref) || mst_hold_of_entity(&d->diagnosis, s->ref))
+        return false;
+    const struct mst_start *start = mst_diagnosis_start(&d->diagnosis, s->ref);
+    return start && start->at_ns != MST_NEVER && start->after.n &&
+           start->shown_s > d->diagnosis.options.now_s + SOON_S;
+}
+
+void mst_doctor_find_line(struct doctor *d)
+{
+    if (!summarises(d))
+        return;
+    mst_assert(!mst_map_count(&d->jobs_in_line));
+    for (struct subject *s = d->subjects; s < d->subjects + d->count; s++) {
+        s->in_line = waits_its_turn(d, s);
+        if (s->in_line)
+            mst_map_set(&d->jobs_in_line, job_key(d, s->ref), 0);
+    }
+    if (mst_map_count(&d->jobs_in_line) > LISTED_MAX)
+        return;
+    mst_map_done(&d->jobs_in_line);
+    for (struct subject *s = d->subjects; s < d->subjects + d->count; s++)
+        s->in_line = false;
+}
+
+void mst_doctor_fold_events(struct doctor *d, const struct subject *s)
+{
+    const uint32_t index = s->event_finding - 1;
+    if (s->event_finding)
+        mst_map_set(&d->turns, MST_KEY(index), 0);
+}
+
 /* Every pod that waits its turn has FailedScheduling events. */
 static void note_events(struct doctor *d)
 {
     for (const struct subject *s = d->subjects; s < d->subjects + d->count; s++) {
-        if (!s->event_finding || s->blocked || !mst_ref_exists(d->cluster, s->ref, s->uid))
+        const struct subject *shown = s->shown_as ? s->shown_as : s;
+        if (!s->event_finding || shown->blocked ||
+            !mst_ref_exists(d->cluster, shown->ref, shown->uid))
             continue;
-        const uint32_t index = s->event_finding - 1;
-        if (mst_map_has(&d->jobs_in_line, job_key(d, s->ref)))
-            mst_map_set(&d->turns, MST_KEY(index), 0);
+        if (mst_map_has(&d->jobs_in_line, job_key(d, shown->ref)))
+            mst_doctor_fold_events(d, s);
     }
 }
 
@@ -59,7 +112,7 @@ static void add_info(struct doctor *d, const char *check, struct mst_str message
 
 void mst_doctor_summarise(struct doctor *d)
 {
-    if (d->options->lists_all || d->options->name.p || d->options->all_remedies)
+    if (!summarises(d))
         return;
     note_events(d);
     const uint32_t jobs = mst_map_count(&d->jobs_in_line), groups = mst_map_count(&d->censuses);
