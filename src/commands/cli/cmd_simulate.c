@@ -14,6 +14,7 @@
 #include "inspect/workload_notes.h"
 #include "share/report.h"
 #include "sim/nodes_trial.h"
+#include "view/status_line.h"
 #include "view/table.h"
 #include "warnings/markers.h"
 
@@ -37,7 +38,6 @@ struct simulation {
     struct mst_buf out, warnings;
     FILE *record;
     struct mst_recorder recorder;
-    struct mst_status_line progress;
     int64_t horizon_ns; /* for progress: --until, or else the last arrival */
     struct mst_history history;
 };
@@ -97,8 +97,8 @@ static void on_progress(void *ctx, const struct mst_run *run)
     if (elapsed_ns < s->horizon_ns)
         mst_buf_printf(&time, " (%d%%%s)", (int)((__int128)elapsed_ns * 100 / s->horizon_ns),
                        run->options.until_ns == MST_NEVER ? " to last arrival" : "");
-    mst_status_line_show(&s->progress, "simulated %.*s, %u attempts, %u pods bound",
-                         MST_ARG(mst_buf_span(&time)), run->attempt_count, run->bind_count);
+    mst_status_line_show("simulated %.*s, %u attempts, %u pods bound", MST_ARG(mst_buf_span(&time)),
+                         run->attempt_count, run->bind_count);
 }
 
 static int64_t last_arrival(const struct mst_scenario *scenario)
@@ -201,9 +201,9 @@ static int run_scenario(struct simulation *s)
     s->running = true;
     s->setup.now_ns = &s->run.clock.now_ns;
     s->horizon_ns = until_ns != MST_NEVER ? until_ns : last_arrival(&s->setup.scenario);
-    mst_status_line_init(&s->progress, PROGRESS_DELAY_MS);
+    (void)mst_status_line_begin(PROGRESS_DELAY_MS);
     mst_run_go(&s->run);
-    mst_status_line_done(&s->progress);
+    mst_status_line_erase();
     if (options.times_steps)
         mst_print_error("%llu steps, %u attempts; the longest step took %.1f ms of CPU time\n",
                         (unsigned long long)s->run.step_count, s->run.attempt_count,
@@ -264,6 +264,7 @@ static int print_result(struct simulation *s)
     const bool table = s->out_format == OUT_TABLE || s->out_format == OUT_WIDE;
     const uint32_t incomplete = mst_workload_notes(&s->run.server, &all, table ? &s->out : NULL);
     keep_queue_gaps(s);
+    mst_status_line_erase();
     if (table)
         mst_buf_str(&s->out, mst_buf_span(&s->warnings));
     else if (s->warnings.n)

@@ -107,7 +107,7 @@ static int flush(struct printing *p, size_t above)
 
 static int fail(const struct printing *p, struct mst_str label, const struct mst_err *err)
 {
-    fprintf(stderr, "muster %s: %.*s: %s\n", p->args->command->name, MST_ARG(label), err->text);
+    mst_print_error("muster %s: %.*s: %s\n", p->args->command->name, MST_ARG(label), err->text);
     return MST_EXIT_FAILED;
 }
 

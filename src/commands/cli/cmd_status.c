@@ -21,7 +21,7 @@ static int print(struct mst_status_list *list, const struct mst_args *args, int6
     } else if (strcmp(format, "yaml") == 0) {
         mst_status_json(list, now_s, &json);
         if (mst_output_yaml(mst_buf_span(&json), &out, &err)) {
-            fprintf(stderr, "muster status: %s\n", err.text);
+            mst_print_error("muster status: %s\n", err.text);
             return MST_EXIT_FAILED;
         }
     } else {

@@ -26,7 +26,7 @@ static int print(struct mst_top *top, const struct mst_args *args)
     } else if (strcmp(format, "yaml") == 0) {
         mst_top_json(top, &json);
         if (mst_output_yaml(mst_buf_span(&json), &out, &err)) {
-            fprintf(stderr, "muster top: %s\n", err.text);
+            mst_print_error("muster top: %s\n", err.text);
             return MST_EXIT_FAILED;
         }
     } else {
@@ -60,7 +60,7 @@ static int show_queues(struct mst_run *run, const struct mst_args *args)
     if (strcmp(format, "json") == 0)
         return mst_print(&json);
     if (mst_output_yaml(mst_buf_span(&json), &out, &err)) {
-        fprintf(stderr, "muster top: %s\n", err.text);
+        mst_print_error("muster top: %s\n", err.text);
         return MST_EXIT_FAILED;
     }
     return mst_print(&out);
@@ -170,7 +170,7 @@ static int run(const struct mst_args *args)
         .send = mst_setup_send, /* Nothing is attempted, so no extender is called. */
     };
     if (!code && mst_run_init(&world, &options, &err)) {
-        fprintf(stderr, "muster top: %s\n", err.text);
+        mst_print_error("muster top: %s\n", err.text);
         code = MST_EXIT_FAILED;
     } else if (!code) {
         code = show(&setup, &world, args);

@@ -12,6 +12,7 @@
 #include "cli/web_source.h"
 #include "inspect/web_page.h"
 #include "server/https.h"
+#include "view/status_line.h"
 
 enum { TOKEN_BYTES = 16, REFRESH_S = 5, REFRESH_S_MAX = 86400 };
 
@@ -145,6 +146,7 @@ static int run(const struct mst_args *args)
     if (refresh_ns < MST_NS_PER_S || refresh_ns > REFRESH_S_MAX * MST_NS_PER_S)
         return mst_usage_error(args->command, "flag --refresh: must be between 1s and 24h");
     int code = mst_web_source_init(&ui.source, args, refresh_ns);
+    mst_status_line_end();
     if (!code)
         code = serve(&ui, (int)port);
     mst_web_source_done(&ui.source);

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "codec/encoding.h"
+#include "view/status_line.h"
 #include "view/table.h"
 
 static const struct mst_command *const commands[] = {
@@ -57,6 +58,7 @@ MST_PRINTF(1, 0) static void print_error(const char *format, va_list args)
     MST_AUTO(mst_buf) escaped = { 0 };
     const int n = vsnprintf(text, sizeof(text), format, args);
     mst_text_escape(mst_str_of(text), true, &escaped);
+    mst_status_line_erase();
     fprintf(stderr, "%.*s%s", MST_ARG(mst_buf_span(&escaped)),
             n < (int)sizeof(text) ? "" : "...\n");
 }
@@ -72,7 +74,7 @@ void mst_print_error(const char *format, ...)
 int mst_usage_error(const struct mst_command *command, const char *format, ...)
 {
     va_list args;
-    fprintf(stderr, "muster %s: ", command->name);
+    mst_print_error("muster %s: ", command->name);
     va_start(args, format);
     print_error(format, args);
     va_end(args);
@@ -247,6 +249,7 @@ int mst_print(const struct mst_buf *buf)
     enum { PIECE_BYTES = 1 << 16 };
     MST_AUTO(mst_buf) shown = { 0 };
     bool ok = true;
+    mst_status_line_erase();
     for (size_t at = 0; ok && at < buf->n; shown.n = 0) {
         size_t n = MST_MIN(buf->n - at, (size_t)PIECE_BYTES);
         while (at + n < buf->n && (buf->p[at + n] & 0xC0) == 0x80)

@@ -24,7 +24,6 @@ enum {
 struct reading {
     struct mst_live *live;
     struct event *timer;
-    struct mst_status_line progress;
     bool failed;
     struct mst_err err;
 };
@@ -38,8 +37,7 @@ static void on_timer(evutil_socket_t fd, short what, void *ctx)
     (void)fd;
     (void)what;
     if (!mst_login_running())
-        mst_status_line_show(&r->progress,
-                             "reading the cluster: %u of %u kinds, %llu objects, %llu MB",
+        mst_status_line_show("reading the cluster: %u of %u kinds, %llu objects, %llu MB",
                              stats.kinds_done, stats.kinds, (unsigned long long)stats.objects,
                              (unsigned long long)(stats.bytes / 1000000));
     evtimer_add(r->timer, &(struct timeval){ .tv_usec = SHOW_MS * 1000 });
@@ -248,14 +246,9 @@ static bool list_once(struct mst_live *live, const struct mst_args *args, struct
     mst_live_list(live, args, on_done, &r);
     r.timer = evtimer_new(live->loop, on_timer, &r);
     mst_assert(r.timer);
-    mst_status_line_init(&r.progress, 0);
-    if (r.progress.terminal)
-        evtimer_add(r.timer, &(struct timeval){ .tv_sec = PATIENCE_MS / 1000 });
-    mst_login_set_progress(&r.progress);
+    evtimer_add(r.timer, &(struct timeval){ .tv_sec = PATIENCE_MS / 1000 });
     event_base_dispatch(live->loop);
-    mst_login_set_progress(NULL);
     event_free(r.timer);
-    mst_status_line_done(&r.progress);
     *err = r.err;
     return !r.failed;
 }

@@ -13,7 +13,6 @@
 
 static struct {
     struct mst_exec_cache cache;
-    struct mst_status_line *progress;
     bool running;
     int terminal_fd; /* the controlling terminal, or -1 */
     struct termios modes;
@@ -43,8 +42,7 @@ static bool in_foreground(void)
 static void on_plugin_starts(void *ctx)
 {
     (void)ctx;
-    if (login.progress)
-        mst_status_line_done(login.progress);
+    mst_status_line_erase();
     login.running = true;
     login.modes_saved = in_foreground() && tcgetattr(login.terminal_fd, &login.modes) == 0;
 }
@@ -63,11 +61,6 @@ void mst_login_attach(struct mst_client_options *options)
     options->plugin_cache = &login.cache;
     options->plugin_starts = on_plugin_starts;
     options->plugin_ended = on_plugin_ended;
-}
-
-void mst_login_set_progress(struct mst_status_line *progress)
-{
-    login.progress = progress;
 }
 
 bool mst_login_running(void)

@@ -10,14 +10,10 @@
 #include "cli/command.h"
 #include "client/client.h"
 
-struct mst_status_line;
-
 /* Returns what this command can share with a plug-in. */
 struct mst_exec_console mst_login_console(const struct mst_args *args);
 /* Makes a client use the credentials of the process, and report the runs of its plug-in. */
 void mst_login_attach(struct mst_client_options *options);
-/* Names the line to erase before a plug-in starts, or NULL. The line is borrowed. */
-void mst_login_set_progress(struct mst_status_line *progress);
 /* While a plug-in runs, a status line would overwrite its prompt. */
 bool mst_login_running(void);
 /* Restores the terminal if a plug-in is running, which may have turned echo off. Signal-safe. */

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "cli/command.h"
+#include "view/status_line.h"
 
 static int unknown_command(const char *name)
 {
@@ -35,7 +36,9 @@ static int run(const struct mst_command *command, int argc, char *const *argv, b
     } else if (!ok) {
         code = mst_usage_errors(command, mst_buf_span(&errors));
     } else {
+        (void)mst_status_line_begin(MST_STATUS_LINE_DELAY_MS);
         code = command->run(&args);
+        mst_status_line_end();
     }
     mst_args_done(&args);
     return code;

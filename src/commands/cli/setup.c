@@ -12,10 +12,12 @@
 #include "manifest/workloads.h"
 #include "plugins/registry.h"
 #include "sim/clock.h"
+#include "view/status_line.h"
 
 static void log_write(void *ctx, const char *line, size_t n)
 {
     (void)ctx;
+    mst_status_line_erase();
     fwrite(line, 1, n, stderr);
 }
 
@@ -56,8 +58,10 @@ void mst_diags_show(struct mst_diags *diags)
     MST_AUTO(mst_buf) out = { 0 };
     for (uint32_t i = 0; i < diags->list.n; i++)
         mst_diag_print(&diags->list.v[i], &out);
-    if (out.n)
+    if (out.n) {
+        mst_status_line_erase();
         fwrite(out.p, 1, out.n, stderr);
+    }
     diags->list.n = 0;
 }
 
@@ -185,7 +189,8 @@ static int add_nodes(struct mst_setup *setup, const struct mst_args *args)
 
 static void show_progress(void *ctx, const struct mst_loader *loader)
 {
-    mst_status_line_show(ctx, "reading: %u objects, %llu MB", loader->document_count,
+    (void)ctx;
+    mst_status_line_show("reading: %u objects, %llu MB", loader->document_count,
                          (unsigned long long)(loader->read_bytes / 1000000));
 }
 
@@ -195,13 +200,9 @@ static int load_files(struct mst_setup *setup, const struct mst_args *args)
     for (uint32_t i = 0; i < args->given.n; i++)
         if (strcmp(args->given.v[i].flag->name, "filename") == 0)
             mst_vec_push(&paths, args->given.v[i].value);
-    enum { PROGRESS_DELAY_MS = 500 };
-    mst_status_line_init(&setup->progress, PROGRESS_DELAY_MS);
     setup->scenario.loader.on_progress = show_progress;
-    setup->scenario.loader.progress_ctx = &setup->progress;
     bool ok = mst_scenario_load(&setup->scenario, setup->syms, &setup->config.gates,
                                 setup->config.upstream, paths.v, paths.n, &setup->diags);
-    mst_status_line_done(&setup->progress);
     if (ok && paths.n && !setup->scenario.has_input) {
         mst_diag_add_at(
             &setup->diags, MST_DIAG_ERROR, 0, 0,

@@ -12,7 +12,6 @@
 #include "config/config.h"
 #include "manifest/node_specs.h"
 #include "manifest/scenario.h"
-#include "view/status_line.h"
 
 /* The flags behind it, for the tables of commands. */
 #define MST_FILENAME_FLAG                                                                          \
@@ -85,7 +84,6 @@ struct mst_setup {
     bool nodes_suffice; /* set before loading: --nodes alone is input */
     bool random_ties;
     int64_t seed;
-    struct mst_status_line progress;
     struct mst_live live;
     struct mst_scenario scenario;
     struct mst_diags diags;

@@ -3,10 +3,13 @@
  */
 #include "cli/snapshot_run.h"
 
+#include "view/status_line.h"
+
 int mst_snapshot_run_init(struct mst_run *run, struct mst_setup *setup, const struct mst_args *args,
                           struct mst_extender_client **ret_client)
 {
     struct mst_err err;
+    mst_status_line_show("loading the cluster");
     const mst_rc rc = mst_extender_client_new(&setup->config, ret_client, &err);
     const struct mst_run_options options = {
         .scenario = &setup->scenario,

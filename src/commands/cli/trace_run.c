@@ -16,6 +16,7 @@
 #include "config/gang_options.h"
 #include "trace/values.h"
 #include "view/output.h"
+#include "view/status_line.h"
 
 enum { PROGRESS_DELAY_MS = 100, SIZES_AROUND = 2, NODES_MAX = 5000, RERUNS = 3, RERUNS_MAX = 100 };
 
@@ -45,7 +46,6 @@ struct replay {
     struct mst_goal goal;
     struct mst_outcome **sizes; /* With --size-for, these are the runs by count of nodes. */
     const struct variant *running;
-    struct mst_status_line progress;
     struct mst_arena arena;
 };
 
@@ -276,8 +276,8 @@ static void on_progress(void *ctx, const struct mst_outcome *so_far)
     if (r->rerun)
         run = mst_arena_printf(&r->arena, "%s, rerun %u of %d", run, r->rerun, (int)r->reruns).p;
     const int64_t passed_ns = *setup->now_ns - setup->scenario.start_s * MST_NS_PER_S;
-    mst_status_line_show(&r->progress, "%s, day %d: %d%% of %u jobs ended, %u running, %u waiting",
-                         run, (int)(passed_ns / MST_NS_PER_S / 86400) + 1,
+    mst_status_line_show("%s, day %d: %d%% of %u jobs ended, %u running, %u waiting", run,
+                         (int)(passed_ns / MST_NS_PER_S / 86400) + 1,
                          (int)(ended * 100 / r->trace.jobs.n), r->trace.jobs.n, so_far->running,
                          so_far->waiting);
 }
@@ -287,7 +287,7 @@ static int run_variant(struct replay *r, struct variant *v, bool gives_up, struc
     const struct mst_job_teams *teams = &(r->sizes ? r->variants : v)->maker.teams; /* is kept */
     struct mst_err err;
     r->running = v;
-    mst_status_line_init(&r->progress, PROGRESS_DELAY_MS);
+    const bool terminal = mst_status_line_begin(PROGRESS_DELAY_MS);
     const struct mst_playback_options options = {
         .first = v != r->variants ? &r->outcomes[0] : NULL,
         .goal = r->goal.jobs ? &r->goal : NULL,
@@ -308,7 +308,7 @@ static int run_variant(struct replay *r, struct variant *v, bool gives_up, struc
         .move_cost_ns = v->move_cost_ns,
         .checkpoint_ns = v->checkpoint_ns,
         .ret_clock = &v->setup.now_ns,
-        .on_progress = r->progress.terminal && !v->setup.logging ? on_progress : NULL,
+        .on_progress = terminal && !v->setup.logging ? on_progress : NULL,
         .ctx = r,
     };
     out->label = mst_str_of(v->label);
@@ -318,7 +318,7 @@ static int run_variant(struct replay *r, struct variant *v, bool gives_up, struc
     out->teams_without_queue_count = teams->unmatched.n;
     const mst_rc rc = mst_playback_run(&options, out, &err);
     r->running = NULL;
-    mst_status_line_done(&r->progress);
+    mst_status_line_erase();
     if (rc)
         mst_print_error("muster simulate: %s\n", err.text);
     return rc ? MST_EXIT_BAD_INPUT : MST_EXIT_OK;

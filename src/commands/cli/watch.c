@@ -11,6 +11,7 @@
 
 #include "base/time_text.h"
 #include "cli/login.h"
+#include "view/status_line.h"
 
 #define DEFAULT_INTERVAL_NS (15 * MST_NS_PER_S)
 
@@ -51,8 +52,10 @@ int mst_watch(const struct mst_args *args, int (*answer)(const struct mst_args *
         return code;
     const bool yaml = strcmp(mst_args_text(args, "output", ""), "yaml") == 0;
     while (!ferror(stdout)) {
+        mst_status_line_erase();
         pause_for(interval_ns);
         fputs(yaml ? "---\n" : "\n", stdout);
+        (void)mst_status_line_begin(MST_STATUS_LINE_DELAY_MS);
         (void)answer(args); /* The command has printed its error, and the next round may work. */
     }
     return MST_EXIT_FAILED;

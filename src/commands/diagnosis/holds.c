@@ -8,6 +8,7 @@
 
 #include "cluster/tree.h"
 #include "manifest/job_names.h"
+#include "view/status_line.h"
 
 /* The value of `hold_by_key` for a workload that has no hold yet. */
 #define UNHELD (UINT64_C(1) << 32)
@@ -281,6 +282,7 @@ static void collect(struct mst_diagnosis *d)
 void mst_diagnosis_init(struct mst_diagnosis *d, const struct mst_diagnosis_options *options)
 {
     *d = (struct mst_diagnosis){ .options = *options, .attempted = options->simulation };
+    mst_status_line_show("checking the jobs");
     d->evictions = mst_calloc(1, sizeof(*d->evictions));
     d->server = options->run ? &options->run->server : options->server;
     d->scenario = d->server->scenario;
@@ -299,6 +301,7 @@ void mst_diagnosis_attempt(struct mst_diagnosis *d)
     if (d->attempted)
         return;
     d->attempted = true;
+    mst_status_line_show("trying to place the pending pods");
     forget(d);
     mst_victim_log_run(d->evictions, d->options.run);
     collect(d);

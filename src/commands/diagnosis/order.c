@@ -210,7 +210,8 @@ static bool healing_helps(void *ctx)
     const struct mst_start *own = d->healed.subject;
     const struct mst_starts_options options = { .like = &d->options.run->options,
                                                 .until_ns = MST_NEVER,
-                                                .effort = 1 };
+                                                .effort = 1,
+                                                .activity = "forecast with all nodes healthy" };
     if (!d->healed.starts)
         d->healed.starts = mst_healed_starts(&options, &d->healed.arena);
     const struct mst_start *then = mst_start_of(d->healed.starts, own->kind, own->ns, own->name);

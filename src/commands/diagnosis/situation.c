@@ -16,6 +16,7 @@
 #include "engine/adapt.h"
 #include "manifest/job_names.h"
 #include "plugins/volume_binding.h"
+#include "view/status_line.h"
 #include "volumes/volume_orders.h"
 
 enum { DEPTH_MAX = 64 }; /* a valid tree has 5 levels */
@@ -515,6 +516,9 @@ static const struct mst_start *try_with_forecast(struct mst_diagnosis *d, struct
 {
     struct mst_run *run = d->options.run;
     const struct mst_start *start = mst_diagnosis_start(d, entity);
+    const struct mst_entity_meta meta = mst_ref_meta(d->cluster, entity);
+    mst_status_line_show("%s for %s/%.*s", remedies ? "searching remedies" : "finding the cause",
+                         SYM_STR(d, meta.ns).p, MST_ARG(meta.name));
     if (start) {
         run->ahead = mst_find_ahead(d, start, arena);
         run->outlook = mst_outlook_for(d, start, arena);

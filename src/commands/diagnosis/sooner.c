@@ -54,9 +54,12 @@ static bool try_proposal(struct mst_diagnosis *d, const struct mst_start *start,
                          struct mst_arena *arena, struct mst_fix *fix)
 {
     int64_t work = TRIALS_WORK - d->trials_work;
-    const struct mst_starts_options options = { .like = &d->options.run->options,
-                                                .until_ns = horizon_of(d, start, fix->kind),
-                                                .work = &work };
+    const struct mst_starts_options options = {
+        .like = &d->options.run->options,
+        .until_ns = horizon_of(d, start, fix->kind),
+        .work = &work,
+        .activity = mst_arena_printf(arena, "trying \"%.*s\"", MST_ARG(fix->text)).p,
+    };
     const int64_t wait_s = mst_remedied_wait(d->options.run, start, fix, &options);
     d->trials_work = TRIALS_WORK - work;
     if (wait_s == MST_NEVER)

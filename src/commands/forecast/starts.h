@@ -68,6 +68,7 @@ struct mst_starts_options {
     uint32_t effort;  /* The budget is so many times that of a command that only adds times. */
     int64_t *work;    /* If set, a budget of several runs, which until_ns does not lift. */
     struct mst_booking_watch watch;
+    const char *activity; /* The status line shows it in place of "forecast". Borrowed. */
 };
 
 struct mst_starts;

@@ -6,7 +6,6 @@
 
 #include "forecast/returns.h"
 #include "forecast/starts.h"
-#include "view/status_line.h"
 
 /* The members of a gang end together. */
 struct mst_forecast_gang {
@@ -58,7 +57,7 @@ struct mst_starts {
     int64_t idle_binds, idle_binds_max; /* since a job first started or a pod finished */
     bool asked, over;
     struct mst_starts_summary summary;
-    struct mst_status_line progress;
+    const char *activity; /* for the status line */
     struct mst_booking_watch watch;
 };
 

@@ -12,12 +12,10 @@
 #include "inspect/web_explain.h"
 #include "inspect/web_json.h"
 #include "manifest/job_names.h"
-#include "view/status_line.h"
 
 enum {
     CAUSES_MAX = 1000,      /* each is one trial */
     EXPLANATIONS_MAX = 200, /* in a report; each tries its remedies */
-    PROGRESS_DELAY_MS = 500,
 };
 
 /* A row of the table: a tree, a group, equal pods without a group, or a job that has none. */
@@ -298,12 +296,9 @@ static void places_json(const struct pending *p, struct mst_json_writer *w)
 
 static void causes_json(const struct pending *p, struct mst_json_writer *w)
 {
-    struct mst_status_line progress;
     uint32_t omitted = 0;
-    mst_status_line_init(&progress, PROGRESS_DELAY_MS);
     mst_jw_put_object(w, "causes");
     for (uint32_t i = 0; i < p->entries.n; i++) {
-        mst_status_line_show(&progress, "finding causes: pending job %u of %u", i + 1,
                              p->entries.n);
         if (i < CAUSES_MAX || p->entries.v[i].subject.hold)
             mst_web_cause_json(p->diagnosis, p->entries.v[i].subject, w);
@@ -313,22 +308,16 @@ static void causes_json(const struct pending *p, struct mst_json_writer *w)
     mst_jw_object_end(w);
     if (omitted)
         mst_jw_put_int(w, "causesOmitted", omitted);
-    mst_status_line_done(&progress);
 }
 
 static void explanations_json(const struct pending *p, struct mst_json_writer *w)
 {
     const uint32_t count = MST_MIN(p->entries.n, (uint32_t)EXPLANATIONS_MAX);
-    struct mst_status_line progress;
-    mst_status_line_init(&progress, PROGRESS_DELAY_MS);
     mst_jw_put_int(w, "explanationsMax", EXPLANATIONS_MAX);
     mst_jw_put_array(w, "explanations");
-    for (uint32_t i = 0; i < count; i++) {
-        mst_status_line_show(&progress, "explaining: pending job %u of %u", i + 1, count);
+    for (uint32_t i = 0; i < count; i++)
         mst_web_explanation_json(p->diagnosis, p->entries.v[i].subject, w);
-    }
     mst_jw_array_end(w);
-    mst_status_line_done(&progress);
 }
 
 void mst_web_pending_json(const struct mst_web_model *model, struct mst_diagnosis *diagnosis,

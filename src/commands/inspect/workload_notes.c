@@ -7,6 +7,7 @@
 
 #include "codec/encoding.h"
 #include "manifest/workloads.h"
+#include "view/status_line.h"
 
 bool mst_workload_selected(const struct mst_syms *syms, const struct mst_workload_filter *filter,
                            const struct mst_plan *plan)
@@ -115,10 +116,12 @@ static uint32_t note_all(const struct mst_diagnosis *d, const struct mst_workloa
         add_line(&lines, MST_STR("note"), MST_STR(MST_CLAIMS_ASSUMED));
     if (!filter->kind)
         note_documents(server->scenario, &lines);
-    if (out)
+    if (out) {
         mst_buf_str(out, mst_buf_span(&lines));
-    else if (lines.n)
+    } else if (lines.n) {
+        mst_status_line_erase();
         fwrite(lines.p, 1, lines.n, stderr);
+    }
     return count;
 }
 

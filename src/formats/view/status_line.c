@@ -5,12 +5,19 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <sys/ioctl.h>
 #include <time.h>
 #include <unistd.h>
 
 #define ERASE_LINE "\r\033[K"
 
-enum { INTERVAL_MS = 100 };
+enum { INTERVAL_MS = 100, USUAL_COLUMNS = 80, COLUMNS_MAX = 256 };
+
+static _Thread_local struct {
+    bool on;
+    int64_t from_ms, next_ms; /* monotonic times of the first text, and of its next redraw */
+    const char *format;       /* of the text on the screen; NULL: there is none */
+} line;
 
 static int64_t now_ms(void)
 {
@@ -19,28 +26,47 @@ static int64_t now_ms(void)
     return now.tv_sec * 1000LL + now.tv_nsec / MST_NS_PER_MS;
 }
 
-void mst_status_line_init(struct mst_status_line *progress, int64_t delay_ms)
+bool mst_status_line_begin(int64_t delay_ms)
 {
-    *progress = (struct mst_status_line){ .due_ms = now_ms() + delay_ms,
-                                          .terminal = isatty(STDERR_FILENO) };
+    line.from_ms = now_ms() + delay_ms;
+    line.on = isatty(STDERR_FILENO);
+    return line.on;
 }
 
-void mst_status_line_show(struct mst_status_line *progress, const char *format, ...)
+/* A line that wraps could not be erased. */
+static size_t width_max(void)
 {
-    if (!progress->terminal || now_ms() < progress->due_ms)
+    struct winsize size;
+    const bool known = ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col;
+    return MST_MIN(known ? size.ws_col : (size_t)USUAL_COLUMNS, (size_t)COLUMNS_MAX) - 1;
+}
+
+void mst_status_line_show(const char *format, ...)
+{
+    if (!line.on || now_ms() < (format == line.format ? line.next_ms : line.from_ms))
         return;
-    progress->due_ms = now_ms() + INTERVAL_MS;
-    progress->shown = true;
+    line.next_ms = now_ms() + INTERVAL_MS;
+    line.format = format;
+    char text[COLUMNS_MAX];
     va_list args;
     va_start(args, format);
-    fputs(ERASE_LINE, stderr);
-    vfprintf(stderr, format, args);
+    vsnprintf(text, width_max() + 1, format, args);
     va_end(args);
+    for (char *c = text; *c; c++) /* Names in the input must not control the terminal. */
+        if (*c < ' ' || *c > '~')
+            *c = '?';
+    fprintf(stderr, ERASE_LINE "%s", text);
 }
 
-void mst_status_line_done(struct mst_status_line *progress)
+void mst_status_line_erase(void)
 {
-    if (progress->shown)
+    if (line.format)
         fputs(ERASE_LINE, stderr);
-    progress->shown = false;
+    line.format = NULL;
+}
+
+void mst_status_line_end(void)
+{
+    mst_status_line_erase();
+    line.on = false;
 }
