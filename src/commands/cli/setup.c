@@ -201,6 +201,8 @@ static int load_files(struct mst_setup *setup, const struct mst_args *args)
         if (strcmp(args->given.v[i].flag->name, "filename") == 0)
             mst_vec_push(&paths, args->given.v[i].value);
     setup->scenario.loader.on_progress = show_progress;
+    /* Only a simulation prints whole objects. */
+    setup->scenario.loader.drops_managed_fields = args->command != &mst_command_simulate;
     bool ok = mst_scenario_load(&setup->scenario, setup->syms, &setup->config.gates,
                                 setup->config.upstream, paths.v, paths.n, &setup->diags);
     if (ok && paths.n && !setup->scenario.has_input) {

@@ -116,9 +116,12 @@ static bool on_document(void *ctx, const struct mst_document *document)
         return true;
     load->packing =
         is_plain_stored_pod(document) && ++loader->stored_pod_count > MST_LOADER_UNPACKED_PODS;
+    const struct mst_value *meta = mst_value_get(document->value, "metadata");
+    const struct mst_value *unread =
+        loader->drops_managed_fields ? mst_value_get(meta, "managedFields") : NULL;
     const struct mst_value *value =
-        mst_value_intern(document->value, loader->texts,
-                         load->packing ? &load->scratch : load->api->arena);
+        mst_value_intern_without(document->value, unread, loader->texts,
+                                 load->packing ? &load->scratch : load->api->arena);
     if (document->is_item)
         mst_api_decode_item(load->api, value, document->item_i, on_object, load);
     else

@@ -19,6 +19,7 @@ struct mst_loader {
     /* Called after each read; may be NULL. */
     void (*on_progress)(void *ctx, const struct mst_loader *loader);
     void *progress_ctx;
+    bool drops_managed_fields; /* They are about half of a stored object, and decide nothing. */
     uint64_t read_bytes;
     uint32_t document_count, stored_pod_count;
     bool read_empty_list; /* as kubectl prints when it finds nothing */

@@ -18,15 +18,43 @@ static bool has_text(const struct mst_value *v)
     return v->type == MST_STRING || v->type == MST_NUMBER;
 }
 
+static void intern_range(const struct mst_value *from, const struct mst_value *end,
+                         struct mst_syms *texts, struct mst_value *out)
+{
+    for (; from < end; from++, out++) {
+        *out = *from;
+        if (has_text(from))
+            out->p = mst_sym_str(texts, mst_sym_of(texts, mst_value_str(from))).p;
+    }
+}
+
 const struct mst_value *mst_value_intern(const struct mst_value *value, struct mst_syms *texts,
                                          struct mst_arena *arena)
 {
     struct mst_value *copy = mst_arena_alloc(arena, value->span * sizeof(*copy));
-    for (uint32_t i = 0; i < value->span; i++) {
-        copy[i] = value[i];
-        if (has_text(&value[i]))
-            copy[i].p = mst_sym_str(texts, mst_sym_of(texts, mst_value_str(&value[i]))).p;
+    intern_range(value, mst_value_next(value), texts, copy);
+    return copy;
+}
+
+const struct mst_value *mst_value_intern_without(const struct mst_value *value,
+                                                 const struct mst_value *member,
+                                                 struct mst_syms *texts, struct mst_arena *arena)
+{
+    if (!member)
+        return mst_value_intern(value, texts, arena);
+    mst_assert(member > value + 1 && member < mst_value_next(value));
+    const uint32_t key = (uint32_t)(member - value) - 1, gone = 1 + member->span;
+    struct mst_value *copy = mst_arena_alloc(arena, (value->span - gone) * sizeof(*copy));
+    intern_range(value, value + key, texts, copy);
+    intern_range(mst_value_next(member), mst_value_next(value), texts, copy + key);
+    uint32_t parent = 0;
+    for (uint32_t i = 0; i < key; i++) {
+        if (i + copy[i].span <= key)
+            continue;
+        copy[i].span -= gone;
+        parent = i;
     }
+    copy[parent].n--;
     return copy;
 }
 

@@ -13,6 +13,10 @@
 /* A copy of `value` in `arena` whose texts are owned by `texts`. */
 const struct mst_value *mst_value_intern(const struct mst_value *value, struct mst_syms *texts,
                                          struct mst_arena *arena);
+/* Likewise, without the member of a nested object whose value is `member`, which may be NULL. */
+const struct mst_value *mst_value_intern_without(const struct mst_value *value,
+                                                 const struct mst_value *member,
+                                                 struct mst_syms *texts, struct mst_arena *arena);
 /* The packed form of an object, in `arena`. `texts` must outlive it. */
 const struct mst_value *mst_value_pack(const struct mst_value *object, struct mst_syms *texts,
                                        struct mst_arena *arena);
