@@ -36,7 +36,8 @@ function stateLabel(gang) {
 }
 
 /** @param {Model} model @param {Gang} gang */
-function expectedStartOf({ status }, gang) {
+function expectedStartOf({ status, covered }, gang) {
+  if (covered && !covered[gang.rootId]) return undefined; // The forecast may know an earlier job of this name.
   const item = status.forecast?.items.find(({ namespace, job }) => namespace === gang.namespace && job === gang.label);
   return gang.expectedStart ?? item?.expectedStart;
 }

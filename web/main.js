@@ -7,6 +7,7 @@
  * @property {number} listing how long the cluster has taken to answer so far
  * @property {string} problem
  * @property {Model} [model] absent if the version is known
+ * @property {Model} [forecast] the last model with a forecast, if that is an earlier one and has not been sent
  */
 
 const PAGE_ROWS = 200;
@@ -253,30 +254,38 @@ function listen() {
   });
 }
 
-/** @param {string} problem @param {number} age */
-function showConnection(problem, age) {
+/** @param {string} problem @param {number} age @param {number} forecastLag how much older the forecast is */
+function showConnection(problem, age, forecastLag) {
+  const forecast = forecastLag ? `, forecast ${formatDuration(age + forecastLag)} ago` : "";
   byId("problem").hidden = !problem;
   update(byId("problem"), [new Text(problem)]);
   byId("freshness").className = problem ? "bad" : "";
-  byId("freshness").textContent = `${problem ? "Stale: last updated" : "Updated"} ${formatDuration(age)} ago`;
+  byId("freshness").textContent = `${problem ? "Stale: last updated" : "Updated"} ${formatDuration(age)} ago${forecast}`;
 }
 
 /** A hidden tab does not poll, so no model is built for it. */
 async function pollForever() {
   let version = "";
   let loadedAt = Date.now();
+  /** @type {Model | undefined} */
+  let forecast;
+  const lag = () => (forecast && view ? view.model.now - forecast.now : 0);
   for (;;) {
     try {
       if (!version || !document.hidden) {
         const poll = /** @type {Poll} */ (await request("state", { version }));
-        if (poll.model) show(poll.model);
+        if (poll.model) {
+          forecast = poll.model.covered ? poll.forecast ?? forecast : poll.model;
+          if (poll.model.covered && forecast) addForecast(poll.model, forecast);
+          show(poll.model);
+        }
         version = poll.version;
         loadedAt = Date.now() - poll.age;
         const slow = poll.listing > SLOW_MS ? "The cluster is slow to answer, or unreachable." : "";
-        showConnection(poll.problem || slow, poll.age);
+        showConnection(poll.problem || slow, poll.age, lag());
       }
     } catch (error) {
-      showConnection(messageOf(error), Date.now() - loadedAt);
+      showConnection(messageOf(error), Date.now() - loadedAt, lag());
     }
     await new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
   }

@@ -74,6 +74,7 @@
  * @property {Record<string, string>} jobs "job/NAME" by gang id
  * @property {Record<string, Place>} places by gang id, from the forecast
  * @property {Record<string, Cause>} causes by gang id
+ * @property {Record<string, boolean>} [covered] Without a forecast of its own: by gang id, the jobs that wait as in the last one.
  * @property {number} [causesOmitted] the number of pending jobs without one
  * @property {(Status & {kind: string, label: string, requests?: Amounts})[]} ungrouped equal pending pods, and held jobs
  * @property {{name: string, used: Amounts, pending: Amounts}[]} namespaces
@@ -100,6 +101,36 @@ const COMPOSITE = "CompositePodGroup";
 /** @param {string} kind @param {Named} object */
 function gangId(kind, object) {
   return `${kind}/${object.namespace}/${object.name}`;
+}
+
+/** Moves a plan to a later present. @param {NonNullable<Model["plan"]>} plan @param {number} passed in seconds */
+function planAfter({ items, stopsInSeconds }, passed) {
+  const later = (/** @type {number | undefined} */ seconds) => seconds && Math.max(seconds - passed, 0);
+  return {
+    stopsInSeconds: later(stopsInSeconds),
+    items: items.filter(({ endsInSeconds = Infinity }) => endsInSeconds >= passed).map((booking) =>
+      ({ ...booking, startsInSeconds: later(booking.startsInSeconds), endsInSeconds: later(booking.endsInSeconds) })),
+  };
+}
+
+/** Adds what the last forecast says about the jobs that still wait or run. @param {Model} model @param {Model} earlier */
+function addForecast(model, earlier) {
+  const passed = (model.now - earlier.now) / 1000;
+  for (const id of Object.keys(model.covered ?? {})) {
+    if (id in earlier.places) model.places[id] = earlier.places[id];
+    if (id in earlier.causes) model.causes[id] = earlier.causes[id];
+    else model.causesOmitted = (model.causesOmitted ?? 0) + 1;
+  }
+  for (const key of /** @type {const} */ (["groups", "compositeGroups"])) {
+    const starts = new Map(earlier.status[key].map((group) => [gangId(key, group), group.expectedStart]));
+    for (const group of model.status[key]) group.expectedStart = starts.get(gangId(key, group));
+  }
+  const risks = new Map(earlier.jobList?.items.map(({ namespace, job, risk }) => [`${namespace}/${job}`, risk]));
+  for (const job of model.jobList?.items ?? []) {
+    if ((job.ranSeconds ?? -1) >= passed) job.risk = risks.get(`${job.namespace}/${job.job}`);
+  }
+  model.status.forecast = earlier.status.forecast;
+  model.plan = earlier.plan && planAfter(earlier.plan, passed);
 }
 
 /** @param {Gang} gang */

@@ -7,6 +7,7 @@
 #include <openssl/crypto.h>
 #include <openssl/rand.h>
 #include <signal.h>
+#include <stdlib.h>
 
 #include "cli/setup.h"
 #include "cli/web_source.h"
@@ -46,7 +47,8 @@ static void explain(struct ui *ui, struct mst_https_request *request)
     const struct mst_str name = mst_https_query(request, "name");
     if (!kind.n || !ns.n || !name.n)
         refuse(request, 400, "Give kind (such as PodGroup or Pod), namespace and name.\n");
-    else if (!mst_web_source_explain(&ui->source, kind, ns, name, &out))
+    else if (!mst_web_source_explain(&ui->source, (struct mst_web_question){ kind, ns, name },
+                                     &out))
         refuse(request, 404, "There is no such pod, group or held job.\n");
     else
         mst_https_answer(request, 200, "application/json", mst_buf_span(&out));
@@ -149,6 +151,8 @@ static int run(const struct mst_args *args)
     mst_status_line_end();
     if (!code)
         code = serve(&ui, (int)port);
+    if (mst_web_source_is_loading(&ui.source)) /* Ctrl-C must not wait for it. */
+        _Exit(code);
     mst_web_source_done(&ui.source);
     mst_buf_done(&ui.token);
     mst_buf_done(&ui.policy);

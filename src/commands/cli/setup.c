@@ -4,6 +4,7 @@
  */
 #include "cli/setup.h"
 
+#include <stdatomic.h>
 #include <stdio.h>
 
 #include "cli/name_profiles.h"
@@ -35,11 +36,10 @@ const struct mst_log *mst_setup_log(const struct mst_setup *setup)
 bool mst_setup_send(void *ctx, const struct mst_extender_call *call, struct mst_str url,
                     struct mst_str body, struct mst_buf *ret_text)
 {
-    static bool warned; /* The web view makes a new client for each reload. */
-    if (!warned)
+    static atomic_bool warned; /* The web view has several clients, on two threads. */
+    if (!atomic_exchange(&warned, true))
         mst_print_error("muster: warning: calling the extenders of --config, which may change real "
                         "pods; --no-extenders skips them\n");
-    warned = true;
     return mst_extender_client_send(ctx, call, url, body, ret_text);
 }
 

@@ -1,15 +1,14 @@
 /*
- * web_source.c - loads and reloads the state of `muster ui`.
+ * web_source.c - decides when `muster ui` reloads its state, and does that on a second thread.
  */
 #include "cli/web_source.h"
 
 #include <event2/event.h>
+#include <signal.h>
 #include <sys/stat.h>
 
-#include "cli/snapshot_run.h"
 #include "client/clock.h"
-#include "inspect/web_explain.h"
-#include "inspect/web_model.h"
+#include "daemon/mailbox.h"
 
 /*
  * The pause lasts at least this many times as long as a load, to spare this machine and, without
@@ -17,146 +16,140 @@
  * says nothing about size.
  */
 enum { PAUSE_FACTOR = 5 };
+/* A cluster's forecast is kept so many times as long as its load took. */
+enum { FORECAST_FACTOR = 10 };
 
-struct mst_web_state {
-    struct mst_setup setup;
-    struct mst_extender_client *extenders;
-    struct mst_run run;
-    struct mst_diagnosis diagnosis;
-    struct mst_buf messages, model;
-};
+/* ---- loading ---- */
 
-static void state_free(struct mst_web_state *state)
+static void prepare_load(struct mst_web_source *s)
 {
-    if (!state)
+    s->load_began_ns = mst_mono_now();
+    s->next = mst_calloc(1, sizeof(*s->next));
+    s->next->args = s->args;
+    mst_buf_str(&s->next->notes, mst_buf_span(&s->unwatched));
+    if (!s->live.client)
         return;
-    mst_diagnosis_done(&state->diagnosis);
-    if (state->run.engine)
-        mst_run_done(&state->run);
-    mst_extender_client_free(state->extenders);
-    mst_setup_done(&state->setup);
-    mst_buf_done(&state->messages);
-    mst_buf_done(&state->model);
-    mst_free(state);
+    s->next->snapshot = s->live.snapshot;
+    s->next->read_s = mst_client_server_time(s->live.client);
+    s->next->server = s->live.connection.server;
+    if (s->load_began_ns < s->forecast_due_ns)
+        s->next->forecast = s->forecast;
 }
 
-/* Takes over the snapshot of `live`, if there is one. */
-static bool state_read(struct mst_web_state *state, const struct mst_args *args,
-                       struct mst_live *live)
+/* Shows the state that was loaded, and retires those that it replaces. */
+static void take_state(struct mst_web_source *s, struct mst_web_state *state, int64_t now_ns)
 {
-    struct mst_setup *setup = &state->setup;
-    if (!mst_setup_init(setup, args))
-        return false;
-    setup->messages = &state->messages;
-    if (live->snapshot) {
-        uint32_t count;
-        const struct mst_str *notes = mst_snapshot_notes(live->snapshot, &count);
-        for (uint32_t i = 0; i < count; i++)
-            mst_buf_printf(&state->messages, "%.*s\n", MST_ARG(notes[i]));
-        setup->live = (struct mst_live){ .read = true,
-                                         .read_s = mst_client_server_time(live->client),
-                                         .snapshot = live->snapshot };
-        live->snapshot = NULL;
-    }
-    return mst_setup_load(setup, args, true) == MST_EXIT_OK &&
-           mst_snapshot_run_init(&state->run, setup, args, &state->extenders) == MST_EXIT_OK;
+    if (s->state != s->forecast)
+        mst_vec_push(&s->retired, s->state);
+    s->state = state;
+    s->version++;
+    s->loaded_ns = now_ns;
+    if (state->forecast)
+        return;
+    mst_vec_push(&s->retired, s->forecast);
+    s->forecast = state;
+    s->forecast_version = s->version;
+    s->forecast_due_ns = now_ns + (now_ns - s->load_began_ns) * FORECAST_FACTOR;
 }
 
-/* Whether the input has pods that no API server has: only an attempt says where they would run. */
-static bool has_written_pods(const struct mst_facts *facts)
+static void finish_load(struct mst_web_source *s)
 {
-    for (uint32_t i = 0; i < facts->server->served.n; i++)
-        if (mst_facts_pending_pod(facts, i) && !mst_facts_stored(facts, i))
-            return true;
-    return false;
-}
-
-static void state_describe(struct mst_web_state *state, const struct mst_web_source *s)
-{
-    MST_AUTO(mst_history) history = { 0 };
-    MST_AUTO(mst_buf) files = { 0 };
-    MST_AUTO(mst_arena) arena = { 0 };
-    const int64_t now_s = state->setup.scenario.start_s;
-    mst_run_load(&state->run);
-    mst_diagnosis_init(&state->diagnosis, &(struct mst_diagnosis_options){ .run = &state->run,
-                                                                           .now_s = now_s,
-                                                                           .forecasts = true });
-    const struct mst_cluster *cluster = mst_engine_cluster(state->run.engine);
-    const struct mst_equal_pods equal = mst_equal_pods_of(cluster, &state->setup.scenario, &arena);
-    const uint32_t rows = cluster->pods.n;
-    const bool simulated = has_written_pods(&state->diagnosis.facts);
-    if (simulated) {
-        mst_diagnosis_attempt(&state->diagnosis);
-        mst_diagnosis_drop_started(&state->diagnosis);
-    }
-    mst_history_sample(&history, cluster, 0);
-    mst_buf_str(&state->messages, mst_buf_span(&s->unwatched));
-    const struct mst_web_model model = {
-        .mode = simulated ? MST_WEB_FILES : MST_WEB_CLUSTER,
-        .diagnosis = &state->diagnosis,
-        .equal_at_first = equal,
-        .rows_at_first = rows,
-        .run = &state->run,
-        .history = &history,
-        .files = mst_args_all(s->args, "filename", &files),
-        .server = s->live.connection.server,
-        .notes = mst_buf_span(&state->messages),
-        .now_s = now_s,
-    };
-    mst_web_model_json(&model, &state->model);
-}
-
-/* ---- reloading ---- */
-
-static void load(struct mst_web_source *s)
-{
-    struct mst_web_state *state = mst_calloc(1, sizeof(*state));
+    const int64_t now_ns = mst_mono_now(), took_ns = now_ns - s->began_ns;
+    struct mst_web_state *state = s->next;
+    s->next = NULL;
+    mst_snapshot_free(s->live.snapshot);
+    s->live.snapshot = NULL;
     s->problem.n = 0;
-    if (state_read(state, s->args, &s->live)) {
-        state_describe(state, s);
-        state_free(s->state);
-        s->state = state;
-        s->version++;
-        s->loaded_ns = mst_mono_now();
+    if (state->loaded) {
+        take_state(s, state, now_ns);
     } else {
         if (s->state)
             mst_buf_printf(&s->problem, "The input has errors%s\n",
                            state->messages.n ? ":" : "; see the terminal.");
         mst_buf_str(&s->problem, mst_buf_span(&state->messages));
-        state_free(state);
+        mst_vec_push(&s->retired, state);
     }
-    const int64_t now_ns = mst_mono_now(), took_ns = now_ns - s->began_ns;
     const int64_t pause_ns = MST_MIN(took_ns, s->took_ns) * PAUSE_FACTOR;
     s->due_ns = now_ns + MST_MAX(s->refresh_ns, pause_ns);
     s->took_ns = took_ns;
 }
 
-/* Loads the snapshot that was just listed, and watches from there. */
-static void load_listed(struct mst_web_source *s)
+static void free_retired(struct mst_web_source *s)
+{
+    MST_EACH_ITEM (state, s->retired)
+        mst_web_state_free(*state);
+    s->retired.n = 0;
+}
+
+/* ---- the second thread ---- */
+
+static void on_worked(void *ctx);
+
+/* Freeing a large state also takes too long for the loop. */
+static void *work(void *ctx)
+{
+    struct mst_web_source *s = ctx;
+    free_retired(s);
+    if (s->next)
+        mst_web_state_load(s->next);
+    mst_mailbox_post(s->mailbox, on_worked, s);
+    return NULL;
+}
+
+static void start_work(struct mst_web_source *s)
+{
+    sigset_t all, before;
+    mst_assert(!s->working);
+    sigfillset(&all); /* Signals are for the loop. */
+    pthread_sigmask(SIG_BLOCK, &all, &before);
+    s->threaded = pthread_create(&s->thread, NULL, work, s) == 0;
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    s->working = true;
+    if (!s->threaded) /* At the limit of threads, clicks have to wait. */
+        (void)work(s);
+}
+
+static void join(struct mst_web_source *s)
+{
+    if (s->threaded)
+        pthread_join(s->thread, NULL);
+    s->working = s->threaded = false;
+}
+
+static void on_worked(void *ctx)
+{
+    struct mst_web_source *s = ctx;
+    join(s);
+    if (s->next)
+        finish_load(s);
+    if (s->retired.n)
+        start_work(s);
+}
+
+static void load(struct mst_web_source *s)
+{
+    prepare_load(s);
+    start_work(s);
+}
+
+/* ---- refreshing ---- */
+
+/* Watches from the snapshot that was just listed. */
+static void watch_listed(struct mst_web_source *s)
 {
     if (s->files_hash)
         s->mirror = mst_mirror_new(s->live.loop, s->live.client, s->live.snapshot);
-    load(s);
-}
-
-static void on_load(evutil_socket_t fd, short what, void *ctx)
-{
-    struct mst_web_source *s = ctx;
-    (void)fd;
-    (void)what;
-    s->listing = false;
-    load_listed(s);
 }
 
 static void on_listed(void *ctx, const struct mst_err *err)
 {
     struct mst_web_source *s = ctx;
-    if (!err) { /* deferred: a failed load frees the snapshot, which is calling */
-        const int rc = event_base_once(s->live.loop, -1, EV_TIMEOUT, on_load, s, NULL);
-        mst_assert(rc == 0);
+    s->listing = false;
+    if (!err) {
+        watch_listed(s);
+        load(s);
         return;
     }
-    s->listing = false;
     s->problem.n = 0;
     mst_buf_printf(&s->problem, "Lost the connection to the cluster: %s", err->text);
     s->due_ns = mst_mono_now() + s->refresh_ns;
@@ -219,7 +212,7 @@ static void refresh_cluster(struct mst_web_source *s)
 
 static void refresh(struct mst_web_source *s)
 {
-    if (!s->files_hash || s->listing || mst_mono_now() < s->due_ns)
+    if (!s->files_hash || s->listing || s->working || mst_mono_now() < s->due_ns)
         return;
     s->began_ns = mst_mono_now();
     if (s->live.client) {
@@ -245,20 +238,35 @@ int mst_web_source_init(struct mst_web_source *s, const struct mst_args *args, i
         const int code = mst_live_read(&s->live, args, NULL);
         if (code)
             return code;
-        load_listed(s);
+        watch_listed(s);
     } else {
         s->live.loop = event_base_new();
         mst_assert(s->live.loop);
-        load(s);
     }
+    s->mailbox = mst_mailbox_new(s->live.loop);
+    prepare_load(s);
+    mst_web_state_load(s->next);
+    finish_load(s);
     if (s->problem.n)
         mst_print_error("%.*s", MST_ARG(mst_buf_span(&s->problem)));
     return s->state ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
 }
 
+bool mst_web_source_is_loading(const struct mst_web_source *s)
+{
+    return s->next != NULL;
+}
+
 void mst_web_source_done(struct mst_web_source *s)
 {
-    state_free(s->state);
+    mst_assert(!mst_web_source_is_loading(s));
+    join(s);
+    free_retired(s);
+    mst_vec_done(&s->retired);
+    if (s->state != s->forecast)
+        mst_web_state_free(s->state);
+    mst_web_state_free(s->forecast);
+    mst_mailbox_free(s->mailbox);
     mst_mirror_free(s->mirror);
     mst_live_done(&s->live);
     mst_buf_done(&s->unwatched);
@@ -271,27 +279,29 @@ void mst_web_source_poll(struct mst_web_source *s, struct mst_str known, struct 
 {
     struct mst_json_writer w = { .out = out };
     MST_AUTO(mst_buf) version = { 0 };
+    int64_t seen = 0;
+    if (!mst_str_int64(known, &seen) || seen > s->version)
+        seen = 0;
     refresh(s);
-    mst_buf_printf(&version, "%llu", (unsigned long long)s->version);
+    mst_buf_printf(&version, "%lld", (long long)s->version);
     mst_jw_object_begin(&w);
     mst_jw_put_str(&w, "version", mst_buf_span(&version));
     mst_jw_put_int(&w, "age", (mst_mono_now() - s->loaded_ns) / MST_NS_PER_MS);
     mst_jw_put_int(&w, "listing", s->listing ? (mst_mono_now() - s->began_ns) / MST_NS_PER_MS : 0);
     mst_jw_put_str(&w, "problem", mst_buf_span(&s->problem));
-    if (!mst_str_eq(known, mst_buf_span(&version))) {
+    if (seen < s->version) {
         mst_jw_key(&w, "model");
         mst_jw_raw(&w, mst_buf_span(&s->state->model));
+    }
+    if (seen < s->forecast_version && s->forecast != s->state) {
+        mst_jw_key(&w, "forecast");
+        mst_jw_raw(&w, mst_buf_span(&s->forecast->model));
     }
     mst_jw_object_end(&w);
 }
 
-bool mst_web_source_explain(struct mst_web_source *s, struct mst_str kind, struct mst_str ns,
-                            struct mst_str name, struct mst_buf *out)
+bool mst_web_source_explain(struct mst_web_source *s, struct mst_web_question question,
+                            struct mst_buf *out)
 {
-    struct mst_web_subject subject;
-    if (!mst_web_subject_find(&s->state->diagnosis, kind, ns, name, &subject))
-        return false;
-    mst_web_explanation_json(&s->state->diagnosis, subject,
-                             &(struct mst_json_writer){ .out = out });
-    return true;
+    return mst_web_state_explain(s->state, s->forecast, question, out);
 }

@@ -1,16 +1,21 @@
 /*
  * web_source.h - the data behind `muster ui`: a watched cluster, files or both.
  *
- * Owns:       the event loop, the connection, the watches, and the last state that could be loaded.
- * Invariants: a failed reload keeps that state and sets `problem`; at most one list is in flight.
+ * Owns:       the event loop, the connection, the watches, the last state that could be loaded,
+ *             and the last one with a forecast.
+ * Invariants: a failed reload keeps those states and sets `problem`; at most one list or load is in
+ *             flight. While `working`, the second thread alone uses `next`, `retired` and the
+ *             snapshot of `live`.
  */
 #ifndef MST_WEB_SOURCE_H
 #define MST_WEB_SOURCE_H
 
-#include "cli/live.h"
+#include <pthread.h>
+
+#include "cli/web_state.h"
 #include "watch/mirror.h"
 
-struct mst_web_state;
+struct mst_mailbox;
 
 struct mst_web_source {
     const struct mst_args *args;
@@ -18,23 +23,30 @@ struct mst_web_source {
     struct mst_live live;      /* without a cluster, only its loop */
     struct mst_mirror *mirror; /* NULL: no cluster, or it has to be listed */
     struct mst_buf unwatched;  /* a note: why the last watches were refused */
-    struct mst_web_state *state;
-    uint64_t version;                    /* of `state` */
+    struct mst_web_state *state, *forecast;
+    int64_t version, forecast_version;   /* of those two */
     uint64_t files_hash;                 /* names, sizes and times; 0: they can be read only once */
     int64_t began_ns, loaded_ns, due_ns; /* monotonic */
     int64_t took_ns;                     /* the last load */
-    bool listing;
+    int64_t load_began_ns, forecast_due_ns;
+    bool listing, working, threaded;
+    pthread_t thread;
+    struct mst_mailbox *mailbox;
+    struct mst_web_state *next; /* the one that is being loaded */
+    MST_VEC(struct mst_web_state *) retired;
     struct mst_buf problem;
 };
 
 /* The first load. Returns an exit code, after printing errors. `source` must not move. */
 int mst_web_source_init(struct mst_web_source *source, const struct mst_args *args,
                         int64_t refresh_ns);
+/* A load cannot be interrupted, and the source cannot be freed during one. */
+bool mst_web_source_is_loading(const struct mst_web_source *source);
 void mst_web_source_done(struct mst_web_source *source);
 /* Starts a reload if one is due, and writes a Poll (web/main.js): with the model unless `known`. */
 void mst_web_source_poll(struct mst_web_source *source, struct mst_str known, struct mst_buf *out);
 /* False if there is no such pod, group or held job. */
-bool mst_web_source_explain(struct mst_web_source *source, struct mst_str kind, struct mst_str ns,
-                            struct mst_str name, struct mst_buf *out);
+bool mst_web_source_explain(struct mst_web_source *source, struct mst_web_question question,
+                            struct mst_buf *out);
 
 #endif

@@ -36,6 +36,18 @@ bool mst_web_subject_find(struct mst_diagnosis *d, struct mst_str kind, struct m
     return false;
 }
 
+bool mst_web_line_key(struct mst_diagnosis *d, struct mst_web_subject subject, struct mst_buf *out)
+{
+    if (subject.hold || !mst_diagnosis_is_pending(d, subject.entity))
+        return false;
+    const struct mst_hold *hold = mst_hold_of_entity(d, subject.entity);
+    const struct mst_entity_meta meta = mst_ref_meta(d->cluster, subject.entity);
+    out->n = 0;
+    mst_buf_printf(out, "%s/%s/%.*s/%.*s", mst_entity_kind_name(subject.entity.kind),
+                   mst_sym_str(d->syms, meta.ns).p, MST_ARG(meta.name), MST_ARG(meta.uid));
+    return !hold || hold->layer == MST_LAYER_TEAM_QUEUE;
+}
+
 /* ---- causes ---- */
 
 /* Every text comes from the diagnosis, so that the page agrees with `jobs` and `explain`. */

@@ -17,6 +17,12 @@ struct mst_web_subject {
 /* By the kind of its object. A group stands for its tree. False if there is none. */
 bool mst_web_subject_find(struct mst_diagnosis *diagnosis, struct mst_str kind, struct mst_str ns,
                           struct mst_str name, struct mst_web_subject *out);
+/*
+ * Returns whether the subject waits only for nodes or its team queue, so that a forecast decides
+ * its cause. `out` is then set to a key by which later states recognise it.
+ */
+bool mst_web_line_key(struct mst_diagnosis *diagnosis, struct mst_web_subject subject,
+                      struct mst_buf *out);
 /* Adds the row's id and its Cause to the open object. At most one trial. */
 void mst_web_cause_json(struct mst_diagnosis *diagnosis, struct mst_web_subject subject,
                         struct mst_json_writer *w);

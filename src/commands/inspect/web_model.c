@@ -300,7 +300,7 @@ void mst_web_model_json(const struct mst_web_model *m, struct mst_buf *out)
     mst_jw_put_int(&w, "end", m->history->at_ms);
     nodes_json(m, &w);
     resources_json(m->history, &w);
-    if (m->diagnosis && m->history->nodes.n)
+    if (m->diagnosis && m->history->nodes.n && !m->forecast_covers)
         plan_json(m, &w);
     status_json(m, diagnosis, &w);
     if (m->mode != MST_WEB_SIMULATION)

@@ -28,6 +28,9 @@ struct mst_web_model {
     struct mst_str server;                /* absent: no cluster */
     struct mst_str notes;                 /* lines */
     int64_t now_s;                        /* what ages count to */
+    /* Both have keys of mst_web_line_key, and may be NULL. */
+    const struct mst_map *forecast_covers; /* The page has an earlier forecast of these jobs. */
+    struct mst_map *ret_in_line;           /* gets the jobs that wait in a line */
 };
 
 /* Attempts the diagnosis, unless that was done. */

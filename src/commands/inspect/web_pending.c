@@ -24,6 +24,7 @@ struct entry {
     uint32_t pods;                  /* equal ones */
     const uint32_t *next_equal;     /* by row */
     const struct mst_start *start;  /* the one with the best place; NULL if none has a place */
+    bool covered; /* by an earlier forecast, from which the page takes its cause */
 };
 
 struct pending {
@@ -275,6 +276,36 @@ static void ungrouped_json(struct pending *p, struct mst_json_writer *w)
 
 /* ---- places, causes and explanations ---- */
 
+static void entity_key(const struct pending *p, struct mst_ref entity, struct mst_json_writer *w)
+{
+    const struct mst_entity_meta meta = mst_ref_meta(p->cluster, entity);
+    mst_web_id_key(w, mst_str_of(mst_entity_kind_name(mst_shown_kind(p->cluster, entity))),
+                   mst_sym_str(p->cluster->syms, meta.ns), meta.name);
+}
+
+static void note_line(const struct pending *p, struct mst_map *out)
+{
+    MST_AUTO(mst_buf) key = { 0 };
+    MST_EACH_ITEM (entry, p->entries)
+        if (mst_web_line_key(p->diagnosis, entry->subject, &key))
+            mst_map_set(out, mst_buf_span(&key), 0);
+}
+
+static void covered_json(struct pending *p, struct mst_json_writer *w)
+{
+    MST_AUTO(mst_buf) key = { 0 };
+    mst_jw_put_object(w, "covered");
+    MST_EACH_ITEM (entry, p->entries) {
+        entry->covered = mst_web_line_key(p->diagnosis, entry->subject, &key) &&
+                         mst_map_has(p->model->forecast_covers, mst_buf_span(&key));
+        if (!entry->covered)
+            continue;
+        entity_key(p, entry->subject.entity, w);
+        mst_jw_bool(w, true);
+    }
+    mst_jw_object_end(w);
+}
+
 static void places_json(const struct pending *p, struct mst_json_writer *w)
 {
     mst_jw_put_object(w, "places");
@@ -282,9 +313,7 @@ static void places_json(const struct pending *p, struct mst_json_writer *w)
         const struct mst_start *start = entry->start;
         if (!start)
             continue;
-        const struct mst_ref entity = entry->subject.entity;
-        mst_web_id_key(w, mst_str_of(mst_entity_kind_name(mst_shown_kind(p->cluster, entity))),
-                       start->ns, mst_ref_meta(p->cluster, entity).name);
+        entity_key(p, entry->subject.entity, w);
         mst_jw_object_begin(w);
         mst_jw_put_nonempty(w, "queue", start->queue);
         mst_jw_put_int(w, "position", start->place);
@@ -296,11 +325,12 @@ static void places_json(const struct pending *p, struct mst_json_writer *w)
 
 static void causes_json(const struct pending *p, struct mst_json_writer *w)
 {
-    uint32_t omitted = 0;
+    uint32_t omitted = 0, tried = 0;
     mst_jw_put_object(w, "causes");
     for (uint32_t i = 0; i < p->entries.n; i++) {
-                             p->entries.n);
-        if (i < CAUSES_MAX || p->entries.v[i].subject.hold)
+        if (p->entries.v[i].covered)
+            continue;
+        if (tried++ < CAUSES_MAX || p->entries.v[i].subject.hold)
             mst_web_cause_json(p->diagnosis, p->entries.v[i].subject, w);
         else
             omitted++;
@@ -331,6 +361,10 @@ void mst_web_pending_json(const struct mst_web_model *model, struct mst_diagnosi
     mst_diagnosis_attempt(diagnosis);
     collect(&p);
     ungrouped_json(&p, w);
+    if (model->ret_in_line)
+        note_line(&p, model->ret_in_line);
+    if (model->forecast_covers)
+        covered_json(&p, w);
     places_json(&p, w);
     causes_json(&p, w);
     if (model->mode == MST_WEB_SIMULATION)

@@ -191,6 +191,7 @@ void mst_files_add(struct mst_files *files, const char *path, struct mst_diags *
 void mst_files_add_served(struct mst_files *files, struct mst_str label, struct mst_str json)
 {
     mst_assert(json.p);
+    label = mst_arena_str(&files->arena, label);
     mst_vec_push(&files->list,
                  (struct mst_file){ .path = label, .text = json, .json = true, .served = true });
 }
