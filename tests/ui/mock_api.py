@@ -1,5 +1,9 @@
-"""An API server on loopback that lists and watches a few resources, and records the requests."""
+"""An API server on loopback that lists and watches a few resources, and records the requests.
+
+As a program, it prints a kubeconfig, stores the objects of each line of its input, and confirms that with a line.
+"""
 import json
+import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl, urlsplit
@@ -23,6 +27,8 @@ class Handler(BaseHTTPRequestHandler):
         api = self.server
         url = urlsplit(self.path)
         query = dict(parse_qsl(url.query))
+        if url.path == "/apis":  # Without discovery, every API is asked for.
+            return self.answer(404, {"kind": "Status", "code": 404})
         version, plural = url.path.split("/", 2)[2].rsplit("/", 1)
         if query.get("fieldSelector") == "status.phase=Succeeded":
             plural = "succeeded"
@@ -125,3 +131,13 @@ class MockApi(ThreadingHTTPServer):
         self.close_watches()
         self.shutdown()
         self.server_close()
+
+
+if __name__ == "__main__":
+    mock = MockApi()
+    print(mock.kubeconfig(), flush=True)
+    for line in sys.stdin:
+        with mock.changed:
+            for each in json.loads(line):
+                mock.put(each)
+        print("stored", flush=True)

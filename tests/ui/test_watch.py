@@ -65,7 +65,7 @@ class WatchTest(unittest.TestCase):
     def test_changes_arrive_without_a_list_and_an_expired_watch_lists_one_kind(self):
         self.serve()
         first = self.lists()
-        self.assertEqual(first.count("nodes"), 1)
+        self.assertEqual((first.count("nodes"), first.count("events")), (1, 1))
         with self.api.changed:
             self.api.put(node("b"), "DELETED")
             self.api.put(node("aa"))

@@ -9,6 +9,7 @@ import {
   count, directory, gang, job, manifest, muster, node, open, pick, report, screenshot, see, serve, sortBy, start, texts,
 } from "./support.js";
 import "./plan.test.js";
+import "./refresh.test.js";
 
 const RACKS = ["-f", "examples/rack-gang"];
 const SHARED = ["-f", "examples/shared-cluster", "--until", "3h", "--nodes",
