@@ -5,15 +5,9 @@
 #include "packing/rack_use.h"
 #include "placement/domains_internal.h"
 
-static int32_t most_cards(const struct mst_levels *levels, const struct mst_cluster *c,
-                          const struct mst_accelerator *a, int64_t enough)
+static int32_t most_cards(const struct mst_cluster *c, const struct mst_accelerator *a)
 {
-    int32_t most = a->most;
-    if (a->column != MST_RES_NONE)
-        return most;
-    for (uint32_t i = 0; i < levels->rows.n && most < enough; i++)
-        most = MST_MAX(most, mst_accelerator_cards(c, a, levels->rows.v[i]).total);
-    return most;
+    return a->column == MST_RES_NONE ? mst_devices_card_totals(c->devices, a->name).most : a->most;
 }
 
 static bool is_small(const struct mst_levels *levels, const struct mst_cluster *c, uint32_t pod)
@@ -29,7 +23,7 @@ static bool is_small(const struct mst_levels *levels, const struct mst_cluster *
             ((int64_t)takes.v[k].count * takes.v[k].share * 2 + MST_CARD - 1) / MST_CARD;
         for (uint32_t i = 0; i < levels->accelerators.n; i++)
             if (levels->accelerators.v[i].name == takes.v[k].kind)
-                return most_cards(levels, c, &levels->accelerators.v[i], for_two) >= for_two;
+                return most_cards(c, &levels->accelerators.v[i]) >= for_two;
     }
     return false;
 }

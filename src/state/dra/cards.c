@@ -98,6 +98,40 @@ struct mst_cards mst_devices_cards(struct mst_devices *d, uint32_t row, mst_sym 
     return cards;
 }
 
+struct mst_driver_totals {
+    mst_sym driver;
+    struct mst_card_totals totals;
+};
+
+static struct mst_card_totals count_totals(struct mst_devices *d, mst_sym driver)
+{
+    struct mst_card_totals totals = { 0 };
+    for (uint32_t row = 0; row < d->cluster->nodes.count; row++) {
+        const int32_t total = mst_devices_cards(d, row, driver).total;
+        totals.sum += total;
+        totals.most = MST_MAX(totals.most, total);
+    }
+    return totals;
+}
+
+struct mst_card_totals mst_devices_card_totals(struct mst_devices *d, mst_sym driver)
+{
+    const uint64_t version = /* None of these goes back. */
+        d->cluster->nodes.set_generation + d->drivers_version + d->inventory_version;
+    if (d->card_totals_version != version)
+        d->card_totals.n = 0;
+    d->card_totals_version = version;
+    MST_EACH_ITEM (known, d->card_totals) {
+        if (known->driver != driver)
+            continue;
+        mst_assert_slow(known->totals.sum == count_totals(d, driver).sum);
+        return known->totals;
+    }
+    const struct mst_card_totals totals = count_totals(d, driver);
+    mst_vec_push(&d->card_totals, (struct mst_driver_totals){ driver, totals });
+    return totals;
+}
+
 struct mst_tainted_cards mst_devices_tainted_cards(struct mst_devices *d, uint32_t row,
                                                    mst_sym driver)
 {

@@ -49,6 +49,13 @@ uint64_t mst_devices_drivers_version(const struct mst_devices *devices);
 
 /* Tainted devices count as used. */
 struct mst_cards mst_devices_cards(struct mst_devices *devices, uint32_t row, mst_sym driver);
+/* The sum of `total` over the nodes, and its maximum. */
+struct mst_card_totals {
+    int64_t sum;
+    int32_t most;
+};
+/* O(drivers) unless nodes or their devices have changed. */
+struct mst_card_totals mst_devices_card_totals(struct mst_devices *devices, mst_sym driver);
 /* The driver's tainted devices on the row, and the cards among them that no claim uses. */
 struct mst_tainted_cards {
     uint32_t devices;

@@ -38,6 +38,7 @@ void mst_devices_done(struct mst_cluster *cluster)
         mst_assert(!mst_map_count(maps[i])); /* every reference was returned */
         mst_map_done(maps[i]);
     }
+    mst_vec_done(&d->card_totals);
     mst_vec_done(&d->profiles);
     mst_vec_done(&d->idle);
     mst_vec_done(&d->pods);

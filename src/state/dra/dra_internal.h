@@ -370,6 +370,8 @@ struct mst_devices {
     uint64_t remote_version;                  /* charges in remote pools */
     struct mst_map local_drivers; /* by symbol: its node-local pools << 32 | the symbol */
     uint64_t drivers_version;     /* the slices of those pools */
+    MST_VEC(struct mst_driver_totals) card_totals;
+    uint64_t card_totals_version; /* see mst_devices_card_totals */
 
     struct mst_map claims, plans, demands;
     struct mst_map extended_claims;        /* by UID of the owner */
