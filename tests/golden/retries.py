@@ -19,6 +19,16 @@ class Retries(Case):
         self.expect(run, {"one": [1807], "two": [1807]})
         assert 2 <= attempts(run, "gang") <= 16, attempts(run, "gang")
 
+    def test_an_evicted_gang_whose_old_pods_terminate(self):
+        """Each short pod that ends would requeue a gang that is not parked."""
+        slow = job("slow", 2, grace=300, nodeSelector={"model": "N"})
+        slow["spec"]["podReplacementPolicy"] = "TerminatingOrFailed"
+        urgent = job("urgent", 2, at=60, run=600, rank="high", nodeSelector={"model": "N"})
+        short = [pod(f"short-{i}", 0, on="x0", run=100 + 5 * i) for i in range(50)]
+        run = Run(nodes(2), node("x0"), slow, urgent, short)
+        self.expect(run, {"slow": [60]}, slow=[0, 960], urgent=[360])
+        assert attempts(run, "slow") <= 6, attempts(run, "slow")
+
     def test_any_other_cause_that_no_count_foresees(self):
         gang, other = job("gang", 2, at=60, gpus=1), pod("other", 1, run=HOUR + 7)
         for spec in gang["spec"]["template"]["spec"], other["spec"]:
