@@ -13,6 +13,7 @@
 #define MINUTES(n) (INT64_C(60) * (n))
 #define HELD "NotReadyForScheduling"
 #define ANY "namespaces: ['*']"
+#define FOREIGN "pod-group.scheduling.sigs.k8s.io/"
 #define TEXT(h, ...) mst_arena_printf(&(h)->arena, __VA_ARGS__).p
 
 static void set_queues(struct host *h, const char *queues)
@@ -485,6 +486,31 @@ static void test_nodes_are_reserved_only_while_a_job_can_backfill(struct mst_tes
     host_free(h);
 }
 
+/* Every plan and every cached right follows the ledger's generation. */
+static void test_only_an_update_of_its_terms_changes_a_job(struct mst_test *t)
+{
+    struct host *h = start("", "{name: a, " ANY "}", 2);
+    pod(h, "a0", 2, "");
+    host_wait(h, 2);
+    gang(h, "a1", 2, 2);
+    for (int i = 0; i < 2; i++)
+        host_apply(h, TEXT(h,
+                           "{apiVersion: v1, kind: Pod, metadata: {name: a2-%d, namespace: default,"
+                           " labels: {scheduling.muster/queue: a, " FOREIGN "name: a2, " FOREIGN
+                           "min-available: '2'}}, spec: {containers: [{name: c, image: i, "
+                           "resources: {requests: {cpu: 1}}}]}}",
+                           i));
+    host_wait(h, MINUTES(10));
+    const uint64_t before = mst_ledger_of(h->engine)->generation;
+    host_update(h, MST_KIND_POD_GROUP, "a1");
+    host_update(h, MST_KIND_POD, "a2-0");
+    host_wait(h, 2);
+    t_int(t, mst_ledger_of(h->engine)->generation, before);
+    host_gang(h, "a1", 1, NULL);
+    t_ok(t, mst_ledger_of(h->engine)->generation > before);
+    host_free(h);
+}
+
 static void test_a_full_queue_reserves_no_nodes(struct mst_test *t)
 {
     struct host *h = start("", "{name: a, limit: {cpu: 4}, " ANY "}, {name: b, " ANY "}", 4);
@@ -665,7 +691,7 @@ MST_TEST_MAIN(
     T(test_history_orders_and_survives_a_restart), T(test_the_history_of_the_largest_tree_is_read),
     T(test_a_gang_reserves_room_under_its_limit),
     T(test_a_gang_that_unlent_amounts_stop_reserves_no_room),
-    T(test_a_full_queue_reserves_no_nodes),
+    T(test_only_an_update_of_its_terms_changes_a_job), T(test_a_full_queue_reserves_no_nodes),
     T(test_nodes_are_reserved_only_while_a_job_can_backfill),
     T(test_each_leaf_gets_a_first_reservation), T(test_members_above_the_minimum_take_turns),
     T(test_a_partly_bound_gang_goes_before_other_queues),

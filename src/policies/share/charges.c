@@ -4,6 +4,7 @@
 #include "api/api.h"
 #include "cluster/affinity.h"
 #include "cluster/job_queue.h"
+#include "cluster/victims.h"
 #include "dra/cards.h"
 #include "dra/gpus.h"
 #include "share/holds.h"
@@ -209,6 +210,8 @@ static uint64_t key_of(const struct mst_share *s, uint32_t pod)
         lingers(s, pod, state),
         mst_pod_slot(c, pod),
         p->group,
+        p->head_of,
+        mst_pod_is_required(p),
         p->priority,
         p->non_preemptible | p->never_preempts << 1 | p->lost << 2 | (p->gates.n > 0) << 3 |
             p->deleting << 4 | (p->evictions > 0) << 5 | p->inherits << 6 |

@@ -41,10 +41,22 @@ static bool waits(const struct mst_share *s, uint32_t slot)
     return queued.queued && !queued.gated;
 }
 
-/* What a job reads of a group. */
+/* What decides, beside its pods, the rights of a group. */
+static uint64_t claim_terms_of(const struct mst_group_row *g)
+{
+    const int64_t parts[] = { g->policy,          g->min_count,
+                              g->priority,        g->preemption_policy,
+                              g->whole_below_min, g->tree.victim_unit != MST_ROW_NONE };
+    return mst_hash(parts, sizeof(parts));
+}
+
+/* All that a job reads of a group. An update that leaves this alone wakes no job and no plan. */
 static uint64_t terms_of(const struct mst_group_row *g)
 {
-    const int64_t parts[] = { g->min_count, g->priority, g->preemption_policy };
+    const uint64_t parts[] = {
+        claim_terms_of(g), g->queue,  (uint64_t)g->max_runtime_ns, (uint64_t)g->declared_min_count,
+        g->split,          g->masters
+    };
     return mst_hash(parts, sizeof(parts));
 }
 
@@ -320,8 +332,7 @@ static uint64_t claim_of(const struct mst_share *s, uint32_t slot, const struct 
     const struct mst_group_row *g = slot & 1 ? &s->engine->cluster.groups.v[slot / 2] : NULL;
     if (job->pools || job->running || job->nominated || (g && g->composite))
         return job->shape;
-    const uint64_t parts[] = { pods, g ? terms_of(g) : 0, g ? g->policy : 0,
-                               g && g->tree.victim_unit != MST_ROW_NONE, g && g->whole_below_min };
+    const uint64_t parts[] = { pods, g ? claim_terms_of(g) : 0 };
     return mst_hash(parts, sizeof(parts)) | 1;
 }
 
