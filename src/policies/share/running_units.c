@@ -87,6 +87,15 @@ struct mst_unit_list *mst_leaf_units(struct mst_reclaim *r, uint32_t leaf)
     return list;
 }
 
+const struct mst_unit_totals *mst_leaf_totals(struct mst_reclaim *r, uint32_t leaf)
+{
+    const struct mst_unit_source s = mst_unit_source_of(r, leaf);
+    struct mst_leaf_units *units = &r->leaves.v[leaf];
+    if (renew(r, &units->totalled, s.ledger->accounts[leaf].usage_generation + 1))
+        mst_unit_totals_of(&s, &units->totals);
+    return &units->totals;
+}
+
 const struct mst_share_unit *mst_unit_of_pod(struct mst_reclaim *r, uint32_t pod)
 {
     const struct mst_pod_charge charge = mst_ledger_charge(mst_reclaim_ledger(r), pod);

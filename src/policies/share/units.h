@@ -103,11 +103,24 @@ struct mst_unit_source {
 /* Returns the time of the binding, which a new leader reads as the old one did. */
 int64_t mst_pod_bound_at(const struct mst_pod_row *p);
 
+/* The order. Returns 0 for some units of one job, which stay as they were added. */
+int mst_units_compare(const struct mst_cluster *c, const struct mst_share_unit *u,
+                      const struct mst_share_unit *v);
+
 /* Replaces the list by the leaf's running and nominated units. O(n log n) in its pods. */
 void mst_units_of_leaf(const struct mst_unit_source *source, struct mst_unit_list *out);
 /* Likewise by those of one job, as if its pending pods had started. */
 void mst_units_of_job(const struct mst_unit_source *source, struct mst_ref job,
                       struct mst_unit_list *out);
+
+/* What is true of all units of a leaf, whatever their order. The arrays are by shared counter. */
+struct mst_unit_totals {
+    int64_t sum[MST_COUNTERS_MAX], largest[MST_COUNTERS_MAX];
+    int64_t ahead_of;  /* The units all come before a new job of this priority or a lower one. */
+    bool any_unshared; /* Some unit requests no shared resource. */
+};
+/* O(n) in the leaf's standalone pods, which is far less than listing them costs. */
+void mst_unit_totals_of(const struct mst_unit_source *source, struct mst_unit_totals *out);
 
 static inline const int64_t *mst_unit_amounts(const struct mst_unit_source *source,
                                               const struct mst_unit_list *list, uint32_t unit)
@@ -140,5 +153,9 @@ void mst_units_try(const struct mst_unit_source *source, const struct mst_unit_t
  */
 void mst_units_try_job(const struct mst_unit_source *source, const struct mst_unit_trial *trial,
                        mst_bound bound);
+/* Does the same without trial->leaf. Returns false if the result depends on the leaf's order. */
+bool mst_units_try_job_last(const struct mst_unit_source *source,
+                            const struct mst_unit_trial *trial,
+                            const struct mst_unit_totals *totals);
 
 #endif
