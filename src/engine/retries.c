@@ -1,10 +1,11 @@
 /*
  * retries.c - asserts that no job is rejected again and again while nothing changes.
  *
- * Only builds with slow assertions have the policy. A change is any event about an object, or a
- * timer of preemption. Errors and extenders' answers can pass without one, so their retries are not
- * counted.
+ * Only builds with slow assertions have the policy. A change is any event about an object, a
+ * timer of preemption, or a reserved start that moves later. Errors and extenders' answers can pass
+ * without one, so their retries are not counted.
  */
+#include "backlog/reservation.h"
 #include "context/context.h"
 #include "cycle/attempt.h"
 #include "health/overdue.h"
@@ -14,7 +15,7 @@
 enum { ATTEMPTS_MAX = 16, ATTEMPTS_PER_FLUSH = 2 };
 
 struct streak {
-    uint64_t object_events;
+    uint64_t changes;
     int64_t since_ns, attempts;
     int64_t until_ns; /* Time alone changes who may be evicted then. */
 };
@@ -29,8 +30,9 @@ static void count_rejection(struct mst_engine *engine, struct mst_ref job)
     while (s->jobs.n <= mst_entity_slot(job))
         mst_vec_push(&s->jobs, (struct streak){ 0 });
     struct streak *streak = &s->jobs.v[mst_entity_slot(job)];
-    if (streak->object_events != engine->object_events || streak->until_ns <= engine->now_ns)
-        *streak = (struct streak){ engine->object_events, .since_ns = engine->now_ns };
+    const uint64_t changes = engine->object_events + mst_reservation_counts_of(engine).postponed;
+    if (streak->changes != changes || streak->until_ns <= engine->now_ns)
+        *streak = (struct streak){ changes, .since_ns = engine->now_ns };
     streak->until_ns = MST_MIN(mst_reclaim_next_change(engine), mst_overdue_deadline(engine, 0));
     streak->attempts++;
     const int64_t quiet_s = (engine->now_ns - streak->since_ns) / MST_NS_PER_S;

@@ -19,6 +19,15 @@ class Retries(Case):
         self.expect(run, {"one": [1807], "two": [1807]})
         assert 2 <= attempts(run, "gang") <= 16, attempts(run, "gang")
 
+    def test_a_covered_start_lets_a_department_spare_more(self):
+        """Teams b and c each borrow a node, but their department can spare both only once team a uses its own."""
+        teams = [team("p", 24), *(team(name, 8, parent="p") for name in "abc"), team("x", 16), team("y", {"cpu": 64})]
+        running = [pod(f"{name}/{name}{i}", on=f"n{i}") for i, name in enumerate("bbcc")]
+        late = pod("y/cores", 0, cpu=64, on="x0", run=1807), pod("a/own", on="x0", at=9)
+        gang = job("x/gang", 2, at=60, nodeSelector={"model": "N"})
+        run = Run(nodes(4), node("x0"), running, *late, gang, teams=teams)
+        self.expect(run, {"b1": [1808], "c3": [1808]}, own=[1807], gang=[1809])
+
     def test_an_evicted_gang_whose_old_pods_terminate(self):
         """Each short pod that ends would requeue a gang that is not parked."""
         slow = job("slow", 2, grace=300, nodeSelector={"model": "N"})

@@ -67,6 +67,7 @@ enum { MST_RESERVATION_ENDS = MST_RESERVATION_LAPSED + 1 };
 struct mst_reservation_counts {
     uint32_t active;
     uint64_t ended[MST_RESERVATION_ENDS], backfilled_pods;
+    uint64_t postponed; /* A start has moved later, which can let more jobs backfill. */
 };
 struct mst_reservation_counts mst_reservation_counts_of(const struct mst_engine *engine);
 /* The amount of a resource column that was reserved and free when the holders last planned. */
