@@ -349,7 +349,7 @@ static void configure(struct sim *s, struct mst_buf *args)
     all->recreates = sim_chance(w, 85);
     w->timers_s = SIM_DEMAND_HOLD_S + RUNTIME_MAX_S;
     /* A hash in place of a draw leaves each seed the rest of its world. */
-    all->protects_covered = mst_hash(&s->o.seed, sizeof(s->o.seed)) % 3 == 0;
+    all->protects_covered = mst_hash(&s->o.seed, sizeof(s->o.seed)) % 2;
     mst_buf_printf(args,
                    "trustNonPreemptible: true, queues: {poolLabel: zone, reclaim: %s%s%s%s}, ",
                    modes[all->reclaim], all->configured ? ", resources: [cpu]" : "",
