@@ -172,7 +172,7 @@ class Commands(Login):
         self.ends(terminal, 2)
 
     def test_each_command_asks_once(self) -> None:
-        for command in ("status", "top", "doctor", "forecast", "history", "snapshot", "preflight", "explain job/a"):
+        for command in (*"jobs status top doctor forecast history snapshot preflight".split(), "explain job/a"):
             for script in (ASK, f"{ASK}; exit 1", f"{ASK}; token=wrong"):
                 with self.subTest(command=command, script=script):
                     self.plugin(script)

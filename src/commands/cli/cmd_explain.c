@@ -9,6 +9,7 @@
 #include "adapters/adapters.h"
 #include "base/sort.h"
 #include "cli/job_argument.h"
+#include "cli/published_maps.h"
 #include "cli/snapshot_run.h"
 #include "cluster/tree.h"
 #include "diagnosis/risk.h"
@@ -28,7 +29,8 @@ struct explaining {
     struct mst_run run;
     struct mst_diagnosis diagnosis;
     struct mst_job_list jobs; /* only with a target, or with the rights of one namespace */
-    bool *hold_shown;         /* by index of the diagnosis' holds */
+    struct mst_published published;
+    bool *hold_shown; /* by index of the diagnosis' holds */
     bool running, json, wide, colours;
     struct mst_job_printing how;
     struct mst_explain_target target;
@@ -219,6 +221,18 @@ static mst_served_pods running_members(const struct explaining *x)
     return (mst_served_pods){ x->members.running.v, x->members.running.n };
 }
 
+static void note_risk(struct explaining *x, mst_served_pods pods, struct mst_arena *arena,
+                      struct mst_situation *s)
+{
+    struct mst_diagnosis *d = &x->diagnosis;
+    struct mst_risk_facts facts;
+    const bool is_costly = pods.n && d->waiting_pods && !d->starts && !mst_diagnosis_is_small(d);
+    if (is_costly && !x->published.state && mst_published_may_answer(x->args))
+        (void)mst_published_fetch(&x->setup.live, x->args, x->target.ns, &x->published);
+    const bool known = is_costly && mst_published_risk(&x->published, &x->jobs, pods, &facts);
+    mst_note_risk(d, pods, known ? &facts : NULL, arena, s);
+}
+
 static void explain_one(struct explaining *x, struct mst_ref entity)
 {
     const struct mst_hold *hold = mst_hold_of_entity(&x->diagnosis, entity);
@@ -232,10 +246,10 @@ static void explain_one(struct explaining *x, struct mst_ref entity)
     struct mst_explanation e = { 0 };
     mst_diagnosis_explain(&x->diagnosis, entity, &arena, &e);
     if (!x->target.any && !x->shown) /* The first entry has the risk of the whole target. */
-        mst_note_risk(&x->diagnosis,
-                      x->target.workload ? running_members(x)
-                                         : mst_running_pods_of(&x->diagnosis, entity, &arena),
-                      &arena, &e.situation);
+        note_risk(x,
+                  x->target.workload ? running_members(x)
+                                     : mst_running_pods_of(&x->diagnosis, entity, &arena),
+                  &arena, &e.situation);
     const bool merged = x->merges && mst_str_is(e.short_cause, MST_CAUSE_REPLICAS);
     if (merged &&
         !mst_map_set(&x->deadlocks,
@@ -261,7 +275,7 @@ static void explain_hold(struct explaining *x, struct mst_hold *hold)
         return;
     mst_diagnosis_explain_hold(&x->diagnosis, hold, &e);
     if (!x->shown)
-        mst_note_risk(&x->diagnosis, running_members(x), &x->arena, &e.situation);
+        note_risk(x, running_members(x), &x->arena, &e.situation);
     print_explanation(x, &e, &x->how);
     x->hold_shown[hold - x->diagnosis.holds.v] = true;
     x->pending += !hold->deliberate;
@@ -282,7 +296,7 @@ static void explain_running(struct explaining *x)
                        .bound = pods.n },
     };
     e.state = e.cause = e.short_cause = MST_STR("scheduled");
-    mst_note_risk(&x->diagnosis, pods, &x->arena, &e.situation);
+    note_risk(x, pods, &x->arena, &e.situation);
     if (e.situation.risk.text.n || e.situation.evicted.n)
         print_explanation(x, &e, &x->how);
 }
@@ -657,11 +671,12 @@ static int answer(struct explaining *x)
     if (scores && preempts)
         return mst_usage_error(x->args->command, "--scores and --preemption do not go together");
     mst_run_load(&x->run);
-    mst_diagnosis_init(&x->diagnosis,
-                       &(struct mst_diagnosis_options){ .run = &x->run,
-                                                        .now_s = x->setup.scenario.start_s,
-                                                        .forecasts = true,
-                                                        .named = !x->target.any });
+    mst_diagnosis_init(&x->diagnosis, &(struct mst_diagnosis_options){
+                                          .run = &x->run,
+                                          .now_s = x->setup.scenario.start_s,
+                                          .forecasts = true,
+                                          .brief_risks = !mst_args_has(x->args, "fresh"),
+                                          .named = !x->target.any });
     if (!x->target.any || x->setup.live.confined)
         mst_job_list_init(&x->jobs, &x->diagnosis);
     if (x->setup.live.confined)
@@ -723,6 +738,7 @@ static int run(const struct mst_args *args)
     if (!code)
         code = answer(&x);
     mst_job_list_done(&x.jobs);
+    mst_published_done(&x.published);
     mst_diagnosis_done(&x.diagnosis);
     if (x.running)
         mst_run_done(&x.run);
@@ -749,6 +765,9 @@ static const struct mst_flag flags[] = {
               "anything first" },
     { .name = "all-remedies",
       .help = "search for the remedies of every pending job, however long that takes" },
+    { .name = "fresh",
+      .help = "judge a running job's risk by a whole forecast; by default a large cluster gets\n"
+              "the published forecast, or else a brief one" },
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",

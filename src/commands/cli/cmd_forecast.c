@@ -3,6 +3,7 @@
  */
 #include "cli/job_view.h"
 #include "cli/publish.h"
+#include "cli/published_maps.h"
 #include "cli/watch.h"
 #include "inspect/forecast_list.h"
 #include "view/table.h"
@@ -33,13 +34,20 @@ static int answer_from_events(struct mst_job_view *view)
     return code;
 }
 
+static int publish(struct mst_job_view *view, const struct mst_starts_options *options)
+{
+    struct mst_map_writes maps = { 0 };
+    view->list.publishes = true;
+    mst_job_list_forecast(&view->list, mst_diagnosis_forecast(&view->diagnosis, options));
+    if (view->scope.all) /* A ConfigMap is replaced as a whole, and has several namespaces. */
+        maps = mst_published_store(&view->setup->live, &view->list);
+    const int code = mst_publish_starts(&view->setup->live, &view->list, maps.written);
+    return code ? code : maps.failed ? MST_EXIT_PENDING : MST_EXIT_OK;
+}
+
 static int answer_from_starts(struct mst_job_view *view, const struct mst_starts_options *options)
 {
     struct mst_diagnosis *d = &view->diagnosis;
-    if (mst_args_has(view->args, "publish")) {
-        mst_job_list_forecast(&view->list, mst_diagnosis_forecast(d, options));
-        return mst_publish_starts(&view->setup->live, &view->list);
-    }
     struct mst_forecast_plan *plan = NULL;
     if (strcmp(mst_args_text(view->args, "output", "table"), "json") == 0)
         plan = mst_forecast_plan_new(d, options);
@@ -58,12 +66,13 @@ static int answer(struct mst_job_view *view)
     struct mst_starts_options options = { .like = &view->run.options,
                                           .until_ns = MST_NEVER,
                                           .effort = EFFORT };
-    mst_job_list_filter(&view->list,
-                        &(struct mst_job_filter){ .scope = view->scope, .only_waiting = true });
+    const bool publishes = view->setup->live.publishes;
+    mst_job_list_filter(&view->list, &(struct mst_job_filter){ .scope = view->scope,
+                                                               .only_waiting = !publishes });
     if (view->setup->live.confined)
         return answer_from_events(view);
     (void)mst_args_duration(view->args, "until", &options.until_ns); /* `run` has checked it. */
-    return answer_from_starts(view, &options);
+    return publishes ? publish(view, &options) : answer_from_starts(view, &options);
 }
 
 static int run_once(const struct mst_args *args)
@@ -100,7 +109,8 @@ static const struct mst_flag flags[] = {
               "forecast stops after a fixed amount of work" },
     { .name = "publish",
       .help = "write each waiting job's place, cause and start as the Event ExpectedStart on\n"
-              "its workload, if they have changed notably; at most 200 Events in one round" },
+              "its workload, if they have changed notably; at most 200 Events in one round;\n"
+              "with -A, also store the answers for muster jobs in the chart's ConfigMaps" },
     MST_WATCH_FLAGS,
     { .name = "output",
       .letter = 'o',

@@ -1,7 +1,9 @@
 /*
  * cmd_jobs.c - muster jobs: one row for each job that runs or waits.
  */
+#include "cli/explain_target.h"
 #include "cli/job_view.h"
+#include "cli/published_maps.h"
 #include "cli/watch.h"
 
 static bool any_waits(const struct mst_job_list *list)
@@ -27,6 +29,15 @@ static mst_strs names_of(const struct mst_args *args, const char *flag, struct m
     return names;
 }
 
+static int answer_from_published(struct mst_job_view *view)
+{
+    mst_job_list_take_published(&view->list, view->published);
+    const int code = mst_job_view_print(view);
+    if (view->list.rows.n && strcmp(mst_args_text(view->args, "output", "table"), "json") != 0)
+        mst_published_tell_age(&view->list);
+    return code;
+}
+
 static int answer(struct mst_job_view *view)
 {
     MST_AUTO(mst_arena) arena = { 0 };
@@ -45,6 +56,8 @@ static int answer(struct mst_job_view *view)
                 "flag --team: there is no team \"%s\"; muster top queues lists them", team->p);
     const bool any = view->list.rows.n > 0;
     mst_job_list_filter(&view->list, &filter);
+    if (view->uses_published)
+        return answer_from_published(view);
     if (filter.users.n && any && !view->list.rows.n && view->setup->live.confined)
         mst_print_error("muster jobs: you may not read which label names the users here, so only "
                         "the usual ones count; list the jobs without --user\n");
@@ -55,15 +68,46 @@ static int answer(struct mst_job_view *view)
     else
         mst_job_list_sort(&view->list);
     mst_job_list_add_risks(&view->list);
-    return mst_job_view_print(view);
+    const int code = mst_job_view_print(view);
+    if (!mst_diagnosis_is_small(&view->diagnosis) && has_nodes)
+        mst_published_tell_lack(view->published);
+    return code;
+}
+
+/* Teams span namespaces, and only the whole cluster has their tree. Returns an exit code. */
+static int look_for_published(struct mst_setup *setup, const struct mst_args *args,
+                              struct mst_published *out)
+{
+    struct mst_explain_target target = { 0 };
+    if (!mst_published_may_answer(args) || mst_args_has(args, "all-namespaces") ||
+        mst_args_has(args, "team"))
+        return MST_EXIT_OK;
+    if (!mst_explain_target_read(args, MST_STR_NONE, &target))
+        return MST_EXIT_BAD_INPUT;
+    const int code = mst_live_connect(&setup->live, args, mst_setup_log(setup));
+    if (code)
+        return code;
+    (void)mst_explain_target_read(args, setup->live.connection.namespace_, &target);
+    const struct mst_str problem = mst_published_fetch(&setup->live, args, target.ns, out);
+    if (problem.n) {
+        mst_print_error("muster jobs: %.*s: %.*s\n", MST_ARG(setup->live.connection.server),
+                        MST_ARG(problem));
+        return MST_EXIT_FAILED;
+    }
+    if (out->state == MST_PUBLISHED_USABLE)
+        setup->live.needs = mst_published_needs;
+    return MST_EXIT_OK;
 }
 
 static int run_once(const struct mst_args *args)
 {
     struct mst_setup setup;
+    MST_AUTO(mst_published) published = { 0 };
     const bool valid = mst_setup_init(&setup, args);
     setup.live.may_confine = true;
-    const int code = valid ? mst_job_view_answer(&setup, args, answer) : MST_EXIT_BAD_INPUT;
+    int code = valid ? look_for_published(&setup, args, &published) : MST_EXIT_BAD_INPUT;
+    if (!code)
+        code = mst_job_view_answer_with(&setup, args, &published, answer);
     mst_setup_done(&setup);
     return code;
 }
@@ -83,6 +127,8 @@ static const struct mst_flag flags[] = {
       .arg = "NAME,...",
       .help = "only the jobs of these users: the label scheduling.muster/user, or else\n"
               "the user that a launcher names, or else the namespace" },
+    { .name = "fresh",
+      .help = "read the whole cluster and make a whole forecast, even if answers are published" },
     MST_WATCH_FLAGS,
     { .name = "output",
       .letter = 'o',
@@ -107,6 +153,8 @@ const struct mst_command mst_command_jobs = {
         "  START  the wait that remains if no other job arrives (see muster forecast)\n"
         "  CAUSE  why it waits, or what can evict it; muster explain JOB has the details\n"
         "\n"
+        "On a large cluster with the chart's forecast.enabled, the states of one namespace are\n"
+        "live, and the rest comes from the last published forecast; a line gives its age.\n"
         "If you may read only your namespace, places, starts and causes come from its Events.\n"
         "Nothing is written to the cluster.\n"
         "\n"
@@ -118,6 +166,7 @@ const struct mst_command mst_command_jobs = {
     .names_job = true,
     .examples = "  muster jobs\n"
                 "  muster jobs train -w\n"
+                "  muster jobs --fresh\n"
                 "  muster jobs -A --team vision\n"
                 "  muster jobs -A --user alice,bob -o json\n"
                 "  muster jobs -f examples/busy-cluster --nodes 4:nvidia.com/gpu=8\n",

@@ -10,10 +10,16 @@ static int answer_with_run(struct mst_job_view *v, int (*answer)(struct mst_job_
 {
     mst_run_load(&v->run);
     mst_diagnosis_init(&v->diagnosis,
-                       &(struct mst_diagnosis_options){ .run = &v->run,
-                                                        .now_s = v->setup->scenario.start_s,
-                                                        .forecasts = true });
-    mst_job_list_init(&v->list, &v->diagnosis);
+                       &(struct mst_diagnosis_options){
+                           .run = &v->run,
+                           .now_s = v->setup->scenario.start_s,
+                           .forecasts = true,
+                           .brief_risks = v->published && !mst_args_has(v->args, "fresh") });
+    v->uses_published = v->setup->live.needs != NULL;
+    if (v->uses_published)
+        mst_job_list_init_with(&v->list, &v->diagnosis, v->published->user_label);
+    else
+        mst_job_list_init(&v->list, &v->diagnosis);
     v->scope = mst_scope_of(&v->setup->live, v->args);
     int code = mst_job_argument_select(v->args, &v->list, &v->scope);
     if (!code)
@@ -28,7 +34,14 @@ static int answer_with_run(struct mst_job_view *v, int (*answer)(struct mst_job_
 int mst_job_view_answer(struct mst_setup *setup, const struct mst_args *args,
                         int (*answer)(struct mst_job_view *view))
 {
-    struct mst_job_view view = { .args = args, .setup = setup };
+    return mst_job_view_answer_with(setup, args, NULL, answer);
+}
+
+int mst_job_view_answer_with(struct mst_setup *setup, const struct mst_args *args,
+                             const struct mst_published *published,
+                             int (*answer)(struct mst_job_view *view))
+{
+    struct mst_job_view view = { .args = args, .setup = setup, .published = published };
     struct mst_extender_client *client = NULL;
     if (!mst_explain_target_read(args, MST_STR_NONE, &(struct mst_explain_target){ 0 }))
         return MST_EXIT_BAD_INPUT;

@@ -23,24 +23,47 @@ enum {
 
 struct reading {
     struct mst_live *live;
-    struct event *timer;
     bool failed;
     struct mst_err err;
 };
 
 /* ---- progress ---- */
 
+struct waiting {
+    const struct mst_live *live;
+    struct event *timer;
+};
+
+static void show_progress(const struct mst_live *live)
+{
+    if (!live->snapshot) {
+        mst_status_line_show("reading the cluster");
+        return;
+    }
+    const struct mst_snapshot_stats stats = mst_snapshot_stats_of(live->snapshot);
+    mst_status_line_show("reading the cluster: %u of %u kinds, %llu objects, %llu MB",
+                         stats.kinds_done, stats.kinds, (unsigned long long)stats.objects,
+                         (unsigned long long)(stats.bytes / 1000000));
+}
+
 static void on_timer(evutil_socket_t fd, short what, void *ctx)
 {
-    struct reading *r = ctx;
-    const struct mst_snapshot_stats stats = mst_snapshot_stats_of(r->live->snapshot);
+    const struct waiting *w = ctx;
     (void)fd;
     (void)what;
     if (!mst_login_running())
-        mst_status_line_show("reading the cluster: %u of %u kinds, %llu objects, %llu MB",
-                             stats.kinds_done, stats.kinds, (unsigned long long)stats.objects,
-                             (unsigned long long)(stats.bytes / 1000000));
-    evtimer_add(r->timer, &(struct timeval){ .tv_usec = SHOW_MS * 1000 });
+        show_progress(w->live);
+    evtimer_add(w->timer, &(struct timeval){ .tv_usec = SHOW_MS * 1000 });
+}
+
+void mst_live_wait(struct mst_live *live)
+{
+    struct waiting w = { .live = live };
+    w.timer = evtimer_new(live->loop, on_timer, &w);
+    mst_assert(w.timer);
+    evtimer_add(w.timer, &(struct timeval){ .tv_sec = PATIENCE_MS / 1000 });
+    event_base_dispatch(live->loop);
+    event_free(w.timer);
 }
 
 static void on_done(void *ctx, const struct mst_err *err)
@@ -236,6 +259,7 @@ void mst_live_list(struct mst_live *live, const struct mst_args *args,
     mst_arena_reset(&live->arena);
     add_extras(live, purposes_of(live, args), &options);
     options.confined = live->confined;
+    options.needs = live->needs;
     options.ns = live->confined ? namespace_of(live, args) : MST_STR_NONE;
     live->snapshot = mst_snapshot_new(&options);
 }
@@ -244,11 +268,7 @@ static bool list_once(struct mst_live *live, const struct mst_args *args, struct
 {
     struct reading r = { .live = live };
     mst_live_list(live, args, on_done, &r);
-    r.timer = evtimer_new(live->loop, on_timer, &r);
-    mst_assert(r.timer);
-    evtimer_add(r.timer, &(struct timeval){ .tv_sec = PATIENCE_MS / 1000 });
-    event_base_dispatch(live->loop);
-    event_free(r.timer);
+    mst_live_wait(live);
     *err = r.err;
     return !r.failed;
 }
@@ -256,6 +276,13 @@ static bool list_once(struct mst_live *live, const struct mst_args *args, struct
 static int list_all(struct mst_live *live, const struct mst_args *args)
 {
     struct mst_err err, ignored;
+    if (live->needs) {
+        live->confined = true;
+        if (list_once(live, args, &ignored))
+            return MST_EXIT_OK;
+        live->confined = false;
+        live->needs = NULL;
+    }
     if (list_once(live, args, &err))
         return MST_EXIT_OK;
     const char *denied = mst_snapshot_denied(live->snapshot);
@@ -279,7 +306,7 @@ static int list_all(struct mst_live *live, const struct mst_args *args)
 int mst_live_read(struct mst_live *live, const struct mst_args *args, const struct mst_log *log)
 {
     uint32_t count;
-    int code = mst_live_connect(live, args, log);
+    int code = live->client ? MST_EXIT_OK : mst_live_connect(live, args, log);
     if (!code)
         code = list_all(live, args);
     if (code)

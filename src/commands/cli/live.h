@@ -46,7 +46,9 @@ struct mst_live {
     bool publishes;     /* likewise: the Events ExpectedStart are read */
     bool may_confine;   /* likewise: the command can answer from one namespace, without nodes */
     bool confined;      /* The cluster may not be listed, so that is what was read. */
-    int64_t read_s;     /* the server's time when `snapshot` was read */
+    /* If set, only these kinds of one namespace are read. If that fails, it becomes NULL. */
+    bool (*needs)(const struct mst_kind_info *info);
+    int64_t read_s; /* the server's time when `snapshot` was read */
     struct mst_connection connection;
     struct event_base *loop;
     struct mst_client *client;
@@ -64,8 +66,10 @@ int mst_live_read(struct mst_live *live, const struct mst_args *args, const stru
 /* After mst_live_read: replaces the snapshot by a new list. `done` is called from live->loop. */
 void mst_live_list(struct mst_live *live, const struct mst_args *args,
                    void (*done)(void *ctx, const struct mst_err *err), void *ctx);
-/* Only the first step of mst_live_read: the loop and the client, without any request. */
+/* Only the first step of mst_live_read, which then skips it: the loop and the client. */
 int mst_live_connect(struct mst_live *live, const struct mst_args *args, const struct mst_log *log);
+/* Runs the loop until a callback breaks it. A terminal shows the progress meanwhile. */
+void mst_live_wait(struct mst_live *live);
 void mst_live_done(struct mst_live *live);
 
 /* Whether the flags add objects to the cluster, or change its queues. */

@@ -179,7 +179,7 @@ static void write_event(struct writing *w, const struct notice *notice, int64_t 
     event_base_dispatch(w->live->loop);
 }
 
-int mst_publish_starts(struct mst_live *live, struct mst_job_list *list)
+int mst_publish_starts(struct mst_live *live, struct mst_job_list *list, uint32_t config_maps)
 {
     struct writing w = { .live = live };
     MST_AUTO(mst_buf) out = { 0 };
@@ -190,8 +190,8 @@ int mst_publish_starts(struct mst_live *live, struct mst_job_list *list)
             write_event(&w, &due.v[i], list->now_s);
     mst_map_done(&w.refusing);
     mst_time_print(list->now_s, 0, &out);
-    mst_buf_printf(&out, " waiting=%u written=%u refused=%u postponed=%u\n", waiting, w.written,
-                   w.refused, due.n - w.written - w.refused);
+    mst_buf_printf(&out, " waiting=%u written=%u refused=%u postponed=%u configMaps=%u\n", waiting,
+                   w.written, w.refused, due.n - w.written - w.refused, config_maps);
     const int code = mst_print(&out);
     return code ? code : w.refused ? MST_EXIT_PENDING : MST_EXIT_OK;
 }

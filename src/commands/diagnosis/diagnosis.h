@@ -42,6 +42,7 @@ struct mst_hold {
     bool unsupported; /* muster cannot expand its kind */
     bool passes;      /* it ends in the normal course, unless the cluster has reported a refusal */
     bool schedulable; /* a run attempts its pods all the same */
+    bool node_fault;  /* a node or device under one of its pods has failed */
     struct mst_str missing_template, similar_template;
     struct mst_ref entity; /* the first that a team queue stops */
     mst_strs awaited;      /* See struct mst_situation. */
@@ -83,6 +84,7 @@ struct mst_diagnosis_options {
     int64_t now_s;                /* ages count to it */
     bool simulation;              /* see mst_facts_init */
     bool forecasts;               /* Explanations get the expected start. It needs a run. */
+    bool brief_risks;             /* See mst_risk_facts_of. */
     bool named; /* The user asks about one job, so old failures and pods outside gangs count. */
 };
 
@@ -112,10 +114,14 @@ struct mst_diagnosis {
         MST_VEC(const struct mst_device_taint_rule *) rules;
     } published;
     MST_LIST(struct mst_running_pod) running; /* by index of `served`, as in the input */
-    bool any_waits;                           /* Some pod of the input has no node. */
+    uint32_t waiting_pods;                    /* So many pods of the input have no node. */
     struct mst_victim_log *evictions;
     struct mst_what_if *what_if;
     struct mst_starts *starts;
+    struct {
+        struct mst_starts *starts; /* for risks alone */
+        int64_t work;
+    } brief;
     struct {
         struct mst_starts *starts; /* see mst_healed_starts */
         struct mst_arena arena;
@@ -169,6 +175,8 @@ bool mst_diagnosis_is_pending(struct mst_diagnosis *d, struct mst_ref entity);
 /* After mst_diagnosis_attempt. The first call for a hold may load the cluster a second time. */
 const struct mst_forecast *mst_hold_forecast(struct mst_diagnosis *d, struct mst_hold *hold);
 
+/* With the option `forecasts`: whether a whole forecast is so quick that nothing may replace it. */
+bool mst_diagnosis_is_small(const struct mst_diagnosis *d);
 /* Returns NULL without the option `forecasts`, or without nodes. The first call loads a copy. */
 struct mst_starts *mst_diagnosis_starts(struct mst_diagnosis *d);
 struct mst_starts_options;

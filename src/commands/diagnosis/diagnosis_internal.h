@@ -127,7 +127,7 @@ struct mst_str mst_overpromise_for(struct mst_diagnosis *d, struct mst_ref job,
 
 /* ---- risk.c ---- */
 
-/* Sets `running` and `any_waits`, before any attempt. */
+/* Sets `running` and `waiting_pods`, before any attempt. */
 void mst_find_running(struct mst_diagnosis *d);
 
 /* ---- faults.c ---- */

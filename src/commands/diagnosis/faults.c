@@ -214,6 +214,7 @@ void mst_find_stuck(struct mst_diagnosis *d)
         hold->passes = false;
         hold->has_forecast = true;
         hold->check = fault.check;
+        hold->node_fault = true;
         hold->short_cause = TEXT(d, "a pod cannot end: %s", fault.brief.p);
         hold->cause =
             TEXT(d, "pod %.*s is not replaced while it is Terminating on %s, and %s",

@@ -336,6 +336,7 @@ void mst_diagnosis_done(struct mst_diagnosis *d)
     if (!d->evictions)
         return;
     mst_starts_free(d->starts);
+    mst_starts_free(d->brief.starts);
     mst_starts_free(d->healed.starts);
     mst_arena_done(&d->healed.arena);
     mst_vec_done(&d->leaving.at_ns);

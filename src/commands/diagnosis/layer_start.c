@@ -90,6 +90,7 @@ void mst_describe_unstarted(struct mst_diagnosis *d, struct mst_hold *hold, stru
     }
     MST_AUTO(mst_buf) held = { 0 };
     add_devices(d, hold, &held);
+    hold->node_fault = level >= LEVEL_DEVICE;
     hold->passes = !fails && level != LEVEL_NODE;
     const char *state = !started ? "not started" : hold->passes ? "at risk" : "failing";
     hold->cause =

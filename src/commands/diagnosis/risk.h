@@ -5,6 +5,7 @@
 #define MST_DIAGNOSIS_RISK_H
 
 #include "diagnosis/diagnosis.h"
+#include "share/exposure.h"
 
 typedef MST_LIST(uint32_t) mst_served_pods; /* indices of `served` */
 
@@ -12,16 +13,34 @@ bool mst_runs_in_input(const struct mst_diagnosis *d, uint32_t index);
 /* Returns the running pods of a standalone pod, or of a tree and its head. O(pods). */
 mst_served_pods mst_running_pods_of(const struct mst_diagnosis *d, struct mst_ref entity,
                                     struct mst_arena *arena);
+
+/* The sum of a job's running pods. Its times are absolute, so it can be put in words later. */
+struct mst_risk_facts {
+    uint32_t pods, most_exposed;
+    struct mst_exposure exposure;          /* the worst kind, and the protection that ends first */
+    int64_t passed_limit_ns;               /* the length of a time limit that has passed, or 0 */
+    struct mst_expected_eviction eviction; /* without `seconds` */
+    int64_t looked_until_s, published_s;   /* as in struct mst_risk */
+};
+
 /*
- * Judges those of a job's pods that run in the input. If any job waits, the forecast runs to its
- * end. The result is empty without nodes, or without the option `forecasts`.
+ * Judges those of a job's pods that run in the input. The result is empty without nodes, or without
+ * the option `forecasts`.
+ *
+ * published  If not NULL, it gives the eviction, and no forecast runs.
+ * Cost       If any job waits, the forecast runs to its end. With the option `brief_risks`, a large
+ *            cluster that needs no forecast otherwise gets one that costs about as much as a load.
  */
-struct mst_risk mst_risk_of(struct mst_diagnosis *d, mst_served_pods pods, struct mst_arena *arena);
+struct mst_risk_facts mst_risk_facts_of(struct mst_diagnosis *d, mst_served_pods pods,
+                                        const struct mst_risk_facts *published);
+struct mst_risk mst_risk_describe(const struct mst_risk_facts *facts, int64_t now_s,
+                                  struct mst_arena *arena);
 /* evictions.c: returns what the Events, or else a job's pods, show of its last eviction. */
 struct mst_str mst_past_eviction_of(const struct mst_diagnosis *d, mst_served_pods pods,
                                     struct mst_arena *arena);
 /* Adds both to an explanation. */
-void mst_note_risk(struct mst_diagnosis *d, mst_served_pods pods, struct mst_arena *arena,
+void mst_note_risk(struct mst_diagnosis *d, mst_served_pods pods,
+                   const struct mst_risk_facts *published, struct mst_arena *arena,
                    struct mst_situation *s);
 
 #endif

@@ -14,6 +14,12 @@ struct mst_starts *mst_diagnosis_forecast(struct mst_diagnosis *d,
     return d->starts;
 }
 
+bool mst_diagnosis_is_small(const struct mst_diagnosis *d)
+{
+    enum { LARGE_NODES = 100, LARGE_WAITING_PODS = 1000 };
+    return d->cluster->nodes.count < LARGE_NODES && d->waiting_pods < LARGE_WAITING_PODS;
+}
+
 struct mst_starts *mst_diagnosis_starts(struct mst_diagnosis *d)
 {
     if (!d->starts && d->options.forecasts && d->cluster->nodes.count)

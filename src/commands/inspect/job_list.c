@@ -103,6 +103,7 @@ static void add_pod(struct gathering *g, uint32_t index, const struct mst_pod *p
     struct mst_job_row *row =
         row_of(g, mst_sym_str(g->d->syms, pod->meta.namespace_), job_of(g, pod, pod_row));
     mst_vec_push(&row->pods, index);
+    row->node_fault |= state == MST_STATE_LOST;
     row->user = mst_sym_str(g->d->syms, mst_user_of(g->d->syms, &g->queues, &pod->meta));
     if (state == MST_STATE_PENDING || state == MST_STATE_GATED) {
         const bool stored = mst_facts_stored(&g->d->facts, index);
@@ -219,6 +220,7 @@ static void judge(struct mst_job_list *list, struct mst_job_row *row)
 {
     const struct mst_hold *hold = mst_job_row_hold(list, row);
     row->state = state_of(row, hold);
+    row->node_fault |= hold && hold->node_fault;
     if (!hold || (hold->layer == MST_LAYER_START && hold->passes && row->waiting))
         return;
     row->throttled = mst_hold_only_throttles(hold, row->entity);
@@ -235,8 +237,9 @@ static void row_done(struct mst_job_row *row)
     mst_vec_done(&row->nodes);
 }
 
-static void keep_if(struct mst_job_list *list,
-                    bool (*keeps)(const struct mst_job_row *row, const void *ctx), const void *ctx)
+void mst_job_list_keep_if(struct mst_job_list *list,
+                          bool (*keeps)(const struct mst_job_row *row, const void *ctx),
+                          const void *ctx)
 {
     uint32_t kept = 0;
     MST_EACH_ITEM (row, list->rows)
@@ -255,13 +258,18 @@ static bool is_job(const struct mst_job_row *row, const void *ctx)
 
 void mst_job_list_init(struct mst_job_list *list, struct mst_diagnosis *d)
 {
+    mst_job_list_init_with(list, d, mst_config_queues(d->options.run->options.config).user_label);
+}
+
+void mst_job_list_init_with(struct mst_job_list *list, struct mst_diagnosis *d,
+                            struct mst_str user_label)
+{
     *list = (struct mst_job_list){ .diagnosis = d, .scope.all = true, .now_s = d->options.now_s };
-    const struct mst_queue_args queues = mst_config_queues(d->options.run->options.config);
     struct gathering g = { .list = list,
                            .d = d,
                            .engine = d->options.run->engine,
                            .gangs = { .syms = d->syms, .arena = &list->arena },
-                           .queues = queues };
+                           .queues.user_label = user_label };
     mst_gangs_add_served_nodes(&g.gangs, d->server);
     for (uint32_t i = 0; i < d->server->served.n; i++) {
         const struct mst_object *object = mst_facts_object(&d->facts, i);
@@ -272,7 +280,7 @@ void mst_job_list_init(struct mst_job_list *list, struct mst_diagnosis *d)
         add_podless(&g, hold);
     mst_gangs_done(&g.gangs);
     mst_map_done(&g.rows);
-    keep_if(list, is_job, NULL);
+    mst_job_list_keep_if(list, is_job, NULL);
     MST_EACH_ITEM (row, list->rows)
         judge(list, row);
 }
@@ -344,7 +352,7 @@ void mst_job_list_filter(struct mst_job_list *list, const struct mst_job_filter 
     MST_EACH_ITEM (user, filter->users)
         mst_map_set(&f.users, *user, 0);
     list->scope = filter->scope;
-    keep_if(list, passes, &f);
+    mst_job_list_keep_if(list, passes, &f);
     mst_map_done(&f.teams);
     mst_map_done(&f.users);
 }

@@ -40,6 +40,9 @@ struct mst_job_row {
     bool batch;                       /* Some pod belongs to no service or daemon. */
     bool blocked;                     /* A layer before the team queues gives the cause. */
     bool throttled;                   /* see mst_hold_only_throttles */
+    bool node_fault;                  /* The state rests on a lost or faulty node or device. */
+    bool outdated;                    /* The published answers do not cover its present pods. */
+    bool cards_unknown;               /* Then its claims have no size either. */
     struct mst_ref entity;            /* what starts next; its row may be MST_ROW_NONE */
     struct mst_prospect prospect;
     struct mst_str note; /* on what occasion the job starts, or why it has no time */
@@ -52,12 +55,17 @@ struct mst_job_list {
     MST_VEC(struct mst_job_row) rows;
     struct mst_ns_scope scope;
     int64_t now_s;
-    bool from_events; /* The prospects were read from Events, and not computed. */
+    bool from_events;    /* The prospects were read from Events, and not computed. */
+    int64_t published_s; /* Published answers of this time have replaced them; 0: none have. */
+    bool publishes;      /* Each namespace gets as many trials for causes as if it were alone. */
     struct mst_arena arena;
 };
 
 /* Lists the jobs of all namespaces, without prospects. The diagnosis needs a run. */
 void mst_job_list_init(struct mst_job_list *list, struct mst_diagnosis *d);
+/* The same with the scheduler's queues.userLabel, for a run that lacks the team queues. */
+void mst_job_list_init_with(struct mst_job_list *list, struct mst_diagnosis *d,
+                            struct mst_str user_label);
 void mst_job_list_done(struct mst_job_list *list);
 
 struct mst_job_filter {
@@ -67,6 +75,9 @@ struct mst_job_filter {
 };
 /* Drops the other rows. A team includes those below it. */
 void mst_job_list_filter(struct mst_job_list *list, const struct mst_job_filter *filter);
+void mst_job_list_keep_if(struct mst_job_list *list,
+                          bool (*keeps)(const struct mst_job_row *row, const void *ctx),
+                          const void *ctx);
 bool mst_job_list_knows_team(struct mst_job_list *list, const char *team);
 void mst_job_list_sort(struct mst_job_list *list);
 
@@ -81,7 +92,9 @@ struct mst_hold *mst_job_row_hold(const struct mst_job_list *list, const struct 
 void mst_job_list_forecast(struct mst_job_list *list, struct mst_starts *starts);
 /* Takes them from the Events of the jobs, for an input that lacks the rest of the cluster. */
 void mst_job_list_read_events(struct mst_job_list *list);
-/* Sets `risk` and `evicted` of each row. See mst_risk_of for the cost. */
+/* For a published start: the job still waits, so a time before `now_s` becomes unknown. */
+void mst_job_row_drop_passed_start(struct mst_job_row *row, int64_t now_s);
+/* Sets `risk` and `evicted` of each row. See mst_risk_facts_of for the cost. */
 void mst_job_list_add_risks(struct mst_job_list *list);
 /* Returns the object whose Events describe a waiting pod: its workload, its PodGroup or itself. */
 struct mst_owner mst_job_event_subject(const struct mst_job_list *list, const struct mst_pod *pod);

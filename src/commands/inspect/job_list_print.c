@@ -101,6 +101,8 @@ static int64_t kept_cards(const struct mst_job_row *row)
 
 static struct mst_str cards_cell(const struct mst_job_row *row, struct mst_arena *arena)
 {
+    if (row->cards_unknown)
+        return MST_STR("?");
     if (!kept_cards(row) || !row->asked_cards)
         return mst_cards_text(kept_cards(row) + row->asked_cards, arena);
     return mst_arena_printf(arena, "%s+%s", mst_cards_text(kept_cards(row), arena).p,
@@ -169,17 +171,24 @@ static void add_row(const struct mst_job_list *list, const struct mst_job_row *r
 
 static void print_terms(const struct mst_job_list *list, struct mst_buf *out)
 {
+    MST_AUTO(mst_arena) arena = { 0 };
     bool unknown = false;
-    MST_EACH_ITEM (row, list->rows)
+    int64_t looked_until_s = 0;
+    MST_EACH_ITEM (row, list->rows) {
         unknown |= awaits_start(row) && !row->prospect.start_s;
+        looked_until_s = MST_MAX(looked_until_s, row->risk.looked_until_s);
+    }
     const mst_basis basis = worst_basis(list);
-    if (basis || unknown)
+    if (basis || unknown || looked_until_s)
         mst_buf_char(out, '\n');
     if (basis)
         mst_buf_printf(out, "START is the wait that remains if no other job arrives, %s.\n",
                        mst_prospect_basis_text(basis));
     if (unknown)
         mst_buf_text(out, "-o wide says why a start is unknown.\n");
+    if (looked_until_s)
+        mst_buf_printf(out, "Evictions were forecast only %s ahead; --fresh looks further.\n",
+                       span_cell(MST_MAX(looked_until_s - list->now_s, (int64_t)0), &arena).p);
 }
 
 void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours,
@@ -207,7 +216,7 @@ void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours
     }
     if (!list->rows.n) {
         mst_buf_printf(out, "no jobs found in namespace %.*s%s\n", MST_ARG(list->scope.ns),
-                       list->from_events ? "" : "; -A looks in all");
+                       list->from_events && !list->published_s ? "" : "; -A looks in all");
         return;
     }
     const uint32_t first = list->scope.all ? 0 : 1;
@@ -223,11 +232,14 @@ void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours
 
 /* ---- JSON ---- */
 
-static void put_cards(struct mst_json_writer *w, const char *key, int64_t cards)
+static void put_cards(struct mst_json_writer *w, const char *key, int64_t cards, bool unknown)
 {
     MST_AUTO(mst_arena) arena = { 0 };
     mst_jw_key(w, key);
-    mst_jw_raw(w, mst_cards_text(cards, &arena));
+    if (unknown && cards)
+        mst_jw_null(w);
+    else
+        mst_jw_raw(w, mst_cards_text(cards, &arena));
 }
 
 static void put_nodes(const struct mst_job_list *list, const struct mst_job_row *row,
@@ -271,8 +283,8 @@ static void row_json(const struct mst_job_list *list, const struct mst_job_row *
     mst_jw_put_int(w, "priority", row->priority);
     mst_jw_put_int(w, "pods", row->running + row->waiting);
     mst_jw_put_int(w, "waitingPods", row->waiting);
-    put_cards(w, "gpus", kept_cards(row) + row->asked_cards);
-    put_cards(w, "gpusInUse", row->held_cards);
+    put_cards(w, "gpus", kept_cards(row) + row->asked_cards, row->cards_unknown);
+    put_cards(w, "gpusInUse", row->held_cards, row->cards_unknown);
     put_nodes(list, row, w);
     if (row->started_s)
         mst_jw_put_int(w, "ranSeconds", seconds_since(list, row->started_s));
@@ -280,6 +292,8 @@ static void row_json(const struct mst_job_list *list, const struct mst_job_row *
         mst_jw_put_int(w, "secondsLeft", seconds_left(list, row));
     if (row->waits_since_s)
         mst_jw_put_int(w, "waitedSeconds", seconds_since(list, row->waits_since_s));
+    if (row->outdated)
+        mst_jw_put_text(w, "source", "events");
     put_prospect(list, row, w);
     mst_risk_json(&row->risk, w);
     mst_jw_put_nonempty(w, "evicted", row->evicted);
@@ -291,7 +305,13 @@ void mst_job_list_json(const struct mst_job_list *list, struct mst_json_writer *
     MST_AUTO(mst_arena) arena = { 0 };
     mst_jw_object_begin(w);
     mst_jw_put_str(w, "now", time_text(list->now_s, &arena));
-    mst_jw_put_text(w, "source", list->from_events ? "events" : "forecast");
+    if (list->published_s) {
+        mst_jw_put_text(w, "source", "published");
+        mst_jw_put_str(w, "publishedAt", time_text(list->published_s, &arena));
+        mst_jw_put_int(w, "ageSeconds", seconds_since(list, list->published_s));
+    } else {
+        mst_jw_put_text(w, "source", list->from_events ? "events" : "forecast");
+    }
     mst_jw_put_text(w, "basis", mst_basis_name(worst_basis(list)));
     mst_jw_put_array(w, "items");
     MST_EACH_ITEM (row, list->rows)

@@ -88,14 +88,18 @@ static bool needs_trial(struct mst_job_list *list, const struct mst_job_row *row
 
 void mst_job_list_forecast(struct mst_job_list *list, struct mst_starts *starts)
 {
-    uint32_t trials = 0;
+    MST_AUTO(mst_map) trials_of = { 0 };
     MST_EACH_ITEM (row, list->rows)
         add_start(list, starts, row);
     mst_job_list_sort(list);
     MST_EACH_ITEM (row, list->rows) {
         if (row->entity.row == MST_ROW_NONE || !needs_trial(list, row))
             continue;
-        if (trials++ < TRIALS_MAX)
+        const struct mst_str account = list->publishes ? row->ns : MST_STR("");
+        uint64_t trials = 0;
+        (void)mst_map_get(&trials_of, account, &trials);
+        mst_map_set(&trials_of, account, trials + 1);
+        if (trials < TRIALS_MAX)
             add_cause(list, row);
         else if (!row->prospect.cause.n)
             row->prospect.cause = MST_STR("many jobs start earlier");
@@ -106,7 +110,8 @@ void mst_job_list_add_risks(struct mst_job_list *list)
 {
     MST_EACH_ITEM (row, list->rows) {
         const mst_served_pods pods = { row->pods.v, row->pods.n };
-        row->risk = mst_risk_of(list->diagnosis, pods, &list->arena);
+        const struct mst_risk_facts facts = mst_risk_facts_of(list->diagnosis, pods, NULL);
+        row->risk = mst_risk_describe(&facts, list->now_s, &list->arena);
         row->evicted = mst_past_eviction_of(list->diagnosis, pods, &list->arena);
     }
 }
@@ -169,6 +174,14 @@ static struct mst_str refusal_of(const struct mst_job_list *list, const struct m
     return message;
 }
 
+void mst_job_row_drop_passed_start(struct mst_job_row *row, int64_t now_s)
+{
+    if (!row->prospect.start_s || row->prospect.start_s >= now_s)
+        return;
+    row->prospect.start_s = 0;
+    row->note = MST_STR("the published start has passed");
+}
+
 static void read_event(struct mst_job_list *list, struct mst_job_row *row)
 {
     const struct mst_failure_event *forecast = mst_job_row_event(list, row, MST_SAID_START);
@@ -182,13 +195,10 @@ static void read_event(struct mst_job_list *list, struct mst_job_row *row)
         row->prospect.cause = refusal.n ? refusal : MST_STR("not attempted yet");
     if (row->throttled || row->state == MST_JOB_FAILING)
         row->prospect.cause = own_cause;
-    if (row->prospect.start_s && row->prospect.start_s < list->now_s) {
-        row->prospect.start_s = 0;
-        row->note = MST_STR("the published start has passed");
-    } else if (!row->prospect.start_s) {
+    if (!row->prospect.start_s)
         row->note = mst_str_of(forecast ? "the published forecast has found no start"
                                         : "no forecast has been published for it");
-    }
+    mst_job_row_drop_passed_start(row, list->now_s);
 }
 
 /* Events differ in age, so their places can repeat, or contradict their starts. */

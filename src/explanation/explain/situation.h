@@ -70,6 +70,8 @@ struct mst_risk {
     bool safe;           /* from other teams */
     int64_t protected_s; /* A job that is not safe is protected from them for so long. */
     struct mst_expected_eviction eviction;
+    int64_t looked_until_s; /* A brief forecast has found no eviction up to then; 0: otherwise. */
+    int64_t published_s;    /* the time of the published forecast behind `eviction`, or 0 */
 };
 
 /* Zero-initialised: not diagnosed. */

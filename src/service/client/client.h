@@ -94,6 +94,12 @@ struct mst_reply {
     struct mst_str reason;  /* of a Status object: "NotFound", "Conflict", ... */
 };
 
+/*
+ * Returns why the login has failed, or an absent span. After such a reply, another request would
+ * run the exec plug-in again, which may prompt.
+ */
+struct mst_str mst_reply_login_problem(const struct mst_reply *reply, struct mst_arena *arena);
+
 struct mst_request_spec {
     mst_method method;
     struct mst_str path; /* "/api/v1/pods?limit=500", after the server's prefix; copied */

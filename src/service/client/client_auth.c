@@ -301,3 +301,15 @@ void mst_auth_done(struct mst_client *client)
     mst_buf_done(&auth->key);
     mst_buf_done(&auth->problem);
 }
+
+struct mst_str mst_reply_login_problem(const struct mst_reply *reply, struct mst_arena *arena)
+{
+    if (reply->net == MST_NET_AUTH)
+        return mst_arena_str(arena, reply->problem);
+    if (reply->net != MST_NET_OK || reply->status != 401)
+        return MST_STR_NONE;
+    return mst_arena_printf(
+        arena,
+        "401 Unauthorized: %.*s; check the credentials of the user in the kubeconfig's context",
+        MST_ARG(reply->problem));
+}

@@ -16,10 +16,11 @@
 #include "watch/installed.h"
 
 enum {
-    AT_ONCE = 4,      /* lists under way */
-    PAGE = 500,       /* objects */
-    TRIES_MAX = 4,    /* of one page, where nobody said no */
-    RESTARTS_MAX = 5, /* of one kind, because of 410 */
+    AT_ONCE = 4,               /* lists under way */
+    AT_ONCE_IN_NAMESPACE = 32, /* Such lists are short, so the round trips decide. */
+    PAGE = 500,                /* objects */
+    TRIES_MAX = 4,             /* of one page, where nobody said no */
+    RESTARTS_MAX = 5,          /* of one kind, because of 410 */
     RETRY_MIN_MS = 500,
     TIMEOUT_MS = 60000,
     DISCOVERY_TIMEOUT_MS = 5000,
@@ -191,11 +192,9 @@ static void explain(const struct list *list, const struct mst_reply *reply, stru
 {
     const struct mst_kind_info *f = info_of(list);
     const struct mst_str why = reply->problem;
-    if (reply->net == MST_NET_OK && reply->status == 401)
-        mst_fail(err, MST_EIO,
-                 "list %s: 401 Unauthorized: %.*s; check the credentials of the user in the "
-                 "kubeconfig's context",
-                 f->plural, MST_ARG(why));
+    const struct mst_str login = mst_reply_login_problem(reply, &list->snapshot->arena);
+    if (login.n)
+        mst_fail(err, MST_EIO, "list %s: %.*s", f->plural, MST_ARG(login));
     else if (reply->net == MST_NET_OK && reply->status == 403)
         mst_fail(err, MST_EIO,
                  "list %s: 403 Forbidden: %.*s; grant access with the ClusterRole rule apiGroups: "
@@ -496,10 +495,11 @@ static void on_timer(evutil_socket_t fd, short what, void *ctx)
 
 static void start_some(struct mst_snapshot *s)
 {
+    const uint32_t at_once = s->options.ns.n ? AT_ONCE_IN_NAMESPACE : AT_ONCE;
     uint32_t busy = 0;
     for (uint32_t i = 0; i < s->lists.n; i++)
         busy += s->lists.v[i].state == LIST_ASKS || s->lists.v[i].state == LIST_SLEEPS;
-    for (uint32_t i = 0; i < s->lists.n && busy < AT_ONCE; i++) {
+    for (uint32_t i = 0; i < s->lists.n && busy < at_once; i++) {
         if (s->lists.v[i].state != LIST_WAITS || (s->discovery && *s->lists.v[i].info->group))
             continue;
         ask(&s->lists.v[i]);
@@ -507,11 +507,17 @@ static void start_some(struct mst_snapshot *s)
     }
 }
 
-/* A failure is not retried: the lists find out the same, and report what is wrong. */
+/* No other failure than that of the login counts: the lists find out the same, and report what is wrong. */
 static void discovered(void *ctx, const struct mst_reply *reply)
 {
     struct mst_snapshot *s = ctx;
     s->discovery = NULL;
+    if (mst_reply_login_problem(reply, &s->arena).n) {
+        struct mst_err err;
+        explain(s->lists.v, reply, &err);
+        end(s, &err);
+        return;
+    }
     if (reply->net == MST_NET_OK && reply->status == 200)
         mst_installed_read(&s->installed, reply->body);
     MST_EACH_ITEM (list, s->lists) {
@@ -542,6 +548,19 @@ static void on_begin(evutil_socket_t fd, short what, void *ctx)
 
 /* ---- life ---- */
 
+static void skip_needless(struct mst_snapshot *s)
+{
+    mst_assert(s->options.confined);
+    MST_EACH_ITEM (list, s->lists) {
+        if (s->options.needs(list->info))
+            continue;
+        list->state = LIST_DONE;
+        list->availability = MST_API_FORBIDDEN;
+        s->stats.kinds_done++;
+    }
+    mst_assert(s->stats.kinds_done < s->stats.kinds);
+}
+
 struct mst_snapshot *mst_snapshot_new(const struct mst_snapshot_options *options)
 {
     struct mst_snapshot *s = mst_calloc(1, sizeof(*s));
@@ -561,6 +580,8 @@ struct mst_snapshot *mst_snapshot_new(const struct mst_snapshot_options *options
         mst_assert(s->lists.v[i].timer);
     }
     s->stats.kinds = s->lists.n;
+    if (options->needs)
+        skip_needless(s);
     s->begin = evtimer_new(options->loop, on_begin, s);
     mst_assert(s->begin);
     evtimer_add(s->begin, &(struct timeval){ 0 });

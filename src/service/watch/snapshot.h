@@ -30,7 +30,9 @@ struct mst_snapshot_options {
     uint32_t quiet_count; /* so many of them, from the first, get no note if they are forbidden */
     /* For a reader with few rights: only pods are required, and nodes are not listed. */
     bool confined;
-    struct mst_str ns;    /* With `confined`: the one namespace to list; absent: all. Borrowed. */
+    struct mst_str ns; /* With `confined`: the one namespace to list; absent: all. Borrowed. */
+    /* With `confined`: the kinds that it rejects are not asked for, and count as forbidden. */
+    bool (*needs)(const struct mst_kind_info *info); /* may be NULL */
     int64_t retry_min_ms; /* before a question is asked again; doubled each time; 0: 500 */
     /*
      * Everything is there, or `err` says why not. What was not listed since it is not served or

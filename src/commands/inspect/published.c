@@ -1,0 +1,354 @@
+/*
+ * published.c - writes and reads the ConfigMaps of published.h.
+ *
+ * A reader ignores unknown keys, and takes an absent one for zero. Any other change needs a new
+ * VERSION: of a meaning, of the digests, or of the ConfigMap that a namespace is in.
+ */
+#include "inspect/published.h"
+
+#include "base/sort.h"
+#include "codec/doc.h"
+#include "forecast/start_text.h"
+
+#define VERSION "1"
+#define SECONDS_MAX (INT64_MAX / MST_NS_PER_S)
+#define CARDS_MAX (INT64_MAX / 4) /* The printers add two amounts. */
+
+enum {
+    AGE_MAX_S = 600,    /* After one failed round of three minutes, the answers still count. */
+    SKEW_MAX_S = 60,    /* The API servers of one cluster have clocks of their own. */
+    BYTES_MAX = 900000, /* A ConfigMap holds 1 MiB; the rest is for the names of those left out. */
+};
+
+static const char *const EXPOSURES[] = {
+    [MST_EXPOSURE_NONE] = "",
+    [MST_SAFE_WITHIN_GUARANTEE] = "withinGuarantee",
+    [MST_SAFE_SHIELDED] = "shielded",
+    [MST_SAFE_NON_PREEMPTIBLE] = "nonPreemptible",
+    [MST_SAFE_UNRECLAIMABLE] = "unreclaimable",
+    [MST_EXPOSED_OVERPROMISED] = "overpromised",
+    [MST_EXPOSED_TEAM_BORROWS] = "teamBorrows",
+    [MST_EXPOSED_UNSHARED] = "unshared",
+    [MST_EXPOSED_INHERITED] = "inherited",
+    [MST_EXPOSED_BORROWED] = "borrowed",
+};
+
+uint32_t mst_published_map_of(struct mst_str ns)
+{
+    return (uint32_t)(mst_hash(ns.p, ns.n) % MST_PUBLISHED_MAPS);
+}
+
+static struct mst_str checksum_of(struct mst_str text, struct mst_arena *arena)
+{
+    return mst_arena_printf(arena, "%016llx", (unsigned long long)mst_hash(text.p, text.n));
+}
+
+/* ---- writing ---- */
+
+static void put_number(struct mst_json_writer *w, const char *key, int64_t value)
+{
+    if (value)
+        mst_jw_put_int(w, key, value);
+}
+
+static void put_flag(struct mst_json_writer *w, const char *key, bool value)
+{
+    if (value)
+        mst_jw_put_bool(w, key, true);
+}
+
+static void put_risk(struct mst_json_writer *w, const struct mst_risk_facts *risk)
+{
+    put_number(w, "judged", risk->pods);
+    put_number(w, "exposed", risk->most_exposed);
+    mst_jw_put_nonempty(w, "exposure", mst_str_of(EXPOSURES[risk->exposure.kind]));
+    put_flag(w, "borrows", risk->exposure.borrows);
+    put_number(w, "protectedUntil", risk->exposure.until_ns / MST_NS_PER_S);
+    put_flag(w, "untilExpiry", risk->exposure.until_expiry);
+    put_number(w, "passedLimitNs", risk->passed_limit_ns);
+    put_number(w, "evicted", risk->eviction.pods);
+    put_number(w, "evictedAt", risk->eviction.at_s);
+    put_flag(w, "move", risk->eviction.moves);
+    mst_jw_put_nonempty(w, "byNamespace", risk->eviction.for_ns);
+    mst_jw_put_nonempty(w, "byJob", risk->eviction.for_job);
+}
+
+static void put_job(struct mst_json_writer *w, const struct mst_published_job *job)
+{
+    const struct mst_prospect *p = &job->prospect;
+    mst_jw_object_begin(w);
+    mst_jw_put_str(w, "job", job->job);
+    mst_jw_put_str(w, "owner", job->owner);
+    mst_jw_put_str(w, "pods", job->pods);
+    mst_jw_put_text(w, "state", mst_job_state_name(job->state));
+    put_flag(w, "nodeFault", job->node_fault);
+    put_number(w, "running", job->running);
+    put_number(w, "started", job->started_s);
+    put_number(w, "held", job->held_cards);
+    put_number(w, "asked", job->asked_cards);
+    put_number(w, "leaving", job->leaving_cards);
+    mst_jw_put_nonempty(w, "team", p->team);
+    put_number(w, "place", p->place);
+    put_number(w, "of", p->of);
+    mst_jw_put_nonempty(w, "cause", p->cause);
+    put_number(w, "start", p->start_s);
+    if (p->basis)
+        mst_jw_put_text(w, "basis", mst_basis_name(p->basis));
+    mst_jw_put_nonempty(w, "note", job->note);
+    put_risk(w, &job->risk);
+    mst_jw_object_end(w);
+}
+
+struct section {
+    struct mst_str ns;
+    struct mst_buf jobs; /* a JSON array that is not closed yet */
+};
+
+static int by_size(const void *a, const void *b, void *ctx)
+{
+    const struct section *x = a, *y = b;
+    (void)ctx;
+    if (x->jobs.n != y->jobs.n)
+        return x->jobs.n < y->jobs.n ? -1 : 1;
+    return mst_str_cmp(x->ns, y->ns);
+}
+
+/* The smallest come first, so that a namespace with a flood of jobs loses only its own answers. */
+static void put_namespaces(struct mst_json_writer *w, const struct mst_publication *all,
+                           uint32_t map)
+{
+    MST_AUTO(mst_map) index = { 0 };
+    MST_VEC(struct section) sections = { 0 };
+    MST_EACH_ITEM (job, all->jobs) {
+        uint64_t at = sections.n;
+        if (mst_published_map_of(job->ns) != map)
+            continue;
+        if (!mst_map_get(&index, job->ns, &at)) {
+            mst_map_set(&index, job->ns, at);
+            mst_vec_push(&sections, (struct section){ .ns = job->ns });
+        }
+        struct mst_buf *text = &sections.v[at].jobs;
+        mst_buf_char(text, text->n ? ',' : '[');
+        put_job(&(struct mst_json_writer){ .out = text }, job);
+    }
+    mst_sort(sections.v, sections.n, sizeof(*sections.v), by_size, NULL);
+    mst_jw_put_object(w, "namespaces");
+    MST_EACH_ITEM (section, sections) {
+        mst_buf_char(&section->jobs, ']');
+        mst_jw_key_str(w, section->ns);
+        if (w->out->n + section->jobs.n <= BYTES_MAX)
+            mst_jw_raw(w, mst_buf_span(&section->jobs));
+        else
+            mst_jw_null(w);
+        mst_buf_done(&section->jobs);
+    }
+    mst_jw_object_end(w);
+    mst_vec_done(&sections);
+}
+
+void mst_publication_write(const struct mst_publication *all, uint32_t map, struct mst_buf *out)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_buf) answers = { 0 };
+    MST_AUTO(mst_buf) time = { 0 };
+    struct mst_json_writer w = { .out = &answers };
+    mst_jw_object_begin(&w);
+    put_flag(&w, "small", all->small);
+    mst_jw_put_nonempty(&w, "schedulerNamespace", all->scheduler_ns);
+    mst_jw_put_nonempty(&w, "userLabel", all->user_label);
+    put_namespaces(&w, all, map);
+    mst_jw_object_end(&w);
+    mst_time_print(all->at_s, 0, &time);
+    w = (struct mst_json_writer){ .out = out };
+    mst_jw_object_begin(&w);
+    mst_jw_put_object(&w, "data");
+    mst_jw_put_text(&w, "version", VERSION);
+    mst_jw_put_str(&w, "time", mst_buf_span(&time));
+    mst_jw_put_str(&w, "checksum", checksum_of(mst_buf_span(&answers), &arena));
+    mst_jw_put_str(&w, "answers", mst_buf_span(&answers));
+    mst_jw_object_end(&w);
+    mst_jw_object_end(&w);
+}
+
+/* ---- reading ---- */
+
+struct reader {
+    const struct mst_value *object;
+    struct mst_arena *arena;
+    bool damaged;
+};
+
+static int64_t number(struct reader *r, const char *key, int64_t max)
+{
+    const struct mst_value *v = mst_value_get(r->object, key);
+    int64_t value = 0;
+    if (!v || (mst_value_int(v, &value) && value >= 0 && value <= max))
+        return value;
+    r->damaged = true;
+    return 0;
+}
+
+static uint32_t count(struct reader *r, const char *key)
+{
+    return (uint32_t)number(r, key, INT32_MAX);
+}
+
+static bool flag(struct reader *r, const char *key)
+{
+    const struct mst_value *v = mst_value_get(r->object, key);
+    r->damaged |= v && v->type != MST_TRUE && v->type != MST_FALSE;
+    return v && v->type == MST_TRUE;
+}
+
+static struct mst_str text(struct reader *r, const char *key)
+{
+    const struct mst_value *v = mst_value_get(r->object, key);
+    const bool is_text = v && v->type == MST_STRING;
+    r->damaged |= v && !is_text;
+    return is_text && v->n ? mst_arena_str(r->arena, mst_value_str(v)) : MST_STR_NONE;
+}
+
+static mst_job_state state_of(struct reader *r)
+{
+    const struct mst_str name = text(r, "state");
+    for (mst_job_state state = MST_JOB_RUNNING; state <= MST_JOB_SUSPENDED; state++)
+        if (mst_str_is(name, mst_job_state_name(state)))
+            return state;
+    r->damaged = true;
+    return MST_JOB_RUNNING;
+}
+
+static mst_basis basis_of(struct reader *r)
+{
+    const struct mst_str name = text(r, "basis");
+    for (mst_basis basis = MST_BASIS_NONE; basis <= MST_BASIS_AGES; basis++)
+        if (mst_str_is(name, mst_basis_name(basis)))
+            return basis;
+    r->damaged |= name.n > 0;
+    return MST_BASIS_NONE;
+}
+
+static mst_exposure_kind exposure_of(struct reader *r)
+{
+    const struct mst_str name = text(r, "exposure");
+    for (size_t kind = 1; kind < MST_COUNT(EXPOSURES); kind++)
+        if (mst_str_is(name, EXPOSURES[kind]))
+            return (mst_exposure_kind)kind;
+    r->damaged |= name.n > 0;
+    return MST_EXPOSURE_NONE;
+}
+
+static struct mst_risk_facts read_risk(struct reader *r)
+{
+    struct mst_risk_facts risk = { 0 };
+    risk.pods = count(r, "judged");
+    risk.most_exposed = (uint32_t)number(r, "exposed", risk.pods);
+    risk.exposure.kind = exposure_of(r);
+    risk.exposure.borrows = flag(r, "borrows");
+    risk.exposure.until_ns = number(r, "protectedUntil", SECONDS_MAX) * MST_NS_PER_S;
+    risk.exposure.until_expiry = flag(r, "untilExpiry");
+    risk.passed_limit_ns = number(r, "passedLimitNs", INT64_MAX);
+    risk.eviction.pods = (uint32_t)number(r, "evicted", risk.pods);
+    risk.eviction.at_s = number(r, "evictedAt", SECONDS_MAX);
+    risk.eviction.moves = flag(r, "move");
+    risk.eviction.for_ns = text(r, "byNamespace");
+    risk.eviction.for_job = text(r, "byJob");
+    r->damaged |= risk.eviction.for_job.n && !risk.eviction.for_ns.n;
+    return risk;
+}
+
+static void read_job(struct reader *r, struct mst_published_job *job)
+{
+    job->job = text(r, "job");
+    job->owner = text(r, "owner");
+    job->pods = text(r, "pods");
+    r->damaged |= !job->job.n || !job->owner.n || !job->pods.n;
+    job->state = state_of(r);
+    job->node_fault = flag(r, "nodeFault");
+    job->running = count(r, "running");
+    job->started_s = number(r, "started", SECONDS_MAX);
+    job->held_cards = number(r, "held", CARDS_MAX);
+    job->asked_cards = number(r, "asked", CARDS_MAX);
+    job->leaving_cards = number(r, "leaving", job->held_cards);
+    job->prospect.team = text(r, "team");
+    job->prospect.place = count(r, "place");
+    job->prospect.of = count(r, "of");
+    job->prospect.cause = text(r, "cause");
+    job->prospect.start_s = number(r, "start", SECONDS_MAX);
+    job->prospect.basis = basis_of(r);
+    job->note = text(r, "note");
+    job->risk = read_risk(r);
+}
+
+mst_published_state mst_published_parse(struct mst_str answers, struct mst_str ns,
+                                        struct mst_published *out)
+{
+    MST_AUTO(mst_arena) tape = { 0 };
+    struct reader r = { .arena = &out->arena };
+    struct mst_err err;
+    if (mst_json_parse(answers, NULL, &tape, NULL, &r.object, &err))
+        return MST_PUBLISHED_DAMAGED;
+    const struct mst_value *namespaces = mst_value_get(r.object, "namespaces");
+    const bool small = flag(&r, "small");
+    out->scheduler_ns = text(&r, "schedulerNamespace");
+    out->user_label = text(&r, "userLabel");
+    if (r.damaged || !namespaces || namespaces->type != MST_OBJECT)
+        return MST_PUBLISHED_DAMAGED;
+    if (small)
+        return MST_PUBLISHED_NEEDLESS;
+    const struct mst_value *jobs = mst_value_member(namespaces, ns);
+    if (!jobs) /* The namespace had no jobs. */
+        return MST_PUBLISHED_USABLE;
+    if (jobs->type != MST_ARRAY)
+        return jobs->type == MST_NULL ? MST_PUBLISHED_TOO_LARGE : MST_PUBLISHED_DAMAGED;
+    ns = mst_arena_str(&out->arena, ns);
+    MST_EACH_ELEMENT (item, jobs) {
+        struct mst_published_job *job = MST_NEW(&out->arena, struct mst_published_job);
+        job->ns = ns;
+        r.object = item;
+        read_job(&r, job);
+        if (r.damaged || !mst_map_set(&out->jobs, job->job, (uintptr_t)job))
+            return MST_PUBLISHED_DAMAGED;
+    }
+    return MST_PUBLISHED_USABLE;
+}
+
+static mst_published_state read_data(const struct mst_value *data, struct mst_str ns, int64_t now_s,
+                                     struct mst_published *out)
+{
+    if (!data || (data->type == MST_OBJECT && !data->n)) /* as the chart has created it */
+        return MST_PUBLISHED_MISSING;
+    const struct mst_str version = mst_value_text(data, "version");
+    const struct mst_str answers = mst_value_text(data, "answers");
+    const struct mst_str when = mst_value_text(data, "time");
+    struct mst_time time;
+    if (version.n && !mst_str_is(version, VERSION))
+        return MST_PUBLISHED_OTHER_VERSION;
+    if (!version.n || !answers.n || !when.n || !mst_time_parse(when, &time))
+        return MST_PUBLISHED_DAMAGED;
+    if (time.unix_s > now_s + SKEW_MAX_S ||
+        !mst_str_eq(mst_value_text(data, "checksum"), checksum_of(answers, &out->arena)))
+        return MST_PUBLISHED_DAMAGED;
+    out->at_s = time.unix_s;
+    if (now_s - out->at_s > AGE_MAX_S)
+        return MST_PUBLISHED_OLD;
+    return mst_published_parse(answers, ns, out);
+}
+
+void mst_published_read(struct mst_str config_map, struct mst_str ns, int64_t now_s,
+                        struct mst_published *out)
+{
+    MST_AUTO(mst_arena) tape = { 0 };
+    const struct mst_value *root;
+    struct mst_err err;
+    if (mst_json_parse(config_map, NULL, &tape, NULL, &root, &err))
+        out->state = MST_PUBLISHED_DAMAGED;
+    else
+        out->state = read_data(mst_value_get(root, "data"), ns, now_s, out);
+}
+
+void mst_published_done(struct mst_published *published)
+{
+    mst_map_done(&published->jobs);
+    mst_arena_done(&published->arena);
+}
