@@ -108,10 +108,12 @@ flowSchema: true
 priorityQuota: true
 
 # A pod that writes each waiting job's place and expected start as an Event, for `kubectl describe`
-# and for users who may read only their namespace. It can only read, and write Events.
+# and for users who may read only their namespace. It also stores the answers that make `muster jobs`
+# quick, so enable it from 100 nodes. It can write only Events and the ConfigMaps muster-answers-*.
 forecast:
   enabled: false
   # The pause between two forecasts. Each lists the whole cluster once.
+  # `muster jobs` uses the answers for 10 minutes.
   interval: 3m
   resources:
     requests: {cpu: 50m, memory: 128Mi}

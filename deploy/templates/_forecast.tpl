@@ -1,4 +1,30 @@
-{{/* The account of the forecast may read, and write Events. */}}
+{{/* Prints the names of the ConfigMaps with the answers for `muster jobs`, as a YAML list. */}}
+{{- define "muster.answerNames" -}}
+[{{ range until 16 }}{{ if . }}, {{ end }}muster-answers-{{ . }}{{ end }}]
+{{- end }}
+
+{{/*
+The answers are in kube-system, where the commands find them and no tenant writes. The chart creates them
+empty, because a right to create cannot be limited to names.
+*/}}
+{{- define "muster.forecastAnswers" }}
+{{- range include "muster.answerNames" . | fromYamlArray }}
+- apiVersion: v1
+  kind: ConfigMap
+  metadata: {name: {{ . }}}
+{{- end }}
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: Role
+  metadata: {name: muster-answers}
+  rules: [{apiGroups: [""], resources: [configmaps], resourceNames: {{ include "muster.answerNames" . }}, verbs: [patch]}]
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: RoleBinding
+  metadata: {name: muster-answers}
+  roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: muster-answers}
+  subjects: [{kind: ServiceAccount, name: muster-forecast, namespace: {{ quote .Release.Namespace }}}]
+{{- end }}
+
+{{/* Apart from those answers, the account of the forecast may read, and write Events. */}}
 {{- define "muster.forecastAccess" }}
 - apiVersion: v1
   kind: ServiceAccount
@@ -46,5 +72,8 @@
 {{- $_ = set $deployment.spec "replicas" (min 1 $root.Values.replicas) }}
 {{- range append (include "muster.forecastAccess" $root | fromYamlArray) $deployment }}
   {{- include "muster.object" (list $root . $root.Release.Namespace) }}
+{{- end }}
+{{- range include "muster.forecastAnswers" $root | fromYamlArray }}
+  {{- include "muster.object" (list $root . "kube-system") }}
 {{- end }}
 {{- end }}

@@ -4,6 +4,7 @@
 - apiGroups: [""]
   resources: [configmaps]
   resourceNames: [muster-installation, muster-queues, muster-queue-usage, cluster-autoscaler-status]
+- {apiGroups: [""], resources: [configmaps], resourceNames: {{ include "muster.answerNames" . }}}
 - {apiGroups: [apps], resources: [deployments, daemonsets]}
 - {apiGroups: [batch], resources: [cronjobs]}
 - {apiGroups: [node.k8s.io], resources: [runtimeclasses]}

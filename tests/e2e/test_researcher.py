@@ -140,12 +140,12 @@ def check_broken_webhook(env):
     try:
         time.sleep(3)
         env.pod("last", cpu=str(CPU), activeDeadlineSeconds=3600)
-        assert publish_once(env, code=3) == {"waiting": 2, "written": 1, "refused": 1, "postponed": 0}
+        assert publish_once(env, code=3) == {"waiting": 2, "written": 1, "refused": 1, "postponed": 0, "configMaps": 16}
     finally:
         env.plane.kubectl("delete", "validatingwebhookconfiguration", other)
 
 
-@test("the forecast's account writes only Events, at most 200 in a round, and only news")
+@test("the forecast's account writes only Events and its answers: at most 200 Events in a round, and only news")
 def researcher_events_are_bounded(env):
     count = int(os.environ.get("WAITING_JOBS", "210"))
     with behind_a_neighbour(env, 3600):
