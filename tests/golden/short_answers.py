@@ -32,6 +32,11 @@ class Doctor(unittest.TestCase):
             for part in "4 jobs wait their turn", "9 groups have pods", "0 blockers, 0 warnings":
                 self.assertIn(part, text)
 
+    def test_a_long_line_is_no_warning(self):
+        text = busy(210).run("doctor", "-A")
+        self.assertEqual(checks(text), ["info waiting", "info members"], text)
+        self.assertIn("210 jobs wait their turn", text)
+
     def test_the_details_remain(self):
         rows = ["warning failed-scheduling"] * 4 + ["warning waiting"] * 4 + ["info members"] * 9
         found = json.loads(busy(4).run("doctor", "-o", "json"))["findings"]
