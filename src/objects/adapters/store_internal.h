@@ -103,7 +103,7 @@ struct mst_foreign_gang {
         int64_t awaited_until_ns; /* 0 while rank 0 has a pod */
     } ranks;
     bool lacks_head; /* as in its last layout */
-    bool dormant; /* its workload is no gang: members come and go without a layout */
+    bool dormant;    /* its workload is no gang: members come and go without a layout */
 
     mst_gang_state state;
     bool dirty, uses_bindings;
@@ -145,15 +145,15 @@ struct mst_adapters {
     struct mst_foreign_gang *recent; /* the last one looked up: siblings arrive together */
     int64_t wake_ns;                 /* no later than that of any gang */
     uint32_t needs, report_at;
-    struct mst_map serving;    /* It has the UIDs of the RayClusters that no RayJob owns. */
+    struct mst_map serving;       /* It has the UIDs of the RayClusters that no RayJob owns. */
     struct mst_map provisioned;   /* the UIDs of the RayClusters whose pods have all run */
     struct mst_map pending_heads; /* key -> gang whose Ray head is not bound */
-    struct mst_map undeclared; /* It has the records of undeclared.h. */
-    bool requires_admission;   /* see admission.h */
-    struct mst_map efa_zones;  /* The zone of each node with EFA, by the symbol of its name. */
-    uint32_t efa_unzoned;      /* the number of nodes with EFA that have no zone */
-    bool slices_unnamed;       /* A TPU node had no node pool, so the cluster is not GKE. */
-    bool leading;              /* reports are being taken */
+    struct mst_map undeclared;    /* It has the records of undeclared.h. */
+    bool requires_admission;      /* see admission.h */
+    struct mst_map efa_zones;     /* The zone of each node with EFA, by the symbol of its name. */
+    uint32_t efa_unzoned;         /* the number of nodes with EFA that have no zone */
+    bool slices_unnamed;          /* A TPU node had no node pool, so the cluster is not GKE. */
+    bool leading;                 /* reports are being taken */
     struct mst_buf key;
     struct mst_arena scratch;
 };
