@@ -3,7 +3,7 @@
 import json
 import re
 
-from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
+from timeline import HOUR, Case, Run, job, main, node, pod
 
 
 def estimates(run):

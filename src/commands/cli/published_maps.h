@@ -19,7 +19,7 @@ struct mst_map_writes mst_published_store(struct mst_live *live, struct mst_job_
 
 /* Whether the flags ask about a cluster as it is, with the settings of its scheduler. */
 bool mst_published_may_answer(const struct mst_args *args);
-/* After mst_live_connect. A failure shows in out->state. Returns why the login failed, if it did. */
+/* After mst_live_connect. A failure shows in out->state. Returns why a login failed, or "". */
 struct mst_str mst_published_fetch(struct mst_live *live, const struct mst_args *args,
                                    struct mst_str ns, struct mst_published *out);
 /* For mst_live.needs: the kinds that give the jobs of a namespace their rows and states. */

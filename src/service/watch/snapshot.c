@@ -507,7 +507,7 @@ static void start_some(struct mst_snapshot *s)
     }
 }
 
-/* No other failure than that of the login counts: the lists find out the same, and report what is wrong. */
+/* Only a failed login counts here. The lists meet any other failure too, and report it. */
 static void discovered(void *ctx, const struct mst_reply *reply)
 {
     struct mst_snapshot *s = ctx;
