@@ -20,7 +20,7 @@ DRA = "resource.k8s.io/v1"
 
 
 def padding(count=96):
-    """These nodes make the cluster large, and take no job."""
+    """Nodes that make the cluster large, and take no job."""
     status = {"allocatable": {"cpu": "1", "pods": "9"}, "conditions": [{"type": "Ready", "status": "True"}]}
     return [stored("v1", "Node", f"spare{i}", 999 * HOUR, status=status) for i in range(count)]
 

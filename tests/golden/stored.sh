@@ -10,7 +10,7 @@ for recording in "$stored"/*.jsonl; do
     *muster-v3-two-gangs*) # Its messages called a member that would fit scheduled, and each had an Event.
         expect 1 "replayed to the end: 3 of 15 steps differ" simulate --replay "$recording" ;;
     *v4-queues*) # Its Event of a reclaim gave the preemptor's UID, workloads had none, and no facts were stored.
-        # Its evicted gang was also tried three more times, which renumbered the cycles of all later effects.
+        # The evicted gang was also tried three more times, which renumbered the cycles of all later effects.
         expect 1 "replayed to the end: 19 of 126 steps differ" simulate --replay "$recording" ;;
     *0.3.0-pools*) # Its two writes of muster-queue-usage had no schedulerNames, and workloads had no Events.
         expect 1 "replayed to the end: 3 of 18 steps differ" simulate --replay "$recording" ;;
