@@ -1,6 +1,7 @@
 /*
  * observe.c - records pod and node events in the slots of pod sets, and adopts existing pods.
  */
+#include "api/operator_labels.h"
 #include "api/unmodelled.h"
 #include "controllers/failure_rules.h"
 #include "controllers/plan_internal.h"

@@ -11,7 +11,6 @@
 
 #define MST_JOB_NAME_LABEL "batch.kubernetes.io/job-name"
 #define MST_JOB_INDEX "batch.kubernetes.io/job-completion-index"
-#define MST_JOB_INDEX_FAILURES "batch.kubernetes.io/job-index-failure-count"
 #define MST_JOBSET_PREFIX "jobset.sigs.k8s.io/"
 #define MST_KUBEFLOW_PREFIX "training.kubeflow.org/"
 #define MST_VOLCANO_PREFIX "volcano.sh/"

@@ -235,6 +235,8 @@ static bool create_pod(const struct sync *s, struct mst_set_state *state, uint32
     const struct mst_pod_set *set = state->set;
     const mst_sym ns = s->workload->status.plan->head.meta.namespace_;
     struct mst_pod_request request = { .index = index };
+    if (set->backoff_limit_per_index.set)
+        request.failures = mst_slot_at(state, index)->failures;
     if (r->created++ >= MST_EXPANSION_PODS_MAX)
         return stop(s, mst_arena_printf(arena, "the limit of %d created pods is reached",
                                         MST_EXPANSION_PODS_MAX));

@@ -1,6 +1,7 @@
 /*
  * render.c - builds the manifests of individual pods and claims from a pod set.
  */
+#include "api/operator_labels.h"
 #include "api/unmodelled.h"
 #include "base/map.h"
 #include "controllers/plan_internal.h"
@@ -212,6 +213,9 @@ const struct mst_value *mst_pod_set_pod(const struct mst_pod_set *set,
     mst_doc_at(&scratch, pod, "metadata.name", MST_STRING)->text = request->name;
     if (set->pod_labels)
         label_pod(&scratch, pod, set, request, arena);
+    if (request->failures)
+        mst_doc_set_str(&scratch, mst_doc_at(&scratch, pod, "metadata.annotations", MST_OBJECT),
+                        MST_JOB_INDEX_FAILURES, mst_arena_printf(arena, "%u", request->failures));
     if (request->domain.p)
         mst_doc_make(&scratch, mst_doc_at(&scratch, pod, "spec.nodeSelector", MST_OBJECT),
                      set->exclusive, MST_STRING)

@@ -31,29 +31,36 @@ static bool ignores_disruption(const struct mst_value *rule)
     return false;
 }
 
-/* Each evicted pod may count as a failure, and may end with any exit code. */
-static bool outlives_eviction(const struct mst_value *job)
+/*
+ * Returns how often an index may fail, or 0 if the Job may not outlive any eviction. Each evicted
+ * pod may count as a failure, and may end with any exit code.
+ */
+static uint64_t retries_per_index(const struct mst_value *job)
 {
     const struct mst_value *rules = mst_value_at(job, "spec.podFailurePolicy.rules");
     if (rules && rules->type == MST_ARRAY)
         MST_EACH_ELEMENT (rule, rules) {
             if (ignores_disruption(rule))
-                return true;
+                return UINT64_MAX;
             if (mst_str_has_prefix(mst_value_text(rule, "action"), "Fail"))
-                return false;
+                return 0;
         }
     const int64_t per_index = mst_value_int_at(job, "spec.backoffLimitPerIndex", -1);
     const int64_t limit = mst_value_int_at(job, "spec.backoffLimit",
                                            per_index < 0 ? DEFAULT_BACKOFF_LIMIT : INT32_MAX);
     const __int128 failed = mst_value_int_at(job, "status.failed", 0);
-    return per_index != 0 && failed + mst_value_int_at(job, "spec.parallelism", 1) <= limit;
+    if (failed + mst_value_int_at(job, "spec.parallelism", 1) > limit)
+        return 0;
+    return per_index < 0 ? UINT64_MAX : (uint64_t)per_index;
 }
 
 void mst_restart_note_job(struct mst_engine *engine, const struct mst_object *job, bool exists)
 {
     const uint64_t key[] = { job->u.meta.namespace_, mst_restart_hash(job->u.meta.name) };
-    if (exists && mst_workload_replicas(job) && outlives_eviction(job->source))
-        mst_map_set(&engine->restarts->retrying_jobs, MST_KEY(key), 0);
+    const uint64_t retries =
+        exists && mst_workload_replicas(job) ? retries_per_index(job->source) : 0;
+    if (retries)
+        mst_map_set(&engine->restarts->retrying_jobs, MST_KEY(key), retries);
     else
         mst_map_delete(&engine->restarts->retrying_jobs, MST_KEY(key));
 }
@@ -63,7 +70,9 @@ bool mst_restart_is_recreated(const struct mst_engine *engine, const struct mst_
     const uint64_t key[] = { p->ns, p->runtime.job };
     if (p->runtime.kubeflow_restart != MST_SYM_NONE) /* With Never, a failed pod fails its job. */
         return !mst_str_is(mst_sym_str(engine->syms, p->runtime.kubeflow_restart), "Never");
-    return mst_map_has(&engine->restarts->retrying_jobs, MST_KEY(key));
+    uint64_t retries;
+    return mst_map_get(&engine->restarts->retrying_jobs, MST_KEY(key), &retries) &&
+           p->runtime.index_failures < retries;
 }
 
 /* ---- a job's size and nodes ---- */
