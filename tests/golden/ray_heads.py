@@ -83,6 +83,37 @@ class LostHead(Case):
         run = self.drained("fixed", node("m0", at=30), borrower, workers=1, teams=[team("a", 8), team("b")])
         assert self.binds(run, "head") == self.binds(run, "worker") == [HOUR + 30]
 
+    def large_head(self, name):
+        o = ray(least=1, most=1)
+        o["metadata"]["name"] = name
+        head = o["spec"]["headGroupSpec"]["template"]["spec"]
+        head["nodeSelector"] = {"model": "C"}
+        head["containers"][0]["resources"]["limits"]["cpu"] = 40
+        return o
+
+    def two_heads(self, *others, **args):
+        """Both lose their nodes. One head has room a minute later, and both workers after an hour."""
+        lost = [[node(f"c{i}", gpus=0, delete=HOUR), node(f"n{i}", delete=HOUR)] for i in range(2)]
+        new = node("c2", gpus=0, at=HOUR + 60), node("n2", at=2 * HOUR), node("n3", at=2 * HOUR)
+        return Run(*lost, *new, self.large_head("ray-x"), self.large_head("ray-y"), *others, **args)
+
+    def test_a_head_that_loses_its_room_to_another_returns_to_its_gang(self):
+        run = self.two_heads()
+        assert (self.binds(run, "head"), self.binds(run, "worker")) == ([HOUR + 65], [2 * HOUR])
+
+    def test_its_gang_then_reclaims_for_it(self):
+        borrower = node("c3", gpus=0, at=10), pod("b/fill", 0, 64, at=20, on="c3")
+        run = self.two_heads(*borrower, teams=[team("a", 16), team("b")])
+        assert self.binds(run, "head") == [HOUR + 65, 2 * HOUR + 1]
+        assert self.binds(run, "worker") == [2 * HOUR, 2 * HOUR + 1]
+
+    def test_no_worker_starts_while_a_limit_refuses_the_head(self):
+        lost = node("c0", gpus=0, delete=HOUR), node("n0", delete=HOUR)
+        new = node("c2", gpus=0, at=HOUR + 60), node("n2", at=2 * HOUR)
+        hog = node("m", gpus=0, at=5), pod("a/hog", 0, 40, at=HOUR + 1, run=2 * HOUR, on="m", rank="meek")
+        run = Run(*lost, *new, *hog, self.large_head("ray-x"), teams=[team("a", limit={"cpu": 50})])
+        assert self.binds(run, "head") == self.binds(run, "worker") == [3 * HOUR + 1]
+
     def test_a_ray_job_outlives_the_drain(self):
         cluster = ray()
         o = make("RayJob", "a/ray", "ray.io/v1", spec={"entrypoint": "x", "rayClusterSpec": cluster["spec"]})

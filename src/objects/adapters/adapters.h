@@ -231,8 +231,8 @@ void mst_adapters_start_alone(struct mst_adapters *a, mst_sym ns, struct mst_str
 /* Finds the gang's pending Ray head, if that replaces one that has run. */
 bool mst_adapters_returning_head(struct mst_adapters *a, mst_sym ns, struct mst_str root,
                                  uint32_t *ret_id);
-/* Takes such a head out of its gang before it is bound. */
-void mst_adapters_head_alone(struct mst_adapters *a, uint32_t id);
+/* Takes such a head out of its gang before it is bound, or puts it back. */
+void mst_adapters_head_alone(struct mst_adapters *a, uint32_t id, bool alone);
 /* Has the next sync describe the gang to the sink again, if it exists. */
 void mst_adapters_resend(struct mst_adapters *a, mst_sym ns, struct mst_str root);
 /* The marker by which a pod asks not to be preempted, whether it is honoured or not; else NULL. */

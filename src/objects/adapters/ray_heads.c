@@ -109,11 +109,12 @@ bool mst_adapters_returning_head(struct mst_adapters *a, mst_sym ns, struct mst_
     return true;
 }
 
-void mst_adapters_head_alone(struct mst_adapters *a, uint32_t id)
+void mst_adapters_head_alone(struct mst_adapters *a, uint32_t id, bool alone)
 {
-    struct mst_gang_member *head = a->pods.v[id];
-    mst_assert(head && head->ray_head);
-    head->starts_alone = true;
+    struct mst_gang_member *head = id < a->pods.n ? a->pods.v[id] : NULL;
+    if (!head) /* Its labels have changed meanwhile. */
+        return;
+    head->starts_alone = alone;
     for (uint32_t i = 0; i < head->ref_count; i++)
         mst_gang_touch(a, head->refs[i].gang);
 }
@@ -134,8 +135,10 @@ bool mst_gang_detach_head(struct mst_adapters *a, struct mst_foreign_gang *gang,
         mst_map_set(&a->pending_heads, gang->key, (uintptr_t)gang);
         l->uses_bindings = true;
         l->lacks_head = returns && !head->starts_alone;
-        if (!returns || !head->starts_alone)
-            return false;
+        /* The head may yet fail to get a node, so the minimum still keeps the workers waiting. */
+        head->detached = returns && head->starts_alone;
+        l->awaits_master |= head->detached;
+        return head->detached;
     }
     struct mst_gang_part *part = &l->parts.v[head->part];
     if (!part->composite && part->min)

@@ -2,8 +2,8 @@
  * lost_heads.c - starts a Ray head that replaces a lost one, although its workers have no room.
  *
  * KubeRay fails a RayJob whose head is away for five minutes. The head leaves its gang only at a
- * moment when it fits. Until then the gang reserves and reclaims for it, and no worker starts
- * without it.
+ * moment when it fits, and returns if it still gets no node. The gang then reserves and reclaims
+ * for it. No worker starts without it.
  *
  * Not here: which heads replace a lost one (adapters/ray_heads.c).
  * Source:   spec/adapters.md 1.9.
@@ -17,8 +17,18 @@
 
 /* The whole gang has its attempt first, and a burst of changes costs one review. */
 #define PAUSE_NS (5 * MST_NS_PER_S)
+/* A queue's limit or an extender may keep refusing a head that fits. */
+#define RETRY_NS (60 * MST_NS_PER_S)
+
+/* A head's try to start alone. The record lasts until it is bound or may try again. */
+struct solo {
+    uint32_t head;
+    int64_t retry_ns; /* 0 until the head is back in its gang */
+    bool has_news;    /* A pod has left or a node has changed since the try began. */
+};
 
 struct mst_lost_heads {
+    MST_VEC(struct solo) solos;
     MST_VEC(uint32_t) gangs; /* roots; a review drops those that no longer lack a head */
     int64_t due_ns;          /* INT64_MAX: nothing has changed since the last review */
 };
@@ -26,7 +36,7 @@ struct mst_lost_heads {
 static void review_soon(struct mst_engine *engine)
 {
     struct mst_lost_heads *all = engine->lost_heads;
-    if (all->gangs.n)
+    if (all->gangs.n || all->solos.n)
         all->due_ns = MST_MIN(all->due_ns, engine->now_ns + PAUSE_NS);
 }
 
@@ -76,6 +86,30 @@ static bool fits_alone(struct mst_engine *engine, uint32_t head)
     return pick.code == MST_SUCCESS;
 }
 
+static bool has_tried(const struct mst_lost_heads *all, uint32_t head)
+{
+    MST_EACH_ITEM (solo, all->solos)
+        if (solo->head == head)
+            return true;
+    return false;
+}
+
+/* Returns whether the record is still needed. */
+static bool review_solo(struct mst_engine *engine, struct solo *solo)
+{
+    struct mst_lost_heads *all = engine->lost_heads;
+    const struct mst_pod_row *p = &engine->cluster.pods.v[solo->head];
+    if (p->assigned || (solo->retry_ns && engine->now_ns >= solo->retry_ns))
+        return false;
+    if (!solo->retry_ns && !p->assumed && p->nominated == MST_SYM_NONE) {
+        mst_adapters_head_alone(engine->adapters, solo->head, false);
+        solo->retry_ns = engine->now_ns + RETRY_NS;
+    }
+    if (solo->retry_ns && solo->has_news)
+        all->due_ns = MST_MIN(all->due_ns, solo->retry_ns);
+    return true;
+}
+
 static void poll(struct mst_engine *engine)
 {
     struct mst_lost_heads *all = engine->lost_heads;
@@ -83,37 +117,57 @@ static void poll(struct mst_engine *engine)
         return;
     uint32_t kept = 0;
     all->due_ns = INT64_MAX;
+    MST_EACH_ITEM (solo, all->solos)
+        if (review_solo(engine, solo))
+            all->solos.v[kept++] = *solo;
+    all->solos.n = kept;
+    kept = 0;
     MST_EACH_ITEM (root, all->gangs) {
         const uint32_t head = head_of(engine, *root);
         if (head == MST_ROW_NONE)
             continue;
         mst_focus_on(engine, mst_group_ref(&engine->cluster, *root));
-        if (fits_alone(engine, head))
-            mst_adapters_head_alone(engine->adapters, head);
+        if (!has_tried(all, head) && fits_alone(engine, head)) {
+            mst_adapters_head_alone(engine->adapters, head, true);
+            mst_vec_push(&all->solos, (struct solo){ .head = head });
+            review_soon(engine);
+        }
         all->gangs.v[kept++] = *root;
     }
     all->gangs.n = kept;
     mst_arena_reset(&engine->arena);
 }
 
-/* A gang's reservation or nominations may have moved. */
+/* A gang's reservation or nominations may have moved, or a head may have lost its own. */
 static void attempt_ended(struct mst_engine *engine, struct mst_ref entity)
 {
-    if (mst_ref_is_group(entity))
+    if (mst_ref_is_group(entity) || has_tried(engine->lost_heads, entity.row))
         review_soon(engine);
+}
+
+static void note_news(struct mst_engine *engine)
+{
+    MST_EACH_ITEM (solo, engine->lost_heads->solos)
+        solo->has_news = true;
+    review_soon(engine);
 }
 
 static void pod_removed(struct mst_engine *engine, uint32_t row)
 {
-    (void)row;
-    review_soon(engine);
+    struct mst_lost_heads *all = engine->lost_heads;
+    uint32_t kept = 0;
+    MST_EACH_ITEM (solo, all->solos)
+        if (solo->head != row)
+            all->solos.v[kept++] = *solo;
+    all->solos.n = kept;
+    note_news(engine);
 }
 
 static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_node *node,
                      bool added)
 {
     (void)row, (void)node, (void)added;
-    review_soon(engine);
+    note_news(engine);
 }
 
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
@@ -132,6 +186,7 @@ static bool init(struct mst_engine *engine)
 
 static void done(struct mst_engine *engine)
 {
+    mst_vec_done(&engine->lost_heads->solos);
     mst_vec_done(&engine->lost_heads->gangs);
     mst_free(engine->lost_heads);
 }
