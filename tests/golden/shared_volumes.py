@@ -9,7 +9,7 @@ from pathlib import Path
 import job_forms
 from builders import make, muster
 from form_timelines import Job, Timeline
-from timeline import HOUR, Case, Run, job, main, members, nodes, pod, team
+from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, team
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "examples/pytorch"
 CLASS = make("StorageClass", "shared", "storage.k8s.io/v1", provisioner="files.example.com",
@@ -76,6 +76,14 @@ class Forms(Case):
 
     def test_a_gang_that_does_not_fit_orders_nothing(self):
         self.assertEqual(steps(Run(CLASS, claim(), nodes(2), job("g", 3, volumes=mounts())).text), [])
+
+    def test_an_overdue_order_leaves_a_node_that_the_gang_cannot_use(self):
+        data = claim()
+        data["metadata"]["annotations"] = {ORDERED: "2026-05-01T00:00:00Z old"}
+        old = node("old") | {"spec": {"unschedulable": True}}
+        run = Run(CLASS, data, old, nodes(3), job("g", 3, volumes=mounts()))
+        self.assertEqual(steps(run.text), ["order"] + ["bind"] * 3)
+        self.assertNotIn('selected-node":"old"', run.text)
 
     def test_a_volume_that_exists_needs_no_order(self):
         volume = make("PersistentVolume", "nfs", status={"phase": "Available"}, spec={

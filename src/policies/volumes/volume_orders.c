@@ -11,6 +11,7 @@
 #include "effects/pre_bind.h"
 #include "effects/stored_text.h"
 #include "packing/levels.h"
+#include "placement/need.h"
 #include "plugins/volume_binding.h"
 
 /* Between two requests for one volume, of which the provisioner or the API refused the first. */
@@ -192,13 +193,38 @@ static void watch_order(struct mst_engine *engine, const struct shared_claim *cl
 
 /* ---- trials ---- */
 
-static void add_claim(struct mst_engine *engine, const struct mst_stored *pvc, bool is_attempt)
+/* Returns whether the node of the claim's order could still take a member that mounts it. */
+static bool node_is_usable(struct mst_engine *engine, uint32_t root,
+                           const struct shared_claim *claim)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const uint32_t row = mst_nodes_row(&c->nodes, claim->stamp.node);
+    if (row == MST_ROW_NONE)
+        return false;
+    mst_verdict *verdict = MST_NEW_N(&engine->arena, mst_verdict, c->nodes.count);
+    uint32_t refused_class = UINT32_MAX;
+    MST_EACH_TREE_POD (pod, c, root) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->known_profile || p->assigned || p->class_id == refused_class ||
+            !mst_pod_mounts(c, pod, claim->pvc->key))
+            continue;
+        mst_static_filters_run(&engine->frameworks[p->profile], mst_cluster_class(c, p->class_id),
+                               (struct mst_changed_rows){ &row, 1, verdict }, &engine->arena);
+        if (!(verdict[row] & MST_VERDICT_UNRESOLVABLE))
+            return true;
+        refused_class = p->class_id;
+    }
+    return false;
+}
+
+static void add_claim(struct mst_engine *engine, uint32_t root, const struct mst_stored *pvc,
+                      bool is_attempt)
 {
     struct mst_cluster *c = &engine->cluster;
     struct shared_claim claim = { pvc, mst_pvc_selected_node(c, pvc), stamp_of(engine, pvc) };
     /* Only a placement can tell for which node to ask now. */
     if (is_overdue(engine, claim.stamp) && claim.selected == MST_SYM_NONE &&
-        mst_nodes_row(&c->nodes, claim.stamp.node) == MST_ROW_NONE)
+        !node_is_usable(engine, root, &claim))
         claim.stamp.node = MST_SYM_NONE;
     const bool overdue = is_overdue(engine, claim.stamp);
     mst_volumes_set_sharing(c, pvc, overdue ? MST_CLAIM_OVERDUE : MST_CLAIM_SHARED);
@@ -224,7 +250,7 @@ static void find_claims(struct mst_engine *engine, uint32_t root, bool is_attemp
             if (!mst_map_get(&first_users, pvc->key, &first_user))
                 mst_map_set(&first_users, pvc->key, pod);
             else if (first_user != pod)
-                add_claim(engine, pvc, is_attempt);
+                add_claim(engine, root, pvc, is_attempt);
         }
     }
 }

@@ -80,9 +80,12 @@ static void step(struct sim *s)
         taken[c->pool] |= c->units;
     }
     for (int i = 0; i < SIM_GROUPS; i++)
-        for (int node = 0; node < SIM_NODES; node++)
+        for (int node = 0; node < SIM_NODES; node++) {
+            const struct sim_node *n = &w->nodes[node];
+            const bool out = !n->live || n->unschedulable || n->tainted;
             s->world.shared_claims[i].lost_node |=
-                w->shared_claims[i].asked_nodes >> node & 1 && !w->nodes[node].live;
+                w->shared_claims[i].asked_nodes >> node & 1 && out;
+        }
     for (int pod = 0; pod < SIM_PODS; pod++)
         check_volume_wait(s, pod);
 }
