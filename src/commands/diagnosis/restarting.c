@@ -6,6 +6,7 @@
 #include "cluster/split.h"
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
+#include "effects/stored_text.h"
 #include "manifest/job_names.h"
 #include "view/held_print.h"
 
@@ -95,7 +96,8 @@ void mst_find_restarting(struct mst_diagnosis *d)
 static struct mst_str breakage_in(const mst_conditions *conditions)
 {
     const struct mst_condition *health = mst_condition_find(conditions, MST_COND_HEALTHY);
-    return health && mst_str_is(health->reason, "Broken") ? health->message : MST_STR_NONE;
+    const bool broken = health && mst_str_is(health->reason, "Broken");
+    return broken ? mst_without_losses(health->message) : MST_STR_NONE;
 }
 
 void mst_note_broken(const struct mst_diagnosis *d, uint32_t root, struct mst_arena *arena,

@@ -6,6 +6,7 @@
 #include "cluster/split.h"
 #include "cluster/tree.h"
 #include "controllers/spark.h"
+#include "effects/stored_text.h"
 #include "engine/adapt.h"
 #include "engine/engine.h"
 #include "health/health.h"
@@ -302,7 +303,8 @@ static struct mst_standing standing_of(struct mst_reporting *r, const struct mst
         return (struct mst_standing){ "Released", MST_STYLE_BAD, target->message };
     if (health && mst_str_is(health->reason, "Broken") && live &&
         (stat->degraded || stat->bound_ns.n < min_count_of(group)))
-        return (struct mst_standing){ "Broken", MST_STYLE_BAD, health->message };
+        return (struct mst_standing){ "Broken", MST_STYLE_BAD,
+                                      mst_without_losses(health->message) };
     if (!mst_report_members(stat))
         return standing_of_empty(r, stat);
     if (stat->degraded && stat->pending_pod == UINT32_MAX)

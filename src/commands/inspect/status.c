@@ -351,7 +351,7 @@ static void judge_health(struct mst_group_status *group)
     for (int i = 0; i < MST_HEALTH_STATES; i++)
         if (mst_str_is(c->reason, mst_health_name((mst_health_state)i)))
             group->health = mst_health_name((mst_health_state)i);
-    group->health_message = c->message;
+    group->health_message = mst_without_losses(c->message);
     if (!group->health || !group->gang.in[MST_STATE_LIVE] || object->meta.deleted.set)
         return;
     if (mst_str_is(c->status, "False"))

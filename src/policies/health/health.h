@@ -31,6 +31,7 @@ struct mst_health {
     MST_VEC(struct mst_gang_health) gangs;     /* by group row, grown on demand */
     MST_VEC(struct mst_member_health) members; /* by pod row, likewise */
     MST_VEC(struct mst_losses) losses;         /* A root has lost these since it was last whole. */
+    MST_VEC(struct mst_losses) recorded;       /* as in the root's condition, until a takeover */
     MST_VEC(uint32_t) watched;                 /* groups with a check ahead */
     MST_VEC(uint32_t) doubted;                 /* repairable roots that have changed */
     int64_t due_ns;                            /* the earliest of those checks */

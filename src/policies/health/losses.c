@@ -5,7 +5,13 @@
 
 #include "cluster/members.h"
 #include "cluster/tree.h"
+#include "effects/stored_text.h"
 #include "health/health.h"
+
+/* These keys are no names of resources. Without SECONDS_KEY, the run time has no limit. */
+#define CLAIMS_KEY "claims"
+#define SECONDS_KEY "seconds"
+enum { STORED_AMOUNTS_MAX = 32 };
 
 void mst_losses_done(struct mst_losses *losses)
 {
@@ -107,4 +113,58 @@ bool mst_losses_cover(const struct mst_losses *gone, const struct mst_engine *en
         if (left.amounts.v[i].amount < 0)
             return false;
     return runtime_ns <= left.runtime_ns;
+}
+
+/* ---- for a new leader ---- */
+
+bool mst_losses_exceed_assumed(const struct mst_losses *losses, const struct mst_engine *engine,
+                               uint32_t root)
+{
+    MST_AUTO(mst_losses) assumed = { 0 };
+    mst_losses_assume(&assumed, engine, root);
+    MST_EACH_ITEM (lost, losses->amounts)
+        if (lost->amount > *amount_of(&assumed, lost->resource))
+            return true;
+    return losses->runtime_ns > assumed.runtime_ns;
+}
+
+struct mst_str mst_losses_text(const struct mst_losses *losses, struct mst_engine *engine)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    for (uint32_t i = 0; i < losses->amounts.n && i < STORED_AMOUNTS_MAX; i++) {
+        const struct mst_lost_amount *lost = &losses->amounts.v[i];
+        const struct mst_str name = lost->resource == MST_SYM_NONE
+                                        ? MST_STR(CLAIMS_KEY)
+                                        : mst_sym_str(engine->syms, lost->resource);
+        if (lost->amount > 0)
+            mst_buf_printf(&text, "%s%.*s=%lld", text.n ? " " : "", MST_ARG(name),
+                           (long long)MST_MIN(lost->amount, (__int128)INT64_MAX));
+    }
+    if (!text.n)
+        return MST_STR("");
+    if (losses->runtime_ns != INT64_MAX)
+        mst_buf_printf(&text, " " SECONDS_KEY "=%lld",
+                       (long long)((losses->runtime_ns - 1) / MST_NS_PER_S + 1));
+    return mst_arena_printf(&engine->arena, MST_SAYS_LOST "%.*s]", MST_ARG(mst_buf_span(&text)));
+}
+
+void mst_losses_read(struct mst_losses *losses, struct mst_engine *engine, struct mst_str message)
+{
+    struct mst_str after = mst_message_after(message, MST_SAYS_LOST);
+    struct mst_str rest = mst_message_take(&after, "]");
+    mst_losses_done(losses);
+    losses->runtime_ns = rest.n ? INT64_MAX : 0;
+    for (uint32_t i = 0; rest.n && i <= STORED_AMOUNTS_MAX; i++) {
+        struct mst_str number = mst_message_take(&rest, " ");
+        const struct mst_str key = mst_message_take(&number, "=");
+        int64_t amount;
+        if (!key.n || !number.n || !mst_str_int64(number, &amount) || amount < 0)
+            continue;
+        if (mst_str_is(key, SECONDS_KEY))
+            losses->runtime_ns = mst_clamped_ns(amount, INT64_MAX);
+        else if (mst_str_is(key, CLAIMS_KEY))
+            *amount_of(losses, MST_SYM_NONE) = amount;
+        else
+            *amount_of(losses, mst_sym_of(engine->syms, key)) = amount;
+    }
 }

@@ -19,7 +19,7 @@ struct mst_losses {
 
 /* The pod may be a stand-in. */
 void mst_losses_add(struct mst_losses *losses, const struct mst_engine *engine, uint32_t pod);
-/* For a new leader, sets them as if each missing member had been like the largest bound one. */
+/* For a new leader, raises them as if each missing member had been like the largest bound one. */
 void mst_losses_assume(struct mst_losses *losses, const struct mst_engine *engine, uint32_t root);
 /*
  * Returns whether the pending members that complete the minimum need no more than `gone` and the
@@ -27,6 +27,13 @@ void mst_losses_assume(struct mst_losses *losses, const struct mst_engine *engin
  */
 bool mst_losses_cover(const struct mst_losses *gone, const struct mst_engine *engine,
                       uint32_t root);
+/* Returns whether `losses` is more than mst_losses_assume would find. */
+bool mst_losses_exceed_assumed(const struct mst_losses *losses, const struct mst_engine *engine,
+                               uint32_t root);
+/* The suffix of the condition's message, such as " [lost cpu=4000 claims=1 seconds=60]", or "". */
+struct mst_str mst_losses_text(const struct mst_losses *losses, struct mst_engine *engine);
+/* Replaces the losses by those in the message, which may have none. */
+void mst_losses_read(struct mst_losses *losses, struct mst_engine *engine, struct mst_str message);
 void mst_losses_done(struct mst_losses *losses);
 
 #endif

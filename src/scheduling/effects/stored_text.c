@@ -24,6 +24,11 @@ struct mst_str mst_message_take(struct mst_str *rest, const char *separator)
     return taken;
 }
 
+struct mst_str mst_without_losses(struct mst_str message)
+{
+    return mst_message_take(&message, MST_SAYS_LOST);
+}
+
 int64_t mst_message_time(struct mst_str message, const char *label, int64_t max_ns)
 {
     struct mst_str rest = mst_message_after(message, label);

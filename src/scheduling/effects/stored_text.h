@@ -48,6 +48,7 @@
 
 #define MST_SAYS_INTACT "; no member is known to be lost, so the gang will not be released"
 #define MST_SAYS_NEEDS_MORE "; its pending members ask for more than it has lost"
+#define MST_SAYS_LOST " [lost " /* health/losses.c has the layout */
 #define MST_SAYS_SUSPENDED_FROM "nothing is evicted for this job from "
 #define MST_SAYS_CLOSED_FROM "the node keeps refusing pods, and gets none from "
 #define MST_SAYS_UNTIL " until "
@@ -60,6 +61,8 @@ struct mst_str mst_message_after(struct mst_str message, const char *label);
 struct mst_str mst_message_take(struct mst_str *rest, const char *separator);
 /* Returns the message of PodScheduled without a first clause that has MST_NO_MORE_NODES. */
 struct mst_str mst_without_deferral(struct mst_str message);
+/* Returns the message of the condition Healthy without what only a new leader reads. */
+struct mst_str mst_without_losses(struct mst_str message);
 struct mst_str mst_message_time_text(int64_t ns, struct mst_arena *arena);
 /* The time after `label` in a condition's message, at most `max_ns`; 0 if there is none. */
 int64_t mst_message_time(struct mst_str message, const char *label, int64_t max_ns);
