@@ -142,9 +142,9 @@ struct mst_str mst_losses_text(const struct mst_losses *losses, struct mst_engin
     }
     if (!text.n)
         return MST_STR("");
+    const int64_t seconds = (losses->runtime_ns - 1) / MST_NS_PER_S + 1;
     if (losses->runtime_ns != INT64_MAX)
-        mst_buf_printf(&text, " " SECONDS_KEY "=%lld",
-                       (long long)((losses->runtime_ns - 1) / MST_NS_PER_S + 1));
+        mst_buf_printf(&text, " " SECONDS_KEY "=%lld", (long long)seconds);
     return mst_arena_printf(&engine->arena, MST_SAYS_LOST "%.*s]", MST_ARG(mst_buf_span(&text)));
 }
 
