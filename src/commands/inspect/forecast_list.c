@@ -5,6 +5,7 @@
 
 #include "dra/cards.h"
 #include "manifest/job_names.h"
+#include "view/output.h"
 #include "view/table.h"
 
 const struct mst_hold *mst_start_blocker(struct mst_diagnosis *d, const struct mst_start *start)
@@ -176,20 +177,13 @@ static void job_json(const struct mst_forecast_list *list, const struct mst_list
     mst_jw_object_end(w);
 }
 
-static void put_time(struct mst_json_writer *w, const char *key, int64_t unix_s)
-{
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_time_print(unix_s, 0, &text);
-    mst_jw_put_str(w, key, mst_buf_span(&text));
-}
-
 void mst_forecast_list_json(const struct mst_forecast_list *list, struct mst_json_writer *w)
 {
     const struct mst_starts_summary summary = mst_starts_summary(list->starts);
     mst_jw_object_begin(w);
-    put_time(w, "now", summary.now_s);
+    mst_output_put_time(w, "now", summary.now_s);
     if (summary.stopped_s)
-        put_time(w, "stoppedAt", summary.stopped_s);
+        mst_output_put_time(w, "stoppedAt", summary.stopped_s);
     mst_jw_put_str(w, "basis", mst_str_of(mst_basis_name(summary.basis)));
     mst_jw_put_int(w, "finishedJobs", summary.finished_jobs);
     mst_jw_put_array(w, "items");

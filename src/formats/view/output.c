@@ -3,6 +3,7 @@
  */
 #include "view/output.h"
 
+#include "base/time_text.h"
 #include "codec/json.h"
 #include "codec/yaml.h"
 
@@ -31,4 +32,11 @@ void mst_output_age(int64_t seconds, struct mst_buf *out)
         return;
     }
     mst_buf_printf(out, "%lldd", (long long)(age / 86400));
+}
+
+void mst_output_put_time(struct mst_json_writer *w, const char *key, int64_t unix_s)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_time_print(unix_s, 0, &text);
+    mst_jw_put_str(w, key, mst_buf_span(&text));
 }

@@ -6,6 +6,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "codec/json.h"
 
 /*
  * Appends what one JSON text says as YAML.
@@ -17,5 +18,7 @@ mst_rc mst_output_yaml(struct mst_str json, struct mst_buf *out, struct mst_err 
 
 /* How old something is, in one unit: "45s", "12m", "5h", "3d". Negative ages are 0s. */
 void mst_output_age(int64_t seconds, struct mst_buf *out);
+/* Adds the time to the open JSON object, as RFC 3339. */
+void mst_output_put_time(struct mst_json_writer *w, const char *key, int64_t unix_s);
 
 #endif

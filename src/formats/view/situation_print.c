@@ -5,6 +5,7 @@
 
 #include "base/time_text.h"
 #include "view/explain_print.h"
+#include "view/output.h"
 #include "view/table.h"
 
 static void print_line(const char *label, mst_style style, struct mst_str text, bool colours,
@@ -100,17 +101,10 @@ static void start_json(const struct mst_expected_start *start, struct mst_json_w
     mst_jw_object_end(w);
 }
 
-static void put_time(struct mst_json_writer *w, const char *key, int64_t unix_s)
-{
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_time_print(unix_s, 0, &text);
-    mst_jw_put_str(w, key, mst_buf_span(&text));
-}
-
 static void eviction_json(const struct mst_expected_eviction *eviction, struct mst_json_writer *w)
 {
     mst_jw_put_object(w, "expectedEviction");
-    put_time(w, "at", eviction->at_s);
+    mst_output_put_time(w, "at", eviction->at_s);
     mst_jw_put_int(w, "inSeconds", eviction->seconds);
     mst_jw_put_int(w, "pods", eviction->pods);
     mst_jw_put_bool(w, "move", eviction->moves);
@@ -136,9 +130,9 @@ void mst_risk_json(const struct mst_risk *risk, struct mst_json_writer *w)
     if (risk->eviction.pods)
         eviction_json(&risk->eviction, w);
     if (risk->looked_until_s)
-        put_time(w, "forecastStoppedAt", risk->looked_until_s);
+        mst_output_put_time(w, "forecastStoppedAt", risk->looked_until_s);
     if (risk->published_s)
-        put_time(w, "publishedAt", risk->published_s);
+        mst_output_put_time(w, "publishedAt", risk->published_s);
     mst_jw_object_end(w);
 }
 

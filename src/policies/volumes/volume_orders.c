@@ -208,9 +208,9 @@ static bool node_is_usable(struct mst_engine *engine, uint32_t root,
         if (!p->known_profile || p->assigned || p->class_id == refused_class ||
             !mst_pod_mounts(c, pod, claim->pvc->key))
             continue;
-        mst_static_filters_run(&engine->frameworks[p->profile], mst_cluster_class(c, p->class_id),
-                               (struct mst_changed_rows){ &row, 1, verdict }, &engine->arena);
-        if (!(verdict[row] & MST_VERDICT_UNRESOLVABLE))
+        if (!mst_static_filters_refuse(&engine->frameworks[p->profile],
+                                       mst_cluster_class(c, p->class_id), row, verdict,
+                                       &engine->arena))
             return true;
         refused_class = p->class_id;
     }
