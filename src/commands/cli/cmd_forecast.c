@@ -42,7 +42,9 @@ static int publish(struct mst_job_view *view, const struct mst_starts_options *o
     if (view->scope.all) /* A ConfigMap is replaced as a whole, and has several namespaces. */
         maps = mst_published_store(&view->setup->live, &view->list);
     const int code = mst_publish_starts(&view->setup->live, &view->list, maps.written);
-    return code ? code : maps.failed ? MST_EXIT_PENDING : MST_EXIT_OK;
+    if (code)
+        return code;
+    return maps.failed ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
 
 static int answer_from_starts(struct mst_job_view *view, const struct mst_starts_options *options)

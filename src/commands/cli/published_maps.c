@@ -138,22 +138,19 @@ bool mst_published_needs(const struct mst_kind_info *info)
 
 void mst_published_tell_age(const struct mst_job_list *list)
 {
-    MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_buf) age = { 0 };
+    MST_AUTO(mst_buf) others = { 0 };
     uint32_t outdated = 0;
     MST_EACH_ITEM (row, list->rows)
         outdated += row->outdated;
     mst_output_age(MST_MAX(list->now_s - list->published_s, (int64_t)0), &age);
-    const char *others =
-        !outdated ? ""
-        : outdated == 1
-            ? ", and leave out 1 job that is new or has changed"
-            : mst_arena_printf(&arena, ", and leave out %u jobs that are new or have changed",
-                               outdated)
-                  .p;
-    mst_print_error("muster: states are live; places, starts and risks are %.*s old%s; --fresh "
+    if (outdated == 1)
+        mst_buf_text(&others, ", and leave out 1 job that is new or has changed");
+    else if (outdated)
+        mst_buf_printf(&others, ", and leave out %u jobs that are new or have changed", outdated);
+    mst_print_error("muster: states are live; places, starts and risks are %.*s old%.*s; --fresh "
                     "computes them\n",
-                    MST_ARG(age), others);
+                    MST_ARG(age), MST_ARG(mst_buf_span(&others)));
 }
 
 void mst_published_tell_lack(const struct mst_published *published)

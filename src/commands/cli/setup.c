@@ -187,9 +187,8 @@ static int add_nodes(struct mst_setup *setup, const struct mst_args *args)
     return rc ? mst_usage_error(args->command, "flag --nodes: %s", err.text) : MST_EXIT_OK;
 }
 
-static void show_progress(void *ctx, const struct mst_loader *loader)
+static void show_progress(const struct mst_loader *loader)
 {
-    (void)ctx;
     mst_status_line_show("reading: %u objects, %llu MB", loader->document_count,
                          (unsigned long long)(loader->read_bytes / 1000000));
 }

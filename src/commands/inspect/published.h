@@ -20,7 +20,7 @@ struct mst_published_job {
     struct mst_str ns, job;
     struct mst_str owner, pods; /* digests: of who the job is, and of where its pods are */
     mst_job_state state;
-    bool node_fault;  /* This field and those below are as in struct mst_job_row. */
+    bool node_fault;  /* From here on, the fields are as in struct mst_job_row. */
     uint32_t running; /* Only with `node_fault` are this field and the next set. */
     int64_t started_s;
     int64_t held_cards, asked_cards, leaving_cards;

@@ -26,7 +26,7 @@ static bool read_more(void *ctx, struct mst_buf *out)
     const size_t n = mst_file_reader_next(&load->input, out, load->api->diags);
     loader->read_bytes += n;
     if (loader->on_progress)
-        loader->on_progress(loader->progress_ctx, loader);
+        loader->on_progress(loader);
     return n > 0;
 }
 

@@ -17,9 +17,8 @@ enum { MST_LOADER_UNPACKED_PODS = 1000 };
 /* Zero-initialised is valid. */
 struct mst_loader {
     /* Called after each read; may be NULL. */
-    void (*on_progress)(void *ctx, const struct mst_loader *loader);
-    void *progress_ctx;
-    bool drops_managed_fields; /* They are about half of a stored object, and decide nothing. */
+    void (*on_progress)(const struct mst_loader *loader);
+    bool drops_managed_fields; /* about half of a stored object; no decision reads them */
     uint64_t read_bytes;
     uint32_t document_count, stored_pod_count;
     bool read_empty_list; /* as kubectl prints when it finds nothing */

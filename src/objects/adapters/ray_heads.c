@@ -112,7 +112,7 @@ bool mst_adapters_returning_head(struct mst_adapters *a, mst_sym ns, struct mst_
 void mst_adapters_head_alone(struct mst_adapters *a, uint32_t id, bool alone)
 {
     struct mst_gang_member *head = id < a->pods.n ? a->pods.v[id] : NULL;
-    if (!head) /* Its labels have changed meanwhile. */
+    if (!head) /* The pod's labels have changed meanwhile. */
         return;
     head->starts_alone = alone;
     for (uint32_t i = 0; i < head->ref_count; i++)

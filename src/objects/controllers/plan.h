@@ -188,7 +188,7 @@ struct mst_plan {
     MST_LIST(struct mst_restart_rule) restart_rules;
     uint32_t successes_needed; /* So many complete targets end a JobSet early; 0: none do. */
     mst_head_loss head_loss;
-    bool is_ray;    /* Its pods form a RayCluster. */
+    bool is_ray;    /* The pods form a RayCluster. */
     bool submitted; /* A RayJob runs, according to its status. */
 };
 

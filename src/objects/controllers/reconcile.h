@@ -83,7 +83,7 @@ struct mst_workload_status {
     bool failed;             /* it has given up, or has ended with failed indexes */
     bool succeeded;          /* by its successPolicy */
     bool ray_is_ready;       /* All pods of its Ray cluster have run. */
-    bool restarted;          /* It has begun anew after a failure. */
+    bool restarted;          /* The workload has begun anew after a failure. */
 };
 /* The state of a workload as of its last sync. */
 struct mst_workload_status mst_reconciler_status(const struct mst_reconciler *r, uint32_t workload);

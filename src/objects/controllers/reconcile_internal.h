@@ -63,7 +63,7 @@ struct mst_workload_state {
     mst_set_states retired; /* of earlier plans, until the next sync */
     uint32_t restarts;      /* those that count, since the simulation began */
     int64_t failed_ns;
-    bool submitted;      /* Its Ray cluster has been ready. */
+    bool submitted;      /* The Ray cluster has been ready. */
     int64_t head_due_ns; /* when that RayJob stops waiting for a new head; 0: it does not wait */
     int64_t wake_ns;
     bool queued;

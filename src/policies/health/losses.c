@@ -8,7 +8,7 @@
 #include "effects/stored_text.h"
 #include "health/health.h"
 
-/* These keys are no names of resources. Without SECONDS_KEY, the run time has no limit. */
+/* No resource has either key as its name. Without SECONDS_KEY, the run time has no limit. */
 #define CLAIMS_KEY "claims"
 #define SECONDS_KEY "seconds"
 enum { STORED_AMOUNTS_MAX = 32 };

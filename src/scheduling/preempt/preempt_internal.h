@@ -101,8 +101,8 @@ uint32_t mst_units_charge(const struct mst_preempt *x, mst_manner manner, struct
 /* Charges every budget that covers the pod, up to the first with nothing left: then true. */
 bool mst_budgets_charge(const struct mst_preempt *x, mst_manner manner, uint32_t pod,
                         int64_t *left);
-/* All running pods at or below a group, as one unit. There must be one. */
 struct mst_unit mst_unit_alone(const struct mst_preempt *x, uint32_t pod);
+/* All running pods at or below a group, as one unit. There must be one. */
 struct mst_unit mst_unit_of_group(const struct mst_preempt *x, uint32_t group);
 /* Takes its importance from the preemptor's rule, if any. False: that protects one of its pods. */
 bool mst_unit_apply_rule(const struct mst_preempt *x, struct mst_ref preemptor,

@@ -16,7 +16,7 @@
 #include "watch/installed.h"
 
 enum {
-    AT_ONCE = 4,               /* lists under way */
+    AT_ONCE = 4,               /* lists in flight */
     AT_ONCE_IN_NAMESPACE = 32, /* Such lists are short, so the round trips decide. */
     PAGE = 500,                /* objects */
     TRIES_MAX = 4,             /* of one page, where nobody said no */
