@@ -28,7 +28,6 @@ struct mst_queued_group mst_queue_entity(const struct mst_queue *queue, struct m
                                       .stopped = e->stopped,
                                       .priority = e->priority,
                                       .tracked = e->tracked,
-                                      .ahead = e->ahead,
                                       .keeps_turn = e->keeps_turn,
                                       .sent_back = e->attempts && !e->keeps_turn,
                                       .since_ns = e->since_ns,
