@@ -155,6 +155,43 @@ static void set_team(const struct mst_engine *engine, struct mst_eviction *e)
     }
 }
 
+static uint64_t team_and_node(const struct mst_cluster *c, uint32_t pod)
+{
+    return (uint64_t)mst_pod_team(c, pod) << 32 | c->pods.v[pod].node;
+}
+
+/* Users expect a guarantee to protect the job that it covers, so the Event says why it did not. */
+static void explain_covered(const struct mst_engine *engine, struct mst_eviction *e)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_victim_rule *rule = c->victim_rule;
+    bool *covered = MST_NEW_N(&e->arena, bool, e->n + 1);
+    MST_AUTO(mst_map) borrowers = { 0 };
+    for (uint32_t i = 0; i < e->n; i++) {
+        const uint32_t pod = e->victims[i].pod;
+        if (!e->victims[i].reclaimed)
+            continue;
+        const uint64_t key = team_and_node(c, pod);
+        covered[i] = rule->is_rationed(rule->ctx, e->entity, pod);
+        if (!covered[i])
+            mst_map_set(&borrowers, MST_KEY(key), i);
+    }
+    for (uint32_t i = 0; i < e->n; i++) {
+        struct mst_eviction_victim *v = &e->victims[i];
+        if (!covered[i])
+            continue;
+        const uint64_t key = team_and_node(c, v->pod);
+        uint64_t other;
+        const char *why = "its team borrowed";
+        if (mst_map_get(&borrowers, MST_KEY(key), &other))
+            why = mst_arena_printf(&e->arena, "shared its node with pod %.*s/%.*s, which borrowed",
+                                   MST_ARG(mst_sym_str(engine->syms, e->victims[other].ns)),
+                                   MST_ARG(e->victims[other].name))
+                      .p;
+        v->note = mst_arena_printf(&e->arena, "%s; it was covered, but %s", e->reclaim_note.p, why);
+    }
+}
+
 /* Users do not expect an eviction at equal priority, so the victim's Event gives the cause. */
 static void explain_restart(const struct mst_engine *engine, struct mst_eviction *e)
 {
@@ -185,6 +222,15 @@ static void explain_restart(const struct mst_engine *engine, struct mst_eviction
 static struct mst_str why_of(const struct mst_eviction *e, const struct mst_eviction_victim *v)
 {
     return v->why.n ? v->why : v->reclaimed ? e->reclaim_why : e->why;
+}
+
+static struct mst_str note_of(const struct mst_eviction *e, const struct mst_eviction_victim *v)
+{
+    if (v->why.n && !e->move)
+        return v->why;
+    if (v->note.n)
+        return v->note;
+    return v->reclaimed ? e->reclaim_note : e->note;
 }
 
 /* The objects of groups that go as a whole; the pods of one follow each other. */
@@ -238,6 +284,7 @@ struct mst_eviction *mst_eviction_new(struct mst_engine *engine, const struct ms
     e->limited = preemption->limited;
     set_texts(engine, e);
     set_team(engine, e);
+    explain_covered(engine, e);
     explain_restart(engine, e);
     mst_eviction_name_preemptor(engine, e);
     mst_eviction_promises(engine, e, preemption);
@@ -315,9 +362,7 @@ static void tell(struct mst_engine *engine, const struct mst_eviction *e,
     }
     event->reason = mst_str_of(e->release ? "GangReleased" : "Preempted");
     event->action = mst_str_of(e->release ? "Releasing" : "Preempting");
-    const struct mst_str note = v->why.n && !e->move ? v->why
-                                : v->reclaimed       ? e->reclaim_note
-                                                     : e->note;
+    const struct mst_str note = note_of(e, v);
     event->note = in_memory ? mst_arena_printf(&engine->out->arena,
                                                "%.*s (in kube-scheduler memory).", MST_ARG(note))
                             : keep(engine, note);

@@ -10,6 +10,7 @@ struct mst_eviction_victim {
     mst_sym ns;
     struct mst_str name, uid; /* in the eviction's arena: the row may be somebody else's by then */
     struct mst_str why;       /* likewise; of a moved or expired pod */
+    struct mst_str note;      /* likewise; of a reclaimed pod that was covered */
     struct mst_evicted_job *job; /* likewise; NULL with profile upstream */
     uint32_t pod;
     uint32_t group;     /* row of its PodGroup when it was chosen */
