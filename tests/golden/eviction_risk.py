@@ -6,7 +6,7 @@ from builders import make
 from elastic_jobs import nodes
 from ray_heads import ray
 from timeline import HOUR, Case, Run, job, main, members, pod, team
-from timeline_dumps import ask, dump, exact
+from timeline_dumps import BEGIN, ask, dump, exact, whole_dump
 
 TEAMS = [team("a", 16), team("b", 16)]
 LONG = exact(12 * HOUR)
@@ -73,8 +73,122 @@ class Exposure(Case):
         assert [risks(run, at)["train"]["pastTimeLimit"] for at in (HOUR, 3 * HOUR)] == [False, True]
         assert "risk     it is past its time limit of 2h" in explain(dump(run, 3 * HOUR), "train")
 
-    def test_nothing_is_promised_without_teams(self):
-        assert risks(Run(nodes(2), job("a/base", 2))) == {"base": None}
+    def test_the_cpus_that_come_with_guaranteed_gpus_are_not_borrowed(self):
+        teams = [team("a", 8), team("b", 8), team("c", {"cpu": 32})]
+        claim = pod("b/claim", on="n0", at=2 * HOUR)
+        run = Run(nodes(2), pod("a/mine", on="n0"), pod("a/prepare", 0, on="n1"), claim, teams=teams)
+        assert (verdicts(run), run.evictions) == ({"mine": "safe", "prepare": "borrows"}, {})
+
+    def test_a_submitter_counts_for_its_ray_job(self):
+        template = {"spec": pod("a/p", 0)["spec"]}
+        spec = {"entrypoint": "x", "rayClusterSpec": ray()["spec"], "submitterPodTemplate": template}
+        tasks = make("RayJob", "a/tasks", "ray.io/v1", spec=spec)
+        tasks["metadata"]["annotations"] = {"scheduling.muster/gang": "true"}
+        for protects in False, True:
+            run = Run(nodes(4), tasks, teams=TEAMS, queues={"protectCovered": protects})
+            assert verdicts(run) == {"tasks": "no guarantee"}
+            text = dump(run, HOUR)
+            worker = next(o["metadata"]["name"] for o in json.loads(text)["items"] if "worker" in o["metadata"]["name"])
+            for target in "rayjob/tasks", f"pod/{worker}":
+                assert "no guarantee covers such requests (its pod tasks-" in explain(text, target), target
+
+
+class Teammates(Case):
+    """The other team keeps three nodes for two hours, so `next` waits and `mine` takes the fourth."""
+
+    def run_with(self, at, protects=False, **fields):
+        jobs = job("b/short", 3, **exact(2 * HOUR)), job("a/mine", at=30), job("a/next", 2, at=at)
+        teams = [team("a", 16, **fields), team("b", 16, minRuntime="2h")]
+        return Run(nodes(4), *jobs, job("b/claim", 2, at=9 * HOUR), teams=teams, queues={"protectCovered": protects})
+
+    def test_an_older_teammate_takes_the_cover(self):
+        for protects in False, True:
+            run = self.run_with(10, protects)
+            risk = risks(run)["mine"]
+            assert "job/a/next waits, and would take its cover" in risk["text"], risk
+            assert not risk["safeFromOtherTeams"] and run.evictions == {"mine": [9 * HOUR]}, run.evictions
+
+    def test_a_younger_teammate_only_makes_the_team_borrow(self):
+        assert risks(self.run_with(60))["mine"]["summary"] == "team may borrow"
+        assert risks(self.run_with(60, protects=True))["mine"]["safeFromOtherTeams"]
+
+    def test_a_teammate_that_the_limit_stops_is_no_threat(self):
+        assert risks(self.run_with(10, limit=16))["mine"]["safeFromOtherTeams"]
+
+    def test_a_teammate_that_fits_the_guarantee_is_no_threat(self):
+        run = Run(nodes(2), job("a/mine"), pod("a/next", on="elsewhere"), teams=[team("a", 16), team("b")])
+        assert risks(run)["mine"]["safeFromOtherTeams"]
+
+
+def text_of(run, name="train"):
+    return risks(run)[name]["text"]
+
+
+def changed(run, kind, change):
+    """Returns the risk of `train` in a dump with whole specs, after a change to each object of the kind."""
+    items = whole_dump(run, HOUR)
+    for o in items:
+        if o["kind"] == kind:
+            change(o)
+    answer = explain(json.dumps({"apiVersion": "v1", "kind": "List", "items": items}), "job/train", "-o", "json")
+    return json.loads(answer)["risk"]
+
+
+class OtherHazards(Case):
+    def test_a_higher_priority(self):
+        risk = risks(Run(nodes(2), job("a/train", 2)))["train"]
+        assert risk["text"] == "any job of a priority above 0 can evict it, such as one of class high", risk
+        assert risk["summary"] == "yields to jobs of class high" and "safeFromOtherTeams" not in risk, risk
+        assert text_of(Run(nodes(2), job("a/train", 2), teams=TEAMS)).endswith(
+            "guarantee; a teammate's job of a priority above 0 can evict it, such as one of class high")
+
+    def test_priorities_that_evict_nothing(self):
+        assert text_of(Run(nodes(1), job("a/train", rank="high"))) == "no class that preempts is above its priority of 10"
+        off = {"postFilter": {"disabled": [{"name": "*"}]}, "podGroupPostFilter": {"disabled": [{"name": "*"}]}}
+        assert risks(Run(nodes(1), job("a/train"), plugins=off)) == {"train": None}
+
+    def test_a_filler_yields_to_jobs_without_a_class(self):
+        low = make("PriorityClass", "low", "scheduling.k8s.io/v1", value=-5)
+        assert text_of(Run(nodes(1), low, job("a/train", rank="low"))).endswith("-5 can evict it, such as one without a class")
+
+    def test_maintenance_before_the_end(self):
+        def closes(hours):
+            at = str(int(BEGIN.timestamp()) + hours * HOUR)
+            return lambda node: node["metadata"]["labels"].update({"scheduling.muster/maintenance-time": at})
+
+        run = Run(nodes(2), job("a/train", 2, **exact(10 * HOUR)), teams=TEAMS)
+        risk = changed(run, "Node", closes(3))
+        assert risk["text"].startswith("its node n0 and 1 more close for maintenance in 2h, and it has 9h left"), risk
+        assert (risk["summary"], risk["maintenanceAt"]) == ("maintenance in 2h", "2026-06-01T03:00:00Z"), risk
+        assert "maintenance" not in changed(run, "Node", closes(11))["text"]
+        assert changed(run, "Node", closes(0))["summary"].startswith("node closed for maintenance")
+        cordoned = changed(run, "Node", lambda node: node.update(spec={"unschedulable": True}))
+        assert cordoned["text"].startswith("its node n0 and 1 more are cordoned, so a drain may evict it"), cordoned
+
+    def test_a_time_limit_ahead_counts_only_before_the_end(self):
+        for limit, summary in ("3h", "time limit in 2h"), ("11h", None):
+            run = Run(nodes(2), job("a/train", 2, **exact(10 * HOUR)), teams=[team("a", 16, maxRuntime=limit)])
+            assert risks(run)["train"].get("summary") == summary
+
+    def test_deadlines(self):
+        run = Run(nodes(2), job("a/train", 2, **exact(10 * HOUR)))
+        assert text_of(run).endswith("class high; its pods are stopped in 9h, at their activeDeadlineSeconds")
+
+        def shorten(o):
+            o["spec"]["activeDeadlineSeconds"] = HOUR + 1200
+            o["status"] = {"startTime": f"{BEGIN:%FT%TZ}"}
+
+        risk = changed(run, "Job", shorten)
+        assert risk["text"].startswith("the job fails in 20m, at its activeDeadlineSeconds"), risk
+        assert risk["summary"] == "deadline in 20m", risk
+
+    def test_a_job_that_would_not_return(self):
+        run = full(job("b/fit", 2, at=600, **LONG), minRuntime="3h")
+        assert not changed(run, "Job", lambda o: None)["mayNotReturn"]
+        risk = changed(run, "Job", lambda o: o["spec"].update(backoffLimit=0))
+        assert risk["text"].endswith("end it for good: 2 pods may count as failed, and its backoffLimit allows 0"), risk
+        assert risk["mayNotReturn"] and risk["summary"].endswith("may not return"), risk
+        assert text_of(Run(nodes(1), pod("a/train"))).endswith("end it for good: no controller recreates the pod")
 
 
 class Plan(Case):
@@ -134,6 +248,15 @@ class Past(Case):
                 assert note in json.loads(ask(text, "jobs", "-n", "a", "-o", "json"))["items"][0]["evicted"]
             namesake = with_objects(dump(run, HOUR), event("Evicted", note, "00:10", uid="earlier"))
             assert "evicted " not in explain(namesake, "job/train")
+
+    def test_the_event_says_why_a_covered_job_went(self):
+        def run_with(borrower_on):
+            own = job("a/train", gpus=4, on="n0"), pod("a/base", 4, on="n1"), pod("a/spare", 4, on="n1", at=10)
+            late = pod("a/extra", 4, on=borrower_on, at=60), pod("a/more", 4, on="n2", at=70)
+            return Run(nodes(3), *own, *late, pod("b/fit", on="n0", at=600), teams=[team("a", 12), team("b", 8)])
+
+        assert "; it was covered, but shared its node with pod a/extra, which borrowed;" in notes(run_with("n0"))[0]
+        assert "; it was covered, but its team borrowed;" in notes(run_with("n2"))[0]
 
     def test_the_event_at_a_time_limit_names_the_job(self):
         jobs = job("a/train", 2), job("a/next", 2, at=3 * HOUR, run=60)

@@ -1,6 +1,7 @@
 """On seeded timelines, no other team evicts a job that `muster jobs` calls safe from other teams.
 
-The team `own` submits all its jobs before the question. The other teams then submit many more.
+The team `own` submits all its jobs before the question, and some of them start after it. The other teams then submit
+many more. A job is evicted if any of its pods is, such as the submitter of a RayJob.
 """
 
 import argparse
@@ -13,6 +14,7 @@ from collections import Counter
 from concurrent.futures import ProcessPoolExecutor
 from itertools import product
 
+from builders import GPU
 from elastic_jobs import nodes
 from ray_heads import ray
 from timeline import HOUR, Run, members, pod, team
@@ -28,6 +30,10 @@ def draw_teams(rng):
     extras = {"priority": 1, "weight": 4, "minRuntime": "2h", "maxRuntime": "3h"}
     for each in teams:
         each |= {key: value for key, value in extras.items() if rng.random() < 0.15}
+    if rng.random() < 0.2:
+        rng.choice(teams).setdefault("guarantee", {})["cpu"] = 32
+    if rng.random() < 0.2:
+        teams[0]["limit"] = {GPU: 24}
     teams[0]["reclaimable"] = rng.random() > 0.05
     if rng.random() < 0.4:
         for child in teams[:rng.randint(1, 2)]:
@@ -44,12 +50,23 @@ def draw_job(rng, name, node_count, **how):
     return [pod(name, on=f"n{rng.randrange(node_count)}" if how["at"] > ASKED else None, **how)]
 
 
+def draw_ray(rng):
+    cluster = ray(least=1)
+    if rng.random() < 0.5:
+        spec = {"entrypoint": "x", "rayClusterSpec": cluster["spec"]}
+        spec["submitterPodTemplate"] = {"spec": pod("p", gpus=0, cpu=30)["spec"]}
+        cluster |= {"kind": "RayJob", "spec": spec}
+    cluster["metadata"]["namespace"] = "own"
+    return cluster
+
+
 def draw_objects(rng):
     count = rng.randint(3, 6)
     objects = nodes(count)
     if rng.random() < 0.2:
-        objects.append(ray(least=1))
-        objects[-1]["metadata"]["namespace"] = "own"
+        objects.append(draw_ray(rng))
+    if rng.random() < 0.6:  # The first jobs of `own` that find no room wait for these.
+        objects += members(f"{rng.choice('bc')}/first", count - rng.randint(1, 2), run=ASKED + 600)
     for i in range(rng.randint(2, 6)):
         objects += draw_job(rng, f"own/j{i}", count, at=10 * i + 10)
     for i in range(16):
@@ -59,13 +76,13 @@ def draw_objects(rng):
 
 
 def first_losses(run):
-    """Returns when other teams evict own's jobs, if that is the first change to those jobs."""
+    """Returns when other teams evict own's jobs, until the first of those evictions or one by a teammate."""
     losses = {}
     for e in map(json.loads, run.text.splitlines()):
         if "own/" not in e.get("object", "") or float(e["at"][:-1]) <= ASKED:
             continue
         at = float(e["at"][:-1])
-        if e.get("op") == "bind" or "own/" in e.get("related", "") or (losses and at > min(losses.values()) + 1):
+        if "own/" in e.get("related", "") or (losses and at > min(losses.values()) + 1):
             break
         if e.get("reason") == "Preempted":
             losses.setdefault(e["object"].rpartition("/")[2].partition("-")[0], at)

@@ -24,8 +24,8 @@ static void test_published_has_every_field(struct mst_test *t)
     t_int(t, mst_published_parse(MST_STR(EVERY_FIELD), MST_STR("a"), &read), MST_PUBLISHED_USABLE);
     struct mst_published_job *job = mst_map_get_ptr(&read.jobs, MST_STR("job/j"));
     t_str(t, job->prospect.cause, "a \"tab\"\t\n");
-    t_int(t, job->risk.exposure.kind, MST_EXPOSED_INHERITED);
-    t_int(t, job->risk.exposure.until_ns, 14 * MST_NS_PER_S);
+    t_int(t, job->risk.hazards.exposure.kind, MST_EXPOSED_INHERITED);
+    t_int(t, job->risk.hazards.exposure.until_ns, 14 * MST_NS_PER_S);
     const struct mst_publication all = { .at_s = NOW,
                                          .scheduler_ns = read.scheduler_ns,
                                          .user_label = read.user_label,

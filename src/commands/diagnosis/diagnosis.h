@@ -114,6 +114,7 @@ struct mst_diagnosis {
         MST_VEC(const struct mst_device_taint_rule *) rules;
     } published;
     MST_LIST(struct mst_running_pod) running; /* by index of `served`, as in the input */
+    struct mst_arena running_arena;           /* for their texts, which outlast an attempt */
     uint32_t waiting_pods;                    /* So many pods of the input have no node. */
     struct mst_victim_log *evictions;
     struct mst_what_if *what_if;

@@ -345,6 +345,7 @@ void mst_diagnosis_done(struct mst_diagnosis *d)
     mst_victim_log_done(d->evictions);
     mst_free(d->evictions);
     mst_free(d->running.v);
+    mst_arena_done(&d->running_arena);
     mst_arena_done(&d->positions_arena);
     mst_facts_done(&d->facts);
 }

@@ -1,15 +1,13 @@
 /*
- * risk.c - sums up the exposure, time limits and planned evictions of a job's pods, in words.
+ * risk.c - sums up the hazards and planned evictions of a job's pods.
  *
- * Not here: the rules (share/exposure.h).
+ * Not here: the hazards of one pod (hazards.c), and the words (risk_words.c).
  */
 #include "diagnosis/risk.h"
 
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
-#include "forecast/start_text.h"
 #include "manifest/job_names.h"
-#include "view/output.h"
 
 /* On 500 full nodes, this budget and the second load together cost about as much as the first. */
 #define BRIEF_WORK (MST_FORECAST_WORK / 1600)
@@ -18,15 +16,13 @@
 struct mst_running_pod {
     bool runs;
     uint32_t root;
-    int64_t passed_limit_ns; /* the length of a time limit that has passed, or 0 */
-    struct mst_exposure exposure;
+    struct mst_hazards hazards;
 };
 
 void mst_find_running(struct mst_diagnosis *d)
 {
     const struct mst_cluster *c = d->cluster;
-    MST_AUTO(mst_arena) arena = { 0 };
-    const struct mst_exposure *exposures = mst_exposures_of(d->options.run->engine, &arena);
+    struct mst_hazard_survey *survey = mst_hazard_survey_new(d);
     d->running.n = d->server->served.n;
     d->running.v = mst_calloc(d->running.n + 1, sizeof(*d->running.v));
     for (uint32_t row = 0; row < c->pods.n; row++) {
@@ -40,15 +36,30 @@ void mst_find_running(struct mst_diagnosis *d)
         d->running.v[index] = (struct mst_running_pod){
             .runs = true,
             .root = p->group == MST_ROW_NONE ? mst_head_gang(c, row) : mst_pod_root(c, row),
-            .passed_limit_ns = p->clock.expired ? p->clock.end_ns - p->clock.start_ns : 0,
-            .exposure = exposures[row],
+            .hazards = mst_hazards_of_pod(survey, row, index),
         };
     }
+    mst_hazard_survey_free(survey);
 }
 
 bool mst_runs_in_input(const struct mst_diagnosis *d, uint32_t index)
 {
     return index < d->running.n && d->running.v[index].runs;
+}
+
+/* A RayJob's submitter or a launcher is in no gang, but its job ends without it. */
+static void add_helpers(const struct mst_diagnosis *d, mst_served_pods *pods)
+{
+    const struct mst_meta *member = &d->server->served.v[pods->v[0]].object.u.meta;
+    const struct mst_str job = mst_job_of_pod(d->scenario, member);
+    for (uint32_t i = 0; job.n && i < d->running.n; i++) {
+        const struct mst_meta *pod = &d->server->served.v[i].object.u.meta;
+        if (!mst_runs_in_input(d, i) || d->running.v[i].root != MST_ROW_NONE ||
+            pod->namespace_ != member->namespace_)
+            continue;
+        if (mst_str_eq(mst_job_of_pod(d->scenario, pod), job))
+            pods->v[pods->n++] = i;
+    }
 }
 
 mst_served_pods mst_running_pods_of(const struct mst_diagnosis *d, struct mst_ref entity,
@@ -65,25 +76,74 @@ mst_served_pods mst_running_pods_of(const struct mst_diagnosis *d, struct mst_re
     for (uint32_t i = 0; i < d->running.n; i++)
         if (mst_runs_in_input(d, i) && d->running.v[i].root == entity.row)
             pods.v[pods.n++] = i;
+    if (pods.n)
+        add_helpers(d, &pods);
     return pods;
 }
 
 /* ---- the sum of a job's pods ---- */
 
-static void add_exposure(struct mst_risk_facts *sum, const struct mst_exposure *pod)
+static void add_exposure(struct mst_risk_facts *sum, const struct mst_hazards *pod)
 {
-    struct mst_exposure *job = &sum->exposure;
-    if (mst_is_exposed(pod->kind) &&
-        (!mst_is_exposed(job->kind) || pod->until_ns < job->until_ns)) {
-        job->until_ns = pod->until_ns;
-        job->until_expiry = pod->until_expiry;
+    struct mst_exposure *job = &sum->hazards.exposure;
+    if (mst_is_exposed(pod->exposure.kind) &&
+        (!mst_is_exposed(job->kind) || pod->exposure.until_ns < job->until_ns)) {
+        job->until_ns = pod->exposure.until_ns;
+        job->until_expiry = pod->exposure.until_expiry;
     }
-    if (pod->kind > job->kind) {
-        job->kind = pod->kind;
+    if (pod->exposure.kind > job->kind) {
+        job->kind = pod->exposure.kind;
+        job->teammates = pod->exposure.teammates;
+        sum->hazards.teammate = pod->teammate;
+        sum->hazards.pod = pod->pod;
         sum->most_exposed = 0;
     }
-    sum->most_exposed += pod->kind == job->kind;
-    job->borrows |= pod->borrows;
+    sum->most_exposed += pod->exposure.kind == job->kind;
+    job->borrows |= pod->exposure.borrows;
+}
+
+/* Any team is more of a threat than the teammates alone. */
+static bool is_outranked_more(const struct mst_outranking *a, const struct mst_outranking *b)
+{
+    if (a->by != b->by)
+        return a->by > b->by;
+    return a->priority < b->priority;
+}
+
+static void add_closure(struct mst_risk_facts *sum, const struct mst_closure *pod,
+                        struct mst_map *nodes)
+{
+    struct mst_closure *job = &sum->hazards.closure;
+    if (!pod->kind)
+        return;
+    if (pod->kind > job->kind || (pod->kind == job->kind && pod->at_s < job->at_s)) {
+        *job = *pod;
+        mst_map_clear(nodes);
+    }
+    if (pod->kind != job->kind || pod->at_s != job->at_s)
+        return;
+    if (mst_str_cmp(pod->node, job->node) < 0)
+        job->node = pod->node;
+    mst_map_set(nodes, pod->node, 0);
+    sum->closing_nodes = (uint32_t)mst_map_count(nodes);
+}
+
+static void add_pod(struct mst_risk_facts *sum, const struct mst_hazards *pod,
+                    struct mst_map *closing_nodes)
+{
+    struct mst_hazards *job = &sum->hazards;
+    const bool is_first = !sum->pods++;
+    add_exposure(sum, pod);
+    add_closure(sum, &pod->closure, closing_nodes);
+    if (is_first || is_outranked_more(&pod->outranking, &job->outranking))
+        job->outranking = pod->outranking;
+    job->passed_limit_ns = MST_MAX(job->passed_limit_ns, pod->passed_limit_ns);
+    job->limit_s = mst_earlier_time(job->limit_s, pod->limit_s);
+    job->job_deadline_s = mst_earlier_time(job->job_deadline_s, pod->job_deadline_s);
+    const bool all_end = pod->deadline_s && (is_first || job->deadline_s);
+    job->deadline_s = all_end ? MST_MAX(job->deadline_s, pod->deadline_s) : 0;
+    if (!job->fragile.n)
+        job->fragile = pod->fragile;
 }
 
 static struct mst_starts *forecast_for_risks(struct mst_diagnosis *d)
@@ -129,14 +189,10 @@ struct mst_risk_facts mst_risk_facts_of(struct mst_diagnosis *d, mst_served_pods
                                         const struct mst_risk_facts *published)
 {
     struct mst_risk_facts sum = { 0 };
-    MST_EACH_ITEM (index, pods) {
-        if (!mst_runs_in_input(d, *index))
-            continue;
-        const struct mst_running_pod *pod = &d->running.v[*index];
-        sum.pods++;
-        sum.passed_limit_ns = MST_MAX(sum.passed_limit_ns, pod->passed_limit_ns);
-        add_exposure(&sum, &pod->exposure);
-    }
+    MST_AUTO(mst_map) closing_nodes = { 0 };
+    MST_EACH_ITEM (index, pods)
+        if (mst_runs_in_input(d, *index))
+            add_pod(&sum, &d->running.v[*index].hazards, &closing_nodes);
     if (!sum.pods || !d->waiting_pods)
         return sum;
     if (published) {
@@ -146,125 +202,6 @@ struct mst_risk_facts mst_risk_facts_of(struct mst_diagnosis *d, mst_served_pods
         add_plan(d, pods, &sum);
     }
     return sum;
-}
-
-/* ---- words ---- */
-
-#define SAFE "safe from other teams"
-
-static const struct {
-    const char *brief, *text;
-} WORDS[] = {
-    [MST_SAFE_WITHIN_GUARANTEE] = { NULL, SAFE " while its team stays within its guarantee" },
-    [MST_SAFE_SHIELDED] = { NULL, SAFE " while its team's guarantee covers it (protectCovered)" },
-    [MST_SAFE_NON_PREEMPTIBLE] = { NULL, SAFE ", since it is not preemptible" },
-    [MST_SAFE_UNRECLAIMABLE] = { NULL, SAFE ", which may not reclaim from its queue" },
-    [MST_EXPOSED_OVERPROMISED] = { "guarantee not backed",
-                                   "the guarantees add up to more than there is" },
-    [MST_EXPOSED_TEAM_BORROWS] = { "team borrows",
-                                   "the guarantee covers it, but its team borrows" },
-    [MST_EXPOSED_UNSHARED] = { "no guarantee", "no guarantee covers such requests" },
-    [MST_EXPOSED_INHERITED] = { "borrows",
-                                "it borrows from the guarantee of a parent queue, which other "
-                                "teams can use up" },
-    [MST_EXPOSED_BORROWED] = { "borrows", "it borrows beyond its team's guarantee" },
-};
-
-static void add_clause(struct mst_str *text, const char *clause, struct mst_arena *arena)
-{
-    *text = text->n ? mst_arena_printf(arena, "%s; %s", text->p, clause) : mst_str_of(clause);
-}
-
-static const char *part_text(uint32_t part, uint32_t all, struct mst_arena *arena)
-{
-    return part == all ? "it" : mst_arena_printf(arena, "%u of its %u pods", part, all).p;
-}
-
-static const char *when_text(int64_t seconds, struct mst_arena *arena)
-{
-    return seconds < 2 ? "now"
-                       : mst_arena_printf(arena, "in %s", mst_wait_text(seconds, arena).p).p;
-}
-
-static void describe_plan(const struct mst_risk_facts *sum, int64_t now_s, struct mst_arena *arena,
-                          struct mst_risk *risk)
-{
-    const struct mst_expected_eviction *first = &sum->eviction;
-    risk->eviction = *first;
-    risk->eviction.seconds = MST_MAX(first->at_s - now_s, (int64_t)0);
-    const char *when = when_text(risk->eviction.seconds, arena);
-    const struct mst_str by = first->for_job.n
-                                  ? mst_job_qualified(first->for_job, first->for_ns, arena)
-                                  : MST_STR("the scheduler");
-    risk->brief =
-        mst_arena_printf(arena, "%s expected %s", first->moves ? "move" : "eviction", when);
-    risk->text = mst_arena_printf(arena, "%.*s is expected to %s %s %s", MST_ARG(by),
-                                  first->moves ? "move" : "evict",
-                                  part_text(first->pods, sum->pods, arena), when);
-}
-
-static void describe_exposed(const struct mst_risk_facts *sum, int64_t now_s,
-                             struct mst_arena *arena, struct mst_risk *risk)
-{
-    const struct mst_exposure *e = &sum->exposure;
-    risk->protected_s = MST_MAX(e->until_ns / MST_NS_PER_S - now_s, (int64_t)0);
-    add_clause(&risk->brief, WORDS[e->kind].brief, arena);
-    add_clause(&risk->text, WORDS[e->kind].text, arena);
-    if (sum->most_exposed < sum->pods)
-        APPEND(arena, risk->text, " (%s)", part_text(sum->most_exposed, sum->pods, arena));
-    if (!sum->eviction.pods || risk->protected_s)
-        APPEND(arena, risk->text, ", %s", "so another team may evict it");
-    if (risk->protected_s)
-        APPEND(arena, risk->text, " once %s ends %s",
-               e->until_expiry ? "its time limit" : "minRuntime",
-               when_text(risk->protected_s, arena));
-}
-
-/* A forecast that is old or brief says so, since its silence would pass for a promise. */
-static void describe_source(int64_t now_s, struct mst_arena *arena, struct mst_risk *risk)
-{
-    const int64_t ahead_s = risk->looked_until_s - now_s;
-    if (risk->published_s) {
-        MST_AUTO(mst_buf) age = { 0 };
-        mst_output_age(MST_MAX(now_s - risk->published_s, (int64_t)0), &age);
-        add_clause(&risk->text,
-                   risk->eviction.pods ? "that eviction is from" : "no eviction is expected by",
-                   arena);
-        APPEND(arena, risk->text, " the forecast of %.*s ago (--fresh makes a new one)",
-               MST_ARG(age));
-    } else if (risk->looked_until_s) {
-        add_clause(&risk->text, "no eviction is expected", arena);
-        APPEND(arena, risk->text, " %s%s (--fresh looks further)",
-               ahead_s < 2 ? "right " : "in the next ", mst_wait_text(ahead_s, arena).p);
-    }
-}
-
-struct mst_risk mst_risk_describe(const struct mst_risk_facts *sum, int64_t now_s,
-                                  struct mst_arena *arena)
-{
-    const mst_exposure_kind kind = sum->exposure.kind;
-    struct mst_risk risk = { .has_rivals = kind != MST_EXPOSURE_NONE,
-                             .borrows = sum->exposure.borrows,
-                             .expired = sum->passed_limit_ns > 0,
-                             .looked_until_s = sum->looked_until_s,
-                             .published_s = sum->published_s };
-    if (sum->eviction.pods)
-        describe_plan(sum, now_s, arena, &risk);
-    if (risk.expired) {
-        add_clause(&risk.brief, "past its time limit", arena);
-        add_clause(&risk.text, "it is" MST_PAST_LIMIT, arena);
-        APPEND(arena, risk.text, "%s%s",
-               mst_wait_text(sum->passed_limit_ns / MST_NS_PER_S, arena).p,
-               sum->eviction.pods ? "" : ", so a waiting teammate may evict it");
-    }
-    if (mst_is_exposed(kind))
-        describe_exposed(sum, now_s, arena, &risk);
-    /* In the plan, the team's own waiting jobs start, which may end the safety. */
-    risk.safe = risk.has_rivals && !mst_is_exposed(kind) && !sum->eviction.pods;
-    if (risk.safe)
-        add_clause(&risk.text, WORDS[kind].text, arena);
-    describe_source(now_s, arena, &risk);
-    return risk;
 }
 
 void mst_note_risk(struct mst_diagnosis *d, mst_served_pods pods,

@@ -4,21 +4,19 @@
 #ifndef MST_DIAGNOSIS_RISK_H
 #define MST_DIAGNOSIS_RISK_H
 
-#include "diagnosis/diagnosis.h"
-#include "share/exposure.h"
+#include "diagnosis/hazards.h"
 
 typedef MST_LIST(uint32_t) mst_served_pods; /* indices of `served` */
 
 bool mst_runs_in_input(const struct mst_diagnosis *d, uint32_t index);
-/* Returns the running pods of a standalone pod, or of a tree and its head. O(pods). */
+/* Returns the running pods of a standalone pod, or of a tree and its helpers. O(pods). */
 mst_served_pods mst_running_pods_of(const struct mst_diagnosis *d, struct mst_ref entity,
                                     struct mst_arena *arena);
 
 /* The sum of a job's running pods. Its times are absolute, so it can be put in words later. */
 struct mst_risk_facts {
-    uint32_t pods, most_exposed;
-    struct mst_exposure exposure;          /* the worst kind, and the protection that ends first */
-    int64_t passed_limit_ns;               /* the length of a time limit that has passed, or 0 */
+    uint32_t pods, most_exposed, closing_nodes;
+    struct mst_hazards hazards;            /* the worst or earliest of each */
     struct mst_expected_eviction eviction; /* without `seconds` */
     int64_t looked_until_s, published_s;   /* as in struct mst_risk */
 };
@@ -33,6 +31,7 @@ struct mst_risk_facts {
  */
 struct mst_risk_facts mst_risk_facts_of(struct mst_diagnosis *d, mst_served_pods pods,
                                         const struct mst_risk_facts *published);
+/* risk_words.c */
 struct mst_risk mst_risk_describe(const struct mst_risk_facts *facts, int64_t now_s,
                                   struct mst_arena *arena);
 /* evictions.c: returns what the Events, or else a job's pods, show of its last eviction. */

@@ -24,7 +24,7 @@ static int64_t number_at(const struct mst_plan *plan, const char *path)
     return value && mst_value_int(value, &n) && n > 0 && n <= INT32_MAX ? n : 0;
 }
 
-static int64_t deadline_of(const struct mst_plan *plan, int64_t now_s)
+int64_t mst_job_deadline_s(const struct mst_plan *plan, int64_t now_s)
 {
     const int64_t allowed_s = MST_MAX(number_at(plan, "spec.activeDeadlineSeconds"),
                                       number_at(plan, "spec.runPolicy.activeDeadlineSeconds"));
@@ -84,7 +84,7 @@ const struct mst_job_timers *mst_job_timers_start(struct mst_apiserver *server,
         const struct mst_plan *plan = mst_reconciler_status(server->reconciler, w).plan;
         if (!plan || plan->finished || plan->suspended)
             continue;
-        timers[w].deadline_s = deadline_of(plan, server->scenario->start_s);
+        timers[w].deadline_s = mst_job_deadline_s(plan, server->scenario->start_s);
         timers[w].backoff_s = backoff_of(server->scenario, plan, census[w]);
         if (timers[w].deadline_s)
             mst_apiserver_end_workload_at(server, w,

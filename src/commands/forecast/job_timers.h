@@ -12,6 +12,8 @@ struct mst_job_timers {
     int64_t deadline_s, backoff_s;
 };
 
+/* Returns when the workload's own activeDeadlineSeconds fail it, or 0. */
+int64_t mst_job_deadline_s(const struct mst_plan *plan, int64_t now_s);
 /* Sets the timers in a loaded server, and returns them by workload. */
 const struct mst_job_timers *mst_job_timers_start(struct mst_apiserver *server,
                                                   struct mst_arena *arena);

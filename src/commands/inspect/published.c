@@ -26,11 +26,26 @@ static const char *const EXPOSURES[] = {
     [MST_SAFE_SHIELDED] = "shielded",
     [MST_SAFE_NON_PREEMPTIBLE] = "nonPreemptible",
     [MST_SAFE_UNRECLAIMABLE] = "unreclaimable",
+    [MST_EXPOSED_TEAM_MAY_BORROW] = "teamMayBorrow",
+    [MST_EXPOSED_COVER_MAY_GO] = "coverMayGo",
     [MST_EXPOSED_OVERPROMISED] = "overpromised",
     [MST_EXPOSED_TEAM_BORROWS] = "teamBorrows",
     [MST_EXPOSED_UNSHARED] = "unshared",
     [MST_EXPOSED_INHERITED] = "inherited",
     [MST_EXPOSED_BORROWED] = "borrowed",
+};
+
+static const char *const OUTRANKERS[] = {
+    [MST_OUTRANKED_UNKNOWN] = "",     [MST_OUTRANKED_NEVER] = "never",
+    [MST_OUTRANKED_BY_NONE] = "none", [MST_OUTRANKED_BY_TEAMMATES] = "teammates",
+    [MST_OUTRANKED_BY_ANY] = "any",
+};
+
+static const char *const CLOSURES[] = {
+    [MST_CLOSURE_NONE] = "",
+    [MST_CLOSURE_ANNOUNCED] = "announced",
+    [MST_CLOSURE_CORDONED] = "cordoned",
+    [MST_CLOSURE_PLANNED] = "planned",
 };
 
 uint32_t mst_published_map_of(struct mst_str ns)
@@ -57,15 +72,34 @@ static void put_flag(struct mst_json_writer *w, const char *key, bool value)
         mst_jw_put_bool(w, key, true);
 }
 
+static void put_hazards(struct mst_json_writer *w, const struct mst_hazards *h)
+{
+    mst_jw_put_nonempty(w, "exposure", mst_str_of(EXPOSURES[h->exposure.kind]));
+    put_flag(w, "borrows", h->exposure.borrows);
+    put_number(w, "protectedUntil", h->exposure.until_ns / MST_NS_PER_S);
+    put_flag(w, "untilExpiry", h->exposure.until_expiry);
+    mst_jw_put_nonempty(w, "exposedPod", h->pod);
+    mst_jw_put_nonempty(w, "teammate", h->teammate);
+    put_number(w, "teammates", h->exposure.teammates.count);
+    mst_jw_put_nonempty(w, "outrankedBy", mst_str_of(OUTRANKERS[h->outranking.by]));
+    put_number(w, "priority", h->outranking.priority);
+    mst_jw_put_nonempty(w, "class", h->outranking.class_name);
+    mst_jw_put_nonempty(w, "closure", mst_str_of(CLOSURES[h->closure.kind]));
+    mst_jw_put_nonempty(w, "closingNode", h->closure.node);
+    put_number(w, "closesAt", h->closure.at_s);
+    put_number(w, "passedLimitNs", h->passed_limit_ns);
+    put_number(w, "limitAt", h->limit_s);
+    put_number(w, "deadline", h->deadline_s);
+    put_number(w, "jobDeadline", h->job_deadline_s);
+    mst_jw_put_nonempty(w, "fragile", h->fragile);
+}
+
 static void put_risk(struct mst_json_writer *w, const struct mst_risk_facts *risk)
 {
     put_number(w, "judged", risk->pods);
     put_number(w, "exposed", risk->most_exposed);
-    mst_jw_put_nonempty(w, "exposure", mst_str_of(EXPOSURES[risk->exposure.kind]));
-    put_flag(w, "borrows", risk->exposure.borrows);
-    put_number(w, "protectedUntil", risk->exposure.until_ns / MST_NS_PER_S);
-    put_flag(w, "untilExpiry", risk->exposure.until_expiry);
-    put_number(w, "passedLimitNs", risk->passed_limit_ns);
+    put_number(w, "closingNodes", risk->closing_nodes);
+    put_hazards(w, &risk->hazards);
     put_number(w, "evicted", risk->eviction.pods);
     put_number(w, "evictedAt", risk->eviction.at_s);
     put_flag(w, "move", risk->eviction.moves);
@@ -178,14 +212,19 @@ struct reader {
     bool damaged;
 };
 
-static int64_t number(struct reader *r, const char *key, int64_t max)
+static int64_t number_between(struct reader *r, const char *key, int64_t min, int64_t max)
 {
     const struct mst_value *v = mst_value_get(r->object, key);
     int64_t value = 0;
-    if (!v || (mst_value_int(v, &value) && value >= 0 && value <= max))
+    if (!v || (mst_value_int(v, &value) && value >= min && value <= max))
         return value;
     r->damaged = true;
     return 0;
+}
+
+static int64_t number(struct reader *r, const char *key, int64_t max)
+{
+    return number_between(r, key, 0, max);
 }
 
 static uint32_t count(struct reader *r, const char *key)
@@ -228,14 +267,40 @@ static mst_basis basis_of(struct reader *r)
     return MST_BASIS_NONE;
 }
 
-static mst_exposure_kind exposure_of(struct reader *r)
+/* Returns the index of the key's word. The first of `words` stands for an absent key. */
+static unsigned choice(struct reader *r, const char *key, const char *const *words, size_t count)
 {
-    const struct mst_str name = text(r, "exposure");
-    for (size_t kind = 1; kind < MST_COUNT(EXPOSURES); kind++)
-        if (mst_str_is(name, EXPOSURES[kind]))
-            return (mst_exposure_kind)kind;
+    const struct mst_str name = text(r, key);
+    for (unsigned i = 1; i < count; i++)
+        if (mst_str_is(name, words[i]))
+            return i;
     r->damaged |= name.n > 0;
-    return MST_EXPOSURE_NONE;
+    return 0;
+}
+#define CHOICE(r, key, words) choice(r, key, words, MST_COUNT(words))
+
+static struct mst_hazards read_hazards(struct reader *r)
+{
+    struct mst_hazards h = { 0 };
+    h.exposure.kind = (mst_exposure_kind)CHOICE(r, "exposure", EXPOSURES);
+    h.exposure.borrows = flag(r, "borrows");
+    h.exposure.until_ns = number(r, "protectedUntil", SECONDS_MAX) * MST_NS_PER_S;
+    h.exposure.until_expiry = flag(r, "untilExpiry");
+    h.pod = text(r, "exposedPod");
+    h.teammate = text(r, "teammate");
+    h.exposure.teammates.count = count(r, "teammates");
+    h.outranking.by = (mst_outranked)CHOICE(r, "outrankedBy", OUTRANKERS);
+    h.outranking.priority = (int32_t)number_between(r, "priority", INT32_MIN, INT32_MAX);
+    h.outranking.class_name = text(r, "class");
+    h.closure.kind = (mst_closure_kind)CHOICE(r, "closure", CLOSURES);
+    h.closure.node = text(r, "closingNode");
+    h.closure.at_s = number(r, "closesAt", SECONDS_MAX);
+    h.passed_limit_ns = number(r, "passedLimitNs", INT64_MAX);
+    h.limit_s = number(r, "limitAt", SECONDS_MAX);
+    h.deadline_s = number(r, "deadline", SECONDS_MAX);
+    h.job_deadline_s = number(r, "jobDeadline", SECONDS_MAX);
+    h.fragile = text(r, "fragile");
+    return h;
 }
 
 static struct mst_risk_facts read_risk(struct reader *r)
@@ -243,11 +308,8 @@ static struct mst_risk_facts read_risk(struct reader *r)
     struct mst_risk_facts risk = { 0 };
     risk.pods = count(r, "judged");
     risk.most_exposed = (uint32_t)number(r, "exposed", risk.pods);
-    risk.exposure.kind = exposure_of(r);
-    risk.exposure.borrows = flag(r, "borrows");
-    risk.exposure.until_ns = number(r, "protectedUntil", SECONDS_MAX) * MST_NS_PER_S;
-    risk.exposure.until_expiry = flag(r, "untilExpiry");
-    risk.passed_limit_ns = number(r, "passedLimitNs", INT64_MAX);
+    risk.closing_nodes = (uint32_t)number(r, "closingNodes", risk.pods);
+    risk.hazards = read_hazards(r);
     risk.eviction.pods = (uint32_t)number(r, "evicted", risk.pods);
     risk.eviction.at_s = number(r, "evictedAt", SECONDS_MAX);
     risk.eviction.moves = flag(r, "move");

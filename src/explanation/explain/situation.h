@@ -65,10 +65,13 @@ struct mst_expected_eviction {
 /* What can evict a running job. Without `text`, nothing is known. */
 struct mst_risk {
     struct mst_str text, brief; /* `brief` is absent if there is nothing to warn of. */
+    mst_strs clauses;           /* the parts of `text` */
     bool has_rivals;            /* Otherwise `borrows` and `safe` mean nothing. */
     bool borrows, expired;
-    bool safe;           /* from other teams */
-    int64_t protected_s; /* A job that is not safe is protected from them for so long. */
+    bool safe;             /* from other teams */
+    int64_t protected_s;   /* A job that is not safe is protected from them for so long. */
+    bool fragile;          /* One eviction can end it for good. */
+    int64_t maintenance_s; /* One of its nodes closes then, before the job ends; 0: none does. */
     struct mst_expected_eviction eviction;
     int64_t looked_until_s; /* A brief forecast has found no eviction up to then; 0: otherwise. */
     int64_t published_s;    /* the time of the published forecast behind `eviction`, or 0 */

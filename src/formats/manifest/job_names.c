@@ -167,6 +167,36 @@ static void link_objects(const struct mst_scenario *s, uint32_t first)
     }
 }
 
+/* A dump of pods and RayClusters lacks the Job of a submitter, which has its RayJob's name. */
+static void link_submitters(const struct mst_scenario *s)
+{
+    struct mst_job_names *x = s->job_names;
+    MST_AUTO(mst_map) jobs = { 0 };
+    MST_VEC(const struct mst_meta *) clusters = { 0 };
+    MST_EACH_ITEM (doc, s->docs) {
+        const struct mst_meta *meta = &doc->object.u.meta;
+        const struct mst_owner *owner = controller_of(meta);
+        if (doc->object.kind == MST_KIND_RAY_CLUSTER && owner && mst_str_is(owner->kind, "RayJob"))
+            mst_vec_push(&clusters, meta);
+    }
+    for (uint32_t i = 0; clusters.n && i < s->docs.n; i++) {
+        const struct mst_meta *meta = &s->docs.v[i].object.u.meta;
+        if (s->docs.v[i].object.kind == MST_KIND_JOB)
+            mst_map_set(&jobs,
+                        key_of(x, mst_sym_str(s->syms, meta->namespace_), MST_STR("Job"),
+                               meta->name),
+                        0);
+    }
+    MST_EACH_ITEM (cluster, clusters) {
+        const struct mst_str ns = mst_sym_str(s->syms, (*cluster)->namespace_);
+        const struct mst_owner *ray_job = controller_of(*cluster);
+        const struct mst_owner submitter = { .kind = MST_STR("Job"), .name = ray_job->name };
+        if (!mst_map_has(&jobs, owner_key(x, ns, &submitter)))
+            add_link(x, ns, &submitter, ray_job);
+    }
+    mst_vec_done(&clusters);
+}
+
 static void link_by_labels(const struct mst_scenario *s, uint32_t first)
 {
     const struct mst_meta *last = NULL;
@@ -193,6 +223,8 @@ static void update_links(const struct mst_scenario *s)
     for (uint32_t i = 0; i < s->workloads.n && !x->planned; i++)
         link_plan(s, &s->workloads.v[i].plan);
     link_by_labels(s, x->linked);
+    if (!x->planned)
+        link_submitters(s);
     x->planned = true;
     x->linked = s->docs.n;
 }

@@ -22,8 +22,9 @@ void mst_situation_print(const struct mst_explanation *e, bool colours, struct m
 {
     const struct mst_situation *s = &e->situation;
     print_line("cause", MST_STYLE_PLAIN, s->full_cause, colours, out);
-    print_line("risk", s->risk.eviction.pods ? MST_STYLE_BAD : MST_STYLE_PLAIN, s->risk.text,
-               colours, out);
+    for (uint32_t i = 0; i < s->risk.clauses.n; i++)
+        print_line(i ? "" : "risk", s->risk.eviction.pods ? MST_STYLE_BAD : MST_STYLE_PLAIN,
+                   s->risk.clauses.v[i], colours, out);
     print_line("evicted", MST_STYLE_PLAIN, s->evicted, colours, out);
     for (uint32_t i = 0; i < s->rules.n; i++)
         print_line("rule", MST_STYLE_PLAIN, s->rules.v[i], colours, out);
@@ -127,6 +128,9 @@ void mst_risk_json(const struct mst_risk *risk, struct mst_json_writer *w)
     if (risk->protected_s)
         mst_jw_put_int(w, "protectedSeconds", risk->protected_s);
     mst_jw_put_bool(w, "pastTimeLimit", risk->expired);
+    mst_jw_put_bool(w, "mayNotReturn", risk->fragile);
+    if (risk->maintenance_s)
+        mst_output_put_time(w, "maintenanceAt", risk->maintenance_s);
     if (risk->eviction.pods)
         eviction_json(&risk->eviction, w);
     if (risk->looked_until_s)

@@ -7,6 +7,11 @@
 
 #include "share/reclaim_internal.h"
 
+/* What a leaf has beyond a bound. */
+struct excess {
+    bool any, devices;
+};
+
 /* What holds for all pods of a leaf. */
 struct threat {
     struct mst_reclaim *r;
@@ -18,6 +23,8 @@ struct threat {
     bool reachable, reclaims; /* see struct mst_demand_on */
     bool may_be_cut;          /* A rival of higher priority may get a part of the guarantee. */
     bool cover_may_shift;
+    struct excess beyond_promised, beyond_backed;
+    struct mst_teammate_threats teammates;
 };
 
 /* Returns the sibling of the highest priority, or MST_TEAM_NONE. */
@@ -55,6 +62,32 @@ static struct mst_standing with_all_rights(uint32_t team)
     return standing;
 }
 
+/* The CPU and memory that come with guaranteed GPUs exceed the bound, but are covered. */
+static struct excess excess_over(const struct threat *t, mst_bound bound)
+{
+    struct excess excess = { 0 };
+    if (!mst_team_is_over(t->r, t->source.ledger, t->source.leaf, bound))
+        return excess;
+    for (uint32_t i = 0; i < t->list->units.n; i++) {
+        if (mst_unit_covered(&t->list->units.v[i], bound))
+            continue;
+        excess.any = true;
+        excess.devices |= mst_has_devices(&t->source, mst_unit_amounts(&t->source, t->list, i));
+    }
+    return excess;
+}
+
+/* A team that borrows only CPUs has no device to spare. */
+static bool only_devices_count(const struct threat *t, const struct mst_unit_member *m)
+{
+    return mst_has_devices(&t->source, mst_unit_amounts(&t->source, t->list, m->unit));
+}
+
+static bool exposes(const struct threat *t, struct excess excess, const struct mst_unit_member *m)
+{
+    return only_devices_count(t, m) ? excess.devices : excess.any;
+}
+
 static struct threat threat_to(struct mst_reclaim *r, uint32_t leaf)
 {
     const struct mst_ledger *l = mst_reclaim_ledger(r);
@@ -78,6 +111,8 @@ static struct threat threat_to(struct mst_reclaim *r, uint32_t leaf)
         outranked |= demand.reclaims && demand.bound & MST_BOUND_OUTRANKED;
     }
     t.may_be_cut = outranked && overpromised;
+    t.beyond_promised = excess_over(&t, t.promised);
+    t.beyond_backed = excess_over(&t, t.backed);
     return t;
 }
 
@@ -93,9 +128,8 @@ static bool can_be_taken_now(const struct threat *t, uint32_t pod)
 /* Returns the exposure that follows from the guarantees alone. */
 static mst_exposure_kind by_guarantees(const struct threat *t, const struct mst_unit_member *m)
 {
-    const struct mst_ledger *l = t->source.ledger;
     const struct mst_share_unit *unit = &t->list->units.v[m->unit];
-    const bool is_over = mst_team_is_over(t->r, l, t->source.leaf, t->backed);
+    const bool is_over = exposes(t, t->beyond_backed, m);
     const bool goes_with_dependents = is_over && m->head && m->dependent != MST_NO_UNIT;
     if (!mst_unit_covered(unit, t->promised))
         return mst_unit_covered(unit, MST_BOUND_GUARANTEE) ? MST_EXPOSED_INHERITED
@@ -107,8 +141,30 @@ static mst_exposure_kind by_guarantees(const struct threat *t, const struct mst_
         return MST_EXPOSED_OVERPROMISED;
     if (!is_over)
         return MST_SAFE_WITHIN_GUARANTEE;
-    return mst_team_is_over(t->r, l, t->source.leaf, t->promised) ? MST_EXPOSED_TEAM_BORROWS
-                                                                  : MST_EXPOSED_OVERPROMISED;
+    return exposes(t, t->beyond_promised, m) ? MST_EXPOSED_TEAM_BORROWS : MST_EXPOSED_OVERPROMISED;
+}
+
+static bool is_shielded(const struct threat *t, const struct mst_unit_member *m)
+{
+    return !t->may_be_cut && !t->cover_may_shift &&
+           mst_member_is_shielded(&t->source, t->list, m, t->backed);
+}
+
+/* Exposes a member that is safe only until waiting teammates start. */
+static void add_teammates(const struct threat *t, const struct mst_unit_member *m,
+                          struct mst_exposure *e)
+{
+    const struct mst_teammates takers = t->teammates.take_cover[m->unit];
+    const struct mst_teammates borrowers =
+        only_devices_count(t, m) ? t->teammates.borrow_devices : t->teammates.borrow;
+    const bool is_safe = e->kind == MST_SAFE_WITHIN_GUARANTEE;
+    if (takers.count && (is_safe || is_shielded(t, m))) {
+        e->kind = MST_EXPOSED_COVER_MAY_GO;
+        e->teammates = takers;
+    } else if (borrowers.count && is_safe) {
+        e->kind = MST_EXPOSED_TEAM_MAY_BORROW;
+        e->teammates = borrowers;
+    }
 }
 
 /* Returns what protects an exposed member until its time limit, or MST_EXPOSURE_NONE. */
@@ -118,8 +174,7 @@ static mst_exposure_kind protection_of(const struct threat *t, const struct mst_
         return MST_SAFE_UNRECLAIMABLE;
     if (t->list->units.v[m->unit].non_preemptible)
         return MST_SAFE_NON_PREEMPTIBLE;
-    if (!t->may_be_cut && !t->cover_may_shift &&
-        mst_member_is_shielded(&t->source, t->list, m, t->backed))
+    if (is_shielded(t, m) && !t->teammates.take_cover[m->unit].count)
         return MST_SAFE_SHIELDED;
     return MST_EXPOSURE_NONE;
 }
@@ -131,6 +186,7 @@ static struct mst_exposure exposure_of(const struct threat *t, const struct mst_
     const struct mst_job_clock *clock = &t->source.cluster->pods.v[m->pod].clock;
     struct mst_exposure e = { .kind = by_guarantees(t, m),
                               .borrows = !mst_unit_covered(unit, t->promised) };
+    add_teammates(t, m, &e);
     if (!mst_is_exposed(e.kind))
         return e;
     const mst_exposure_kind protection = protection_of(t, m);
@@ -152,12 +208,20 @@ static struct mst_exposure exposure_of(const struct threat *t, const struct mst_
  * comes to fit, through a larger bound or because a unit ahead of it expires.
  */
 static void judge_leaf(struct mst_reclaim *r, uint32_t leaf, bool bounds_vary,
-                       struct mst_exposure *out)
+                       const mst_waiting_jobs *waiting, struct mst_exposure *out)
 {
+    MST_AUTO(mst_arena) arena = { 0 };
     struct threat t = threat_to(r, leaf);
     const bool varies = bounds_vary || t.source.ledger->tree->teams.v[leaf].max_runtime_ns;
     if (!t.rival_count)
         return;
+    const struct mst_teammate_trial trial = { .source = &t.source,
+                                              .leaf = t.list,
+                                              .waiting = waiting,
+                                              .bound = t.backed,
+                                              .bound_may_grow = varies,
+                                              .now_ns = r->engine->now_ns };
+    t.teammates = mst_teammate_threats(&trial, &arena);
     MST_EACH_ITEM (index, t.list->order) {
         const struct mst_share_unit *unit = &t.list->units.v[*index];
         t.cover_may_shift |= varies && !mst_unit_covered(unit, t.backed);
@@ -179,8 +243,11 @@ const struct mst_exposure *mst_exposures_of(struct mst_engine *engine, struct ms
     bool bounds_vary = false;
     for (uint32_t team = 0; team < r->leaves.n; team++)
         bounds_vary |= l->accounts[team].overbooked;
-    for (uint32_t team = 0; team < r->leaves.n; team++)
+    mst_waiting_jobs *waiting = mst_waiting_jobs_by_leaf(engine, l, arena);
+    for (uint32_t team = 0; team < r->leaves.n; team++) {
         if (l->accounts[team].pods.n)
-            judge_leaf(r, team, bounds_vary, all);
+            judge_leaf(r, team, bounds_vary, &waiting[team], all);
+        mst_vec_done(&waiting[team]);
+    }
     return all;
 }

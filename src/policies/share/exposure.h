@@ -1,14 +1,14 @@
 /*
  * exposure.h - whether other teams can evict a running pod, whatever jobs they submit.
  *
- * Invariants: no decision changes. A safe pod stays safe while the nodes, the queues and its own
- *             team's jobs stay the same.
+ * Invariants: no decision changes. A safe pod stays safe while the nodes and the queues stay the
+ *             same, and no job of its own team arrives or ends.
  * Not here:   evictions by teammates and exempt pods, and moves.
  */
 #ifndef MST_SHARE_EXPOSURE_H
 #define MST_SHARE_EXPOSURE_H
 
-#include "context/protocol.h"
+#include "share/teammates.h"
 
 /* A job has the last of these that applies to one of its pods. */
 typedef enum {
@@ -17,6 +17,8 @@ typedef enum {
     MST_SAFE_SHIELDED, /* by protectCovered */
     MST_SAFE_NON_PREEMPTIBLE,
     MST_SAFE_UNRECLAIMABLE,
+    MST_EXPOSED_TEAM_MAY_BORROW, /* These two begin when waiting teammates start. */
+    MST_EXPOSED_COVER_MAY_GO,
     MST_EXPOSED_OVERPROMISED, /* The guarantee covers the pod, but may not be met. */
     MST_EXPOSED_TEAM_BORROWS,
     MST_EXPOSED_UNSHARED,  /* The pod's unit requests no shared resource. */
@@ -26,14 +28,15 @@ typedef enum {
 
 static inline bool mst_is_exposed(mst_exposure_kind kind)
 {
-    return kind >= MST_EXPOSED_OVERPROMISED;
+    return kind >= MST_EXPOSED_TEAM_MAY_BORROW;
 }
 
 struct mst_exposure {
     mst_exposure_kind kind;
-    bool borrows;      /* The team's own guarantee does not cover the pod. */
-    bool until_expiry; /* The time limit ends the protection, and not minRuntime. */
-    int64_t until_ns;  /* An exposed pod is protected until then; 0: it is not. */
+    bool borrows;                   /* The team's own guarantee does not cover the pod. */
+    bool until_expiry;              /* The time limit ends the protection, and not minRuntime. */
+    int64_t until_ns;               /* An exposed pod is protected until then; 0: it is not. */
+    struct mst_teammates teammates; /* for the kinds that they cause */
 };
 
 /* Returns one entry for each row of the pods. O(pods * depth + leaves * siblings). */

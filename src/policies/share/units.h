@@ -103,6 +103,9 @@ struct mst_unit_source {
 /* Returns the time of the binding, which a new leader reads as the old one did. */
 int64_t mst_pod_bound_at(const struct mst_pod_row *p);
 
+/* Gives a waiting unit the place in the order that it would have if it started then. */
+void mst_unit_start_at(const struct mst_cluster *c, struct mst_share_unit *unit, int64_t now_ns);
+
 /* The order. Returns 0 for some units of one job, which stay as they were added. */
 int mst_units_compare(const struct mst_cluster *c, const struct mst_share_unit *u,
                       const struct mst_share_unit *v);
