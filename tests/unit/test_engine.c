@@ -124,28 +124,25 @@ static void test_engine_effect_records(struct mst_test *t)
  * The time of a transition changes with the status only; the note of an event is cut, not the
  * message.
  */
-static void test_engine_transition_time_and_note(struct mst_test *t)
+static void test_engine_new_message_keeps_transition_time(struct mst_test *t)
 {
     struct host *h = host_new(false);
     h->config.behaviour.report_causes_once = false;
-    for (uint32_t i = 0; i < 60; i++) /* 60 different reasons */
-        host_node(h, mst_arena_printf(&h->arena, "n%u", i).p, "cpu: 1",
-                  mst_arena_printf(&h->arena,
-                                   "taints: [{key: a-rather-long-key-%u, effect: NoSchedule}]", i)
-                      .p);
+    host_node(h, "n1", "cpu: 1", "taints: [{key: a, effect: NoSchedule}]");
+    host_node(h, "n2", "cpu: 1", "taints: [{key: a, effect: NoSchedule}]");
     host_add(h, (struct host_pod_spec){ .name = "a" });
-    int64_t first = h->now / HOST_SECOND;
     h->now += 5 * HOST_SECOND;
+    const int64_t failed_s = h->now / HOST_SECOND;
     (void)mst_engine_step(h->engine, h->now, &h->out);
-    t_int(t, h->out.list.v[2].condition.last_transition.unix_s, first + 5);
-    struct mst_str message = h->out.list.v[2].condition.message, note = h->out.list.v[1].note;
-    t_ok(t, message.n < 1024 || note.n <= 1024);
-    host_remove(h, MST_KIND_NODE, "n7");
+    t_int(t, h->out.list.v[2].condition.last_transition.unix_s, failed_s);
+
+    h->now += 5 * HOST_SECOND; /* Within the same second, a renewed time would look the same. */
+    host_remove(h, MST_KIND_NODE, "n2");
     mst_queue_activate(mst_engine_queue(h->engine), mst_pod_ref(host_pod(h, "a")), h->now);
-    host_wait(h, 400); /* looked at again: another text, the same status */
+    host_wait(h, 400);
     const struct mst_cond *c = &mst_engine_cluster(h->engine)->pods.v[host_pod(h, "a")].scheduled;
-    t_ok(t, mst_str_has_prefix(c->message, "0/59 nodes"));
-    t_int(t, c->last_transition.unix_s, first + 5);
+    t_ok(t, mst_str_has_prefix(c->message, "0/1 nodes"));
+    t_int(t, c->last_transition.unix_s, failed_s);
     host_free(h);
 }
 
@@ -211,5 +208,5 @@ static void test_engine_random_ties(struct mst_test *t)
 MST_TEST_MAIN(T(test_engine_idle), T(test_engine_one_attempt_per_step),
               T(test_engine_deadline_is_the_end_of_the_backoff), T(test_engine_effects_of_events),
               T(test_engine_flush), T(test_engine_effect_records),
-              T(test_engine_transition_time_and_note), T(test_engine_long_note_is_cut),
+              T(test_engine_new_message_keeps_transition_time), T(test_engine_long_note_is_cut),
               T(test_engine_random_ties))
