@@ -50,7 +50,7 @@ nav:
 - Reference:
   - Lists: [arguments.md, labels.md, metrics.md, alerts.md, moved.md]
   - Gangs: [inferred-gangs.md, adapters.md, gang-health.md, restarts.md]
-  - Placement: [packing.md, topology.md, devices.md, extenders.md]
+  - Placement: [packing.md, topology.md, devices.md, faulty-nodes.md, extenders.md]
   - Full clusters: [queues.md, node-pools.md, preemption.md, reservations.md, consolidation.md, autoscalers.md]
   - Commands: [jobs.md, explain.md, history.md, ui.md, simulate.md, traces.md, workloads.md, input.md]
   - Running muster: [repository/deploy/README.md, operations.md, versions.md, compatibility.md, repository/SECURITY.md]
