@@ -288,6 +288,11 @@ struct mst_draft *mst_plan_add(struct mst_planner *p, const struct mst_value *te
     return draft;
 }
 
+bool mst_plan_is_repeat(const struct mst_planner *p, const struct mst_draft *draft)
+{
+    return p->drafts.n > 1 && p->drafts.v[p->drafts.n - 2]->set.template == draft->set.template;
+}
+
 void mst_plan_label(struct mst_planner *p, struct mst_draft *draft, const char *pattern,
                     const struct mst_var *vars)
 {

@@ -21,12 +21,13 @@ static bool read_range(struct mst_str text, uint32_t total, struct mst_index_ran
     if (!mst_str_int64(from, &first) || !mst_str_int64(to, &last))
         return false;
     *out = (struct mst_index_range){ (uint32_t)first, (uint32_t)last };
-    return first <= last && last < total;
+    return (!dash || first < last) && last < total;
 }
 
-/* Reads a list such as "0,3-5", and counts its indexes. */
-static bool read_indexes(struct mst_str text, uint32_t total, struct mst_success_rule *rule)
+bool mst_plan_read_indexes(struct mst_arena *arena, struct mst_str text, uint32_t total,
+                           struct mst_success_rule *rule)
 {
+    rule->indexes.v = MST_NEW_N(arena, struct mst_index_range, text.n / 2 + 1);
     size_t start = 0;
     for (size_t i = 0; i <= text.n; i++) {
         if (i < text.n && text.p[i] != ',')
@@ -43,49 +44,36 @@ static bool read_indexes(struct mst_str text, uint32_t total, struct mst_success
     return true;
 }
 
-static struct mst_success_rule read_success_rule(struct mst_planner *p,
-                                                 const struct mst_value *given, uint32_t total)
+/* Returns false for a rule that nothing can meet, or that only another version understands. */
+static bool read_success_rule(struct mst_planner *p, const struct mst_value *given, uint32_t total,
+                              struct mst_success_rule *rule)
 {
-    const struct mst_str text = mst_plan_text(p, given, "succeededIndexes");
+    const struct mst_str text = mst_value_text(given, "succeededIndexes");
     const uint32_t count = mst_plan_count(p, given, "succeededCount", UINT32_MAX);
-    struct mst_success_rule rule = { 0 };
-    rule.indexes.v = MST_NEW_N(p->arena, struct mst_index_range, text.n / 2 + 1);
-    mst_plan_fields(p, given, "succeededIndexes succeededCount");
-    if (!text.n && count == UINT32_MAX) {
-        mst_plan_fail(p, given, NULL,
-                      MST_STR("Required value: add succeededIndexes or succeededCount"));
-    } else if (!text.n) {
-        rule.indexes.v[rule.indexes.n++] = (struct mst_index_range){ 0, INT32_MAX };
-        rule.count = total;
-    } else if (!read_indexes(text, total, &rule)) {
-        mst_plan_fail(p, given, "succeededIndexes",
-                      mst_arena_printf(&p->scratch,
-                                       "Invalid value: \"%.*s\": must list indexes below %u in "
-                                       "ascending order, in the form \"0,3-5\"",
-                                       MST_ARG(text), total));
+    if (!text.p) {
+        rule->indexes.v = MST_NEW(p->arena, struct mst_index_range);
+        rule->indexes.v[rule->indexes.n++] = (struct mst_index_range){ 0, INT32_MAX };
+        rule->count = count;
+        return count <= total;
     }
-    if (count != UINT32_MAX && count > rule.count)
-        mst_plan_fail(
-            p, given, "succeededCount",
-            mst_arena_printf(&p->scratch,
-                             "Invalid value: %u: must be at most %u, the number of indexes", count,
-                             rule.count));
-    rule.count = MST_MIN(rule.count, count);
-    return rule;
+    if (!mst_plan_read_indexes(p->arena, text, total, rule))
+        return false;
+    rule->count = MST_MIN(rule->count, count);
+    return true;
 }
 
 void mst_plan_job_success(struct mst_planner *p, const struct mst_value *spec,
                           struct mst_pod_set *set)
 {
-    const struct mst_value *policy = mst_plan_get(p, spec, "successPolicy", MST_OBJECT);
-    const struct mst_value *rules = policy ? mst_plan_require(p, policy, "rules", MST_ARRAY) : NULL;
-    if (!rules)
+    const struct mst_value *rules = mst_plan_list(p, spec, "successPolicy.rules");
+    if (!rules->n || set->identity != MST_PODS_INDEXED)
         return;
-    if (set->identity != MST_PODS_INDEXED)
-        mst_plan_fail(p, policy, NULL, MST_STR("Invalid value: needs completionMode: Indexed"));
     set->success_rules.v = MST_NEW_N(p->arena, struct mst_success_rule, rules->n);
-    MST_EACH_ELEMENT (rule, rules)
-        set->success_rules.v[set->success_rules.n++] = read_success_rule(p, rule, set->total);
+    MST_EACH_ELEMENT (given, rules) {
+        struct mst_success_rule rule = { 0 };
+        if (read_success_rule(p, given, set->total, &rule))
+            set->success_rules.v[set->success_rules.n++] = rule;
+    }
 }
 
 /* ---- JobSet ---- */

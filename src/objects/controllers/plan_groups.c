@@ -170,12 +170,6 @@ static void validate(struct mst_planner *p, const struct mst_value *scheduling,
                               "the Basic scheduling policy"));
 }
 
-/* Whether the previous set is a replica of the same template, whose warnings were reported. */
-static bool is_repeat(const struct mst_planner *p, const struct mst_draft *draft)
-{
-    return p->drafts.n > 1 && p->drafts.v[p->drafts.n - 2]->set.template == draft->set.template;
-}
-
 void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct mst_draft *draft)
 {
     const struct mst_plan_options *o = p->options;
@@ -189,7 +183,7 @@ void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct
     /* Its basic PodGroup would stay empty: the adapted gang takes the pods. */
     const bool adapted = mst_template_names_gang(draft->set.template);
     const char *ignored = NULL;
-    if (o->job_groups)
+    if (o->job_groups && !p->plan->head.meta.resource_version.n)
         validate(p, scheduling, draft->set.parallelism, "parallelism");
     if (!o->job_groups)
         ignored = "feature gate WorkloadWithJob is off";
@@ -201,7 +195,7 @@ void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct
         ignored = "Kubernetes v1.37 creates no PodGroup for a Job that has a controller";
     else if (scheduling || !(ungroupable || adapted) || !o->group_owned_jobs)
         plan_own_workload(p, job, draft, scheduling);
-    if (!scheduling || is_repeat(p, draft))
+    if (!scheduling || mst_plan_is_repeat(p, draft))
         return;
     mst_plan_fields(p, scheduling, SCHEDULING_FIELDS);
     if (ignored)

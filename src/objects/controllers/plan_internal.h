@@ -7,6 +7,7 @@
 #define MST_PLAN_INTERNAL_H
 
 #include "codec/doc.h"
+#include "controllers/job_fields.h"
 #include "controllers/plan.h"
 
 #define MST_JOB_NAME_LABEL "batch.kubernetes.io/job-name"
@@ -135,6 +136,8 @@ struct mst_owner mst_plan_child(struct mst_planner *p, const char *api_version, 
 /* Adds a set of `count` anonymous pods, named after their owner. Never returns NULL. */
 struct mst_draft *mst_plan_add(struct mst_planner *p, const struct mst_value *template,
                                const struct mst_owner *owner, uint32_t count);
+/* Whether the previous set is a replica of the same template, whose warnings were reported. */
+bool mst_plan_is_repeat(const struct mst_planner *p, const struct mst_draft *draft);
 /* Adds labels to the pods of a set; see mst_pattern_apply. */
 void mst_plan_label(struct mst_planner *p, struct mst_draft *draft, const char *pattern,
                     const struct mst_var *vars);
@@ -172,9 +175,13 @@ struct mst_job {
     const struct mst_owner *parent;   /* NULL: a root Job */
     const struct mst_value *manifest; /* with metadata and spec */
     bool in_job_set;                  /* JobSet's defaults apply */
+    bool in_cron_job;
 };
 /* Adds the pods of a Job, with their Workload and PodGroup. */
 struct mst_draft *mst_plan_add_job(struct mst_planner *p, const struct mst_job *job);
+/* Reports the first reason for an API server to refuse the Job, which has been read into `set`. */
+void mst_plan_validate_job(struct mst_planner *p, const struct mst_job *job,
+                           const struct mst_pod_set *set);
 /* Gives a set the labels and the default failure handling of a Job. */
 void mst_plan_as_job(struct mst_planner *p, struct mst_draft *draft, const struct mst_owner *job);
 /* Decides whether the Job controller creates a Workload and a PodGroup, and plans them. */
@@ -236,6 +243,9 @@ void mst_plan_add_job_set(struct mst_planner *p, const struct mst_job_set *set);
 
 /* ---- policies that end a workload (plan_endings.c), read after its sets are added ---- */
 
+/* Reads a list such as "0,3-5", and counts its indexes. False unless all are below `total`. */
+bool mst_plan_read_indexes(struct mst_arena *arena, struct mst_str text, uint32_t total,
+                           struct mst_success_rule *rule);
 void mst_plan_job_success(struct mst_planner *p, const struct mst_value *spec,
                           struct mst_pod_set *set);
 void mst_plan_job_set_endings(struct mst_planner *p, const struct mst_value *spec);
@@ -269,11 +279,5 @@ mst_planner_fn mst_plan_train_job, mst_plan_volcano_job, mst_plan_spark_applicat
     "upgradeStrategy authOptions suspend idleSuspend idleTerminationOptions managedBy "            \
     "autoscalerOptions headServiceAnnotations enableInTreeAutoscaling gcsFaultToleranceOptions "   \
     "historyServerOptions networkPolicy tlsOptions headGroupSpec rayVersion workerGroupSpecs"
-
-/* The fields of a JobSpec. */
-#define MST_JOB_FIELDS                                                                             \
-    "parallelism completions activeDeadlineSeconds podFailurePolicy successPolicy backoffLimit "   \
-    "backoffLimitPerIndex maxFailedIndexes selector manualSelector template "                      \
-    "ttlSecondsAfterFinished completionMode suspend podReplacementPolicy managedBy scheduling"
 
 #endif

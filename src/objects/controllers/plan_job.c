@@ -1,7 +1,8 @@
 /*
  * plan_job.c - the pods of a Job, and a CronJob as one run.
  *
- * Source: spec/api.md 9; kubernetes v1.37 pkg/controller/job, pkg/registry/batch/job.
+ * Not here: what an API server refuses (job_validation.c).
+ * Source:   spec/api.md 9; kubernetes v1.37 pkg/controller/job, pkg/registry/batch/job.
  */
 #include "api/unmodelled.h"
 #include "controllers/failure_rules.h"
@@ -20,21 +21,6 @@ void mst_plan_as_job(struct mst_planner *p, struct mst_draft *draft, const struc
     draft->set.backoff_limit = BACKOFF_LIMIT;
 }
 
-/* Reading a field through the planner reports a wrong type. */
-static void check_rule_types(struct mst_planner *p, const struct mst_value *rules)
-{
-    MST_EACH_ELEMENT (rule, rules) {
-        const struct mst_value *patterns = mst_plan_get(p, rule, "onPodConditions", MST_ARRAY);
-        (void)mst_plan_text(p, rule, "action");
-        if (!patterns)
-            continue;
-        MST_EACH_ELEMENT (pattern, patterns) {
-            (void)mst_plan_text(p, pattern, "type");
-            (void)mst_plan_text(p, pattern, "status");
-        }
-    }
-}
-
 static void read_failure_policy(struct mst_planner *p, const struct mst_value *spec,
                                 struct mst_pod_set *set)
 {
@@ -45,31 +31,22 @@ static void read_failure_policy(struct mst_planner *p, const struct mst_value *s
     set->backoff_limit = mst_plan_count(p, spec, "backoffLimit",
                                         per_index != UINT32_MAX ? INT32_MAX : BACKOFF_LIMIT);
     set->failed_indexes_max = mst_plan_count(p, spec, "maxFailedIndexes", UINT32_MAX);
-    if (set->failed_indexes_max != UINT32_MAX && per_index == UINT32_MAX)
-        mst_plan_fail(p, spec, "maxFailedIndexes",
-                      MST_STR("Invalid value: add backoffLimitPerIndex, or remove this field"));
-    set->await_removal =
-        mst_plan_either(p, spec, "podReplacementPolicy", "TerminatingOrFailed", "Failed") || rules;
+    set->await_removal = mst_str_is(mst_plan_text(p, spec, "podReplacementPolicy"), "Failed") ||
+                         mst_value_at(spec, "podFailurePolicy");
     set->failure_rules = rules;
-    if (rules)
-        check_rule_types(p, rules);
     set->on_disruption = mst_failure_action_for(rules, (struct mst_pod_exit){ .disrupted = true });
 }
 
 static void read_completions(struct mst_planner *p, const struct mst_job *job,
                              const struct mst_value *spec, struct mst_pod_set *set)
 {
-    const bool indexed = job->in_job_set
-                             ? !mst_plan_either(p, spec, "completionMode", "Indexed", "NonIndexed")
-                             : mst_plan_either(p, spec, "completionMode", "NonIndexed", "Indexed");
+    const struct mst_str mode = mst_plan_text(p, spec, "completionMode");
+    const bool indexed = mode.n ? mst_str_is(mode, "Indexed") : job->in_job_set;
     set->total = mst_plan_count(p, spec, "completions", set->parallelism);
     set->work_queue = mst_plan_get(p, spec, "parallelism", MST_NUMBER) &&
                       !mst_plan_get(p, spec, "completions", MST_NUMBER);
     if (!indexed)
         return;
-    if (set->work_queue && !job->in_job_set)
-        mst_plan_fail(p, spec, "completions",
-                      MST_STR("Required value: when completion mode is Indexed"));
     set->work_queue = false;
     set->identity = MST_PODS_INDEXED;
     set->pod_labels = set->pod_annotations = MST_JOB_INDEX "={index}";
@@ -87,14 +64,11 @@ struct mst_draft *mst_plan_add_job(struct mst_planner *p, const struct mst_job *
     read_failure_policy(p, spec, &draft->set);
     draft->set.failures_used = mst_plan_count(p, job->manifest, "status.failed", 0);
     mst_plan_job_success(p, spec, &draft->set);
-    if (mst_plan_text(p, template, "spec.restartPolicy").n)
-        (void)mst_plan_either(p, template, "spec.restartPolicy", "OnFailure", "Never");
-    else if (job->in_job_set)
+    if (job->in_job_set && !mst_plan_text(p, template, "spec.restartPolicy").n)
         mst_doc_at(&p->scratch, draft->pod, "spec.restartPolicy", MST_STRING)->text =
             MST_STR("OnFailure");
-    else
-        mst_plan_fail(p, template, "spec.restartPolicy",
-                      MST_STR("Required value: valid values: \"OnFailure\", \"Never\""));
+    if (!mst_plan_is_repeat(p, draft))
+        mst_plan_validate_job(p, job, &draft->set);
     if (!p->failed)
         mst_plan_job_group(p, job, draft);
     return draft;
@@ -118,6 +92,7 @@ void mst_plan_cron_job(struct mst_planner *p)
         .id = mst_plan_child(p, "batch/v1", "Job", name),
         .parent = &p->self,
         .manifest = mst_plan_require(p, p->spec, "jobTemplate", MST_OBJECT),
+        .in_cron_job = true,
     };
     mst_plan_fields(p, mst_value_at(job.manifest, "spec"), MST_JOB_FIELDS);
     p->plan->suspended =
