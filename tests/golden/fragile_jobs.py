@@ -57,6 +57,7 @@ class Survival(Case):
         fields = {key: int(v) if v.isdigit() else v for key, v in re.findall(r"(\w+): (\w+)", found["remedy"])}
         self.assertEqual(fields["backoffLimitPerIndex"], 6 + 8)
         self.assertIn("ignores DisruptionTarget", found["remedy"])
+        self.assertEqual(fields.pop("restartPolicy"), "Never")
         advised = borrower(8, rules=[IGNORE], **fields)
         self.assertEqual(warnings(advised), [])
         self.assertEqual((seconds_away(advised), seconds_away(borrower(8, rules=[IGNORE]))), (10, 600))

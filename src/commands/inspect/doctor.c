@@ -183,6 +183,7 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
     check_queues(&d);
     mst_doctor_check_amounts(&d);
     mst_doctor_check_markers(&d);
+    mst_doctor_check_fields(&d);
     uint32_t selected = mst_doctor_check_workloads(&d) + d.unseen_count;
     for (uint32_t i = 0; i < d.count; i++) {
         struct subject *s = &d.subjects[i];

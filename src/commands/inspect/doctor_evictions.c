@@ -7,6 +7,7 @@
 #include "api/unmodelled.h"
 #include "base/sort.h"
 #include "context/context.h"
+#include "controllers/job_prerequisites.h"
 #include "diagnosis/fragility.h"
 #include "diagnosis/survival.h"
 #include "inspect/doctor_internal.h"
@@ -96,16 +97,20 @@ static struct mst_str remedy_for(struct doctor *d, const struct fragile_job *job
     struct mst_arena *arena = &d->out->arena;
     uint32_t retries = 0, restarts = 0;
     bool worn = false;
+    struct mst_job_prerequisites missing = { 0 };
     for (uint32_t i = 0; i < count; i++) {
         worn |= jobs[i].risk.worn;
-        if (mst_plan_is_job_set(jobs[i].plan))
+        if (mst_plan_is_job_set(jobs[i].plan)) {
             restarts = MST_MAX(restarts, mst_survival_retries(jobs[i].plan));
-        else
+        } else {
             retries = MST_MAX(retries, mst_survival_retries(jobs[i].plan));
+            mst_job_prerequisites_add(&missing, jobs[i].plan);
+        }
     }
-    return TEXT(d, "%s%s%s%s",
+    return TEXT(d, "%s%s%s%s%s",
                 worn ? "to renew its retries, recreate the job after a checkpoint; " : "",
                 retries ? mst_survival_job_advice(retries, arena).p : "",
+                retries ? mst_job_prerequisites_text(missing, arena).p : "",
                 retries && restarts ? "; " : "",
                 restarts ? mst_survival_job_set_advice(restarts, arena).p : "");
 }
