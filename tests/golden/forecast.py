@@ -274,7 +274,7 @@ class Rules(unittest.TestCase):
         c = Cluster(nodes(1), job("ops/urgent", 600, on=[0]), [train], eviction("lab/train-xxxxx", 630))
         text = c.explain("lab/train")
         assert "it was evicted at" in text and "podFailurePolicy" in text and c.code == 3, text
-        assert "backoffLimitPerIndex" in text, text
+        assert "backoffLimitPerIndex" in text and "restartPolicy: Never" in " ".join(text.split()), text
 
     def test_own_hold_is_recognised(self):
         small = job("lab/small", MINUTE)

@@ -35,6 +35,20 @@ class New(unittest.TestCase):
             self.assertEqual(code, 0, text)
             self.assertNotIn("backoff-limit", text)
 
+    def test_a_job_is_not_shrunk_below_its_policies(self):
+        for fields, shrinks in (
+            ({"maxFailedIndexes": 3}, True), ({"maxFailedIndexes": 4}, False),
+            ({"successPolicy": {"rules": [{"succeededIndexes": "2"}]}}, True),
+            ({"successPolicy": {"rules": [{"succeededIndexes": "3"}]}}, False),
+            ({"successPolicy": {"rules": [{"succeededCount": 4}]}}, False),
+        ):
+            one = job(INDEXED | fields, parallelism=4, backoffLimitPerIndex=1)
+            one["metadata"]["annotations"] = {"scheduling.muster/gang": "true"}
+            one["spec"]["template"]["spec"]["containers"][0]["resources"] = {"limits": {"nvidia.com/gpu": 8}}
+            Path("job.json").write_text(json.dumps(one))
+            answer = muster("explain", "job/train", "-f", "job.json", "--nodes", "3:cpu=8,nvidia.com/gpu=8")
+            self.assertEqual("shrink the job" in answer, shrinks, answer)
+
     def test_a_rule_may_have_the_name_of_v138(self):
         self.assertEqual(doctor(MUSTER, failing(IGNORE | {"name": "evicted"}))[0], 0)
 

@@ -8,6 +8,7 @@
 #include "base/time_text.h"
 #include "codec/doc.h"
 #include "controllers/failure_rules.h"
+#include "controllers/job_prerequisites.h"
 #include "diagnosis/queues_internal.h"
 #include "diagnosis/refused.h"
 #include "diagnosis/survival.h"
@@ -149,6 +150,16 @@ static void add_failure(struct mst_diagnosis *d, struct mst_hold *hold)
     hold->has_forecast |= f->repeats;
 }
 
+static struct mst_str with_survival(struct mst_diagnosis *d, const struct mst_plan *plan,
+                                    struct mst_str advice)
+{
+    struct mst_job_prerequisites missing = { 0 };
+    mst_job_prerequisites_add(&missing, plan);
+    return TEXT(d, "%s; %s%s", advice.p,
+                mst_survival_job_advice(mst_survival_retries(plan), &d->arena).p,
+                mst_job_prerequisites_text(missing, &d->arena).p);
+}
+
 /* An eviction deletes the pods, and its Events last only an hour. */
 static void suggest_eviction(struct mst_diagnosis *d, const struct mst_plan *plan,
                              struct mst_hold *hold)
@@ -161,8 +172,7 @@ static void suggest_eviction(struct mst_diagnosis *d, const struct mst_plan *pla
                        "%s; no failed pod is left, so it may have been evicted, which the "
                        "scheduler's log would show",
                        hold->cause.p);
-    hold->advice = TEXT(d, "%s; %s", hold->advice.p,
-                        mst_survival_job_advice(mst_survival_retries(plan), &d->arena).p);
+    hold->advice = with_survival(d, plan, hold->advice);
 }
 
 /* A Job has FailureTarget while its last pods terminate. */
@@ -192,8 +202,7 @@ static void check_failed(struct mst_diagnosis *d, uint32_t workload)
     if (evicted.n && (!f || f->end.disrupted) && mst_str_is(reason, "BackoffLimitExceeded")) {
         hold->short_cause = TEXT(d, "%s, after an eviction", hold->short_cause.p);
         hold->cause = TEXT(d, "%s; it was evicted %s", hold->cause.p, evicted.p);
-        hold->advice = TEXT(d, "%s; %s", hold->advice.p,
-                            mst_survival_job_advice(mst_survival_retries(plan), &d->arena).p);
+        hold->advice = with_survival(d, plan, hold->advice);
         return;
     }
     if (!f && mst_str_is(reason, "BackoffLimitExceeded"))

@@ -218,6 +218,18 @@ static const struct mst_value *holder_of(const struct mst_value *root,
     return holder;
 }
 
+/* With fewer, Kubernetes refuses the Job's maxFailedIndexes or successPolicy. */
+static int64_t least_completions(const struct mst_pod_set *set)
+{
+    uint32_t least = set->failed_indexes_max == UINT32_MAX ? 0 : set->failed_indexes_max;
+    MST_EACH_ITEM (rule, set->success_rules) {
+        const uint32_t last = rule->indexes.v[rule->indexes.n - 1].last;
+        const uint32_t needed = last == INT32_MAX ? rule->count : last + 1;
+        least = MST_MAX(least, needed);
+    }
+    return least;
+}
+
 uint32_t mst_advisor_size_fields(struct mst_advisor *a, uint32_t pod, int64_t fewer,
                                  struct mst_field *out)
 {
@@ -242,6 +254,9 @@ uint32_t mst_advisor_size_fields(struct mst_advisor *a, uint32_t pod, int64_t fe
     for (size_t i = 0; i < MST_COUNT(followers) && n == 1; i++)
         if (count_at(holder, followers[i], &same) && same == old)
             out[n++].path = mst_value_path(source, mst_value_at(holder, followers[i]), &a->arena);
+    const bool completions_follow = count_at(holder, "completions", &same) && same == old;
+    if (completions_follow && old - fewer < least_completions(entry.set))
+        return 0;
     if (n && fewer < 0 && count_at(holder, "maxReplicas", &same) && same < old - fewer)
         out[n++].path = mst_value_path(source, mst_value_at(holder, "maxReplicas"), &a->arena);
     const struct mst_str object = mst_plan_job(entry.plan, &a->arena);

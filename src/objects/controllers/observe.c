@@ -215,7 +215,8 @@ static const char *limit_text(const struct mst_reconciler *r, const struct mst_p
     if (set->failure)
         return set->failure;
     return failed ? "failed: more of its pods failed than backoffLimit allows"
-                  : "failed: it lost more pods than backoffLimit allows; a podFailurePolicy can "
+                  : "failed: it lost more pods than backoffLimit allows; with restartPolicy: "
+                    "Never, a podFailurePolicy can "
                     "ignore DisruptionTarget";
 }
 
