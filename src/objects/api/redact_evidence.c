@@ -37,7 +37,7 @@ SELECT(workload_spec, KEEP("replicas"), KEEP("selector"), KEEP("strategy"), KEEP
        KEEP("podFailurePolicy"), KEEP("podReplacementPolicy"), INLINE(mst_schema_pod, "template"),
        INLINE(mst_schema_pvc, "volumeClaimTemplates"));
 SELECT(workload_status, KEEP("replicas"), KEEP("active"), KEEP("failed"), KEEP("terminating"),
-       INLINE(condition, "conditions"));
+       KEEP("completedIndexes"), INLINE(condition, "conditions"));
 SELECT(workload, INLINE(workload_spec, "spec"), INLINE(workload_status, "status"));
 
 SELECT(replicated_job, INLINE(workload, "template"));
@@ -66,6 +66,9 @@ SELECT(queue, INLINE(queue_spec, "spec"), INLINE(queue_status, "status"));
 
 SELECT(limits, KEEP("limits"));
 SELECT(limit_range, INLINE(limits, "spec"));
+SELECT(csi_driver, KEEP("topologyKeys"));
+SELECT(csi_drivers, INLINE(csi_driver, "drivers"));
+SELECT(csi_node, INLINE(csi_drivers, "spec"));
 SELECT(runtime_class, KEEP("handler"), KEEP("overhead"), KEEP("scheduling"));
 
 const struct mst_schema *mst_evidence_schema(struct mst_str group, struct mst_str kind)
@@ -82,6 +85,7 @@ const struct mst_schema *mst_evidence_schema(struct mst_str group, struct mst_st
         { "batch", "Job", &workload },
         { "jobset.x-k8s.io", "JobSet", &job_set },
         { "node.k8s.io", "RuntimeClass", &runtime_class },
+        { "storage.k8s.io", "CSINode", &csi_node },
         { "karpenter.sh", "NodeClaim", &reporting },
         { "scheduling.volcano.sh", "PodGroup", &reporting },
         { "scheduling.run.ai", "PodGroup", &reporting },
