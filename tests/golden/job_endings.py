@@ -60,7 +60,7 @@ class Jobs(Case):
         self.assertEqual(conditions(run, 2 * HOUR), ["FailureTarget", "Failed"])
 
     def test_failures_in_the_status_count(self):
-        for used, starts in (2, [0, HOUR + 10]), (3, [0]):
+        for used, starts in (2, [0, HOUR + 40]), (3, [0]):
             o = annotated(indexed(backoffLimit=3), CRASH) | {"status": {"failed": used}}
             self.expect(Run(nodes(2), o), j=starts)
 

@@ -23,7 +23,7 @@ void mst_set_start_over(struct mst_workload_state *w, struct mst_set_state *stat
     for (uint32_t i = 0; i < state->slots.n; i++) {
         if (state->slots.v[i].state == MST_SLOT_DONE)
             mst_slot_move(state, i, MST_SLOT_FREE);
-        state->slots.v[i].failures = 0;
+        state->slots.v[i].failures = state->slots.v[i].ignored = 0;
         state->slots.v[i].failed = false;
         state->slots.v[i].not_before_ns = 0;
     }
@@ -31,7 +31,7 @@ void mst_set_start_over(struct mst_workload_state *w, struct mst_set_state *stat
     state->failures = state->failure_streak = state->container_restarts = state->failed_indexes = 0;
     state->not_before_ns = 0;
     state->failure = NULL;
-    state->succeeded = false;
+    state->succeeded = state->lost_index = false;
     drop_pods(state);
 }
 
@@ -41,6 +41,15 @@ void mst_set_fail(struct mst_set_state *state, struct mst_job_end end, const cha
         return;
     state->failure = text;
     state->end = end;
+}
+
+void mst_set_fail_index(struct mst_set_state *state, uint32_t index)
+{
+    mst_slot_at(state, index)->failed = true;
+    mst_slot_move(state, index, MST_SLOT_DONE);
+    if (++state->failed_indexes > state->set->failed_indexes_max)
+        mst_set_fail(state, mst_end_max_failed_indexes,
+                     "failed: more of its indexes failed than maxFailedIndexes allows");
 }
 
 int64_t mst_set_kept_until(const struct mst_workload_state *w, const struct mst_pod_set *set)
@@ -201,7 +210,7 @@ static void check_job_success(struct mst_workload_state *w, struct mst_set_state
         state->succeeded |= meets(state, rule);
     if (!state->succeeded)
         return;
-    w->status.failed_indexes -= state->failed_indexes;
+    w->status.failed_indexes -= MST_MIN(state->failed_indexes, w->status.failed_indexes);
     state->failed_indexes = 0;
     drop_pods(state);
 }

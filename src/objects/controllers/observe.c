@@ -145,6 +145,39 @@ static mst_slot_state state_of(const struct mst_reconciler *r, const struct mst_
     return pod->spec.node_name > MST_SYM_EMPTY ? MST_SLOT_RUNNING : MST_SLOT_PENDING;
 }
 
+static bool is_disrupted(const struct mst_pod *pod)
+{
+    for (uint32_t i = 0; i < pod->status.conditions.n; i++)
+        if (mst_str_is(pod->status.conditions.v[i].type, "DisruptionTarget"))
+            return mst_str_is(pod->status.conditions.v[i].status, "True");
+    return false;
+}
+
+/* A failed pod is kept until its replacement exists, because only pods carry an index's counts. */
+static void inherit_failures(const struct mst_reconciler *r, struct mst_set_state *state,
+                             const struct mst_pod *pod)
+{
+    const uint32_t index = find_slot(r, state, pod);
+    if (index == UINT32_MAX || mst_slot_at(state, index)->state != MST_SLOT_FREE)
+        return;
+    struct mst_pod_exit end = { .disrupted = is_disrupted(pod) };
+    MST_EACH_ITEM (container, pod->status.container_statuses) {
+        if (end.code)
+            break;
+        end.container = container->name;
+        end.code = container->exit_code;
+    }
+    struct mst_slot next = state->slots.v[index];
+    mst_progress_read_pod(&next, pod);
+    if (mst_failure_action_for(state->set->failure_rules, end) == MST_FAILURE_IGNORE)
+        next.ignored++;
+    else
+        next.failures++;
+    struct mst_slot *slot = &state->slots.v[index];
+    if (next.failures + next.ignored > slot->failures + slot->ignored)
+        *slot = next;
+}
+
 static struct mst_pod_place adopt(struct mst_reconciler *r, const struct mst_pod *pod)
 {
     struct mst_set_state *state = find_set(r, &pod->meta);
@@ -153,16 +186,15 @@ static struct mst_pod_place adopt(struct mst_reconciler *r, const struct mst_pod
         return place;
     const mst_slot_state now = state_of(r, state->set, pod);
     const bool replica = !state->set->job && state->set->identity != MST_PODS_ORDINAL;
+    if (now == MST_SLOT_FREE && state->set->backoff_limit_per_index.set)
+        inherit_failures(r, state, pod);
     if (now == MST_SLOT_FREE || (now == MST_SLOT_DONE && replica))
         return place;
     const uint32_t slot = find_slot(r, state, pod);
     if (slot == UINT32_MAX || mst_slot_at(state, slot)->state != MST_SLOT_FREE)
         return place;
     place.slot = slot;
-    const struct mst_str count = mst_meta_annotation(&pod->meta, MST_JOB_INDEX_FAILURES);
-    int64_t failures;
-    if (count.n && mst_str_int64(count, &failures) && failures > 0 && failures <= INT32_MAX)
-        state->slots.v[slot].failures = (uint32_t)failures;
+    mst_progress_read_pod(&state->slots.v[slot], pod);
     r->workloads[state->workload].status.adopted++;
     const mst_sym revision =
         mst_labels_get(pod->meta.labels, mst_sym_of(r->api.syms, MST_STR("pod-template-hash")));
@@ -186,14 +218,6 @@ int64_t mst_job_backoff_ns(uint32_t failures)
     mst_assert(failures > 0);
     const int seconds = BACKOFF_S << MST_MIN(failures - 1, (uint32_t)BACKOFF_DOUBLINGS_MAX);
     return MST_MIN(seconds, BACKOFF_MAX_S) * MST_NS_PER_S;
-}
-
-static bool is_disrupted(const struct mst_pod *pod)
-{
-    for (uint32_t i = 0; i < pod->status.conditions.n; i++)
-        if (mst_str_is(pod->status.conditions.v[i].type, "DisruptionTarget"))
-            return mst_str_is(pod->status.conditions.v[i].status, "True");
-    return false;
 }
 
 /* The pod garbage collector sets DisruptionTarget on such pods. */
@@ -244,11 +268,13 @@ static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
     const mst_failure_action action = mst_failure_action_for(set->failure_rules, end);
     struct mst_workload_state *workload = &r->workloads[state->workload];
     if (set->backoff_limit_per_index.set)
-        slot->not_before_ns = now_ns + mst_job_backoff_ns(slot->failures + 1);
+        slot->not_before_ns = now_ns + mst_job_backoff_ns(slot->failures + slot->ignored + 1);
     else
         state->not_before_ns = now_ns + mst_job_backoff_ns(++state->failure_streak);
-    if (action == MST_FAILURE_IGNORE)
+    if (action == MST_FAILURE_IGNORE) {
+        slot->ignored++;
         return;
+    }
     slot->failures++;
     if (action == MST_FAILURE_FATAL) {
         fail_by_policy(r, state, &pod->meta, end);
@@ -257,12 +283,11 @@ static void count_failure(struct mst_reconciler *r, struct mst_pod_place place,
     } else if (set->backoff_limit_per_index.set &&
                (slot->failures > set->backoff_limit_per_index.value ||
                 action == MST_FAILURE_INDEX)) {
-        slot->failed = true;
-        mst_slot_move(state, place.slot, MST_SLOT_DONE);
-        workload->status.failed_indexes++;
-        if (++state->failed_indexes > set->failed_indexes_max)
-            mst_set_fail(state, mst_end_max_failed_indexes,
-                         "failed: more of its indexes failed than maxFailedIndexes allows");
+        mst_set_fail_index(state, place.slot);
+        state->lost_index = true;
+        /* Stored indexes are reported only together with one that fails in the run. */
+        workload->status.failed_indexes =
+            MST_MAX(workload->status.failed_indexes + 1, state->failed_indexes);
     }
 }
 

@@ -226,6 +226,7 @@ struct mst_str mst_plan_path(const struct mst_plan *plan, const struct mst_value
 struct mst_pod_request {
     uint32_t index;        /* from 0 */
     uint32_t failures;     /* of the index so far, if the Job counts them */
+    uint32_t ignored;      /* further failures, which its podFailurePolicy has ignored */
     struct mst_str name;   /* from mst_pod_set_name */
     struct mst_str node;   /* MST_PODS_PER_NODE */
     struct mst_str group;  /* absent: as planned; empty: none */

@@ -11,8 +11,7 @@
 
 /* ---- Job ---- */
 
-/* Reads "3" or "3-5". */
-static bool read_range(struct mst_str text, uint32_t total, struct mst_index_range *out)
+bool mst_index_range_read(struct mst_str text, uint32_t total, struct mst_index_range *out)
 {
     const char *dash = memchr(text.p, '-', text.n);
     const struct mst_str from = { text.p, dash ? (size_t)(dash - text.p) : text.n };
@@ -33,7 +32,7 @@ bool mst_plan_read_indexes(struct mst_arena *arena, struct mst_str text, uint32_
         if (i < text.n && text.p[i] != ',')
             continue;
         struct mst_index_range range;
-        if (!read_range((struct mst_str){ text.p + start, i - start }, total, &range))
+        if (!mst_index_range_read((struct mst_str){ text.p + start, i - start }, total, &range))
             return false;
         if (rule->indexes.n && range.first <= rule->indexes.v[rule->indexes.n - 1].last)
             return false;

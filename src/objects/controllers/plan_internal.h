@@ -246,6 +246,8 @@ void mst_plan_add_job_set(struct mst_planner *p, const struct mst_job_set *set);
 /* Reads a list such as "0,3-5", and counts its indexes. False unless all are below `total`. */
 bool mst_plan_read_indexes(struct mst_arena *arena, struct mst_str text, uint32_t total,
                            struct mst_success_rule *rule);
+/* Reads "3" or "3-5". False unless both ends are below `total`. */
+bool mst_index_range_read(struct mst_str text, uint32_t total, struct mst_index_range *out);
 void mst_plan_job_success(struct mst_planner *p, const struct mst_value *spec,
                           struct mst_pod_set *set);
 void mst_plan_job_set_endings(struct mst_planner *p, const struct mst_value *spec);

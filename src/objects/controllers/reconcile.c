@@ -79,6 +79,9 @@ static struct mst_set_state *state_for(struct mst_reconciler *r, uint32_t worklo
     state->set = set;
     state->workload = workload;
     state->failures = set->failures_used;
+    /* A success resets the back-off, and the status does not say which failures came after it. */
+    if (!mst_progress_successes(status->plan))
+        state->failure_streak = set->failures_used;
     mst_map_set(&r->set_ids, set->key, r->sets.n);
     mst_vec_push(&r->sets, state);
     if (set->identity == MST_PODS_PER_NODE)
@@ -235,8 +238,10 @@ static bool create_pod(const struct sync *s, struct mst_set_state *state, uint32
     const struct mst_pod_set *set = state->set;
     const mst_sym ns = s->workload->status.plan->head.meta.namespace_;
     struct mst_pod_request request = { .index = index };
-    if (set->backoff_limit_per_index.set)
+    if (set->backoff_limit_per_index.set) {
         request.failures = mst_slot_at(state, index)->failures;
+        request.ignored = mst_slot_at(state, index)->ignored;
+    }
     if (r->created++ >= MST_EXPANSION_PODS_MAX)
         return stop(s, mst_arena_printf(arena, "the limit of %d created pods is reached",
                                         MST_EXPANSION_PODS_MAX));
@@ -319,17 +324,17 @@ static void scale(struct sync *s, struct mst_set_state *state)
     s->workload->status.withheld += wanted - MST_MIN(wanted, active(state));
 }
 
-/* A Job with more completions than parallelism follows each success with another pod. */
+/* A Job with more completions than parallelism follows each success or failed index with a pod. */
 static void continue_job(struct sync *s, struct mst_set_state *state)
 {
     const struct mst_pod_set *set = state->set;
-    int64_t stored = 0; /* The input may lack the pods that have succeeded. */
-    if (!set->job || set->work_queue || !state->successes || set->total <= set->parallelism)
+    const bool advanced = state->successes || state->lost_index;
+    if (!set->job || set->work_queue || !advanced || set->total <= set->parallelism)
         return;
-    const struct mst_value *v = mst_value_at(s->workload->status.plan->source, "status.succeeded");
-    if (v && mst_value_int(v, &stored))
-        stored = MST_MIN(stored, (int64_t)INT32_MAX);
-    const int64_t done = MST_MAX(stored + state->successes, (int64_t)state->counts[MST_SLOT_DONE]);
+    /* The input may lack the pods that have succeeded. */
+    const int64_t stored = mst_progress_successes(s->workload->status.plan);
+    const int64_t done = MST_MAX(stored + state->successes + state->failed_indexes,
+                                 (int64_t)state->counts[MST_SLOT_DONE]);
     int64_t missing = MST_MIN(set->total - done, (int64_t)set->parallelism) - active(state) -
                       state->counts[MST_SLOT_TERMINATING];
     for (uint32_t i = mst_slot_first_free(state); missing > 0 && i < set->total; i++) {
@@ -489,13 +494,8 @@ static void report(const struct sync *s, uint32_t id)
 {
     struct mst_workload_state *w = s->workload;
     MST_AUTO(mst_buf) indexes = { 0 };
-    if (w->sets.n == 1) {
-        const struct mst_set_state *job = w->sets.v[0];
-        for (uint32_t i = 0; i < job->slots.n; i++)
-            if (job->slots.v[i].failed)
-                mst_buf_printf(&indexes, "%s%u", indexes.n ? "," : "", i);
-        w->status.failed |= job->failed_indexes && !mst_set_wanted_pods(job);
-    }
+    if (w->sets.n == 1)
+        mst_progress_print_failed(w->sets.v[0], &indexes);
     w->status.ray_is_ready = w->submitted;
     w->status.restarted = w->restarts > 0;
     s->r->driver.report(s->r->driver.ctx, id, mst_buf_span(&indexes));
@@ -514,6 +514,9 @@ void mst_reconciler_sync(struct mst_reconciler *r, int64_t now_ns)
     w->status.over_quota = false;
     if (w->retired.n)
         collect_garbage(&s);
+    struct mst_set_state *only = w->sets.n == 1 ? w->sets.v[0] : NULL;
+    if (only && only->changed)
+        mst_progress_read_indexes(only, w->status.plan);
     mst_endings_apply(w, now_ns, r->api.arena);
     if (w->head_due_ns)
         s.wake_ns = w->head_due_ns;
@@ -524,6 +527,7 @@ void mst_reconciler_sync(struct mst_reconciler *r, int64_t now_ns)
     for (uint32_t i = 0; i < w->sets.n; i++)
         sync_set(&s, w->sets.v[i]);
     const bool ray_changed = w->status.plan && w->submitted != w->status.ray_is_ready;
+    w->status.failed |= only && only->failed_indexes && !mst_set_wanted_pods(only);
     if (w->status.failed || w->status.succeeded || w->status.failed_indexes || ray_changed)
         report(&s, id);
     if (s.wake_ns != INT64_MAX && s.wake_ns != w->wake_ns)

@@ -22,6 +22,7 @@ struct mst_slot {
     mst_slot_state state;
     uint32_t pod;
     uint32_t failures;
+    uint32_t ignored;         /* further failures, which only lengthen the back-off */
     mst_sym node, domain;     /* with exclusive topology: where the pod is, and what it selects */
     bool lost;                /* it has lost a pod */
     bool deleted;             /* the controller deleted the current pod, which is no failure */
@@ -53,6 +54,7 @@ struct mst_set_state {
     bool recreate;    /* all pods must be deleted */
     bool restarting;  /* without the other sets, until none of its pods terminates */
     bool succeeded;   /* by its successPolicy */
+    bool lost_index;  /* An index has failed since the simulation began. */
 };
 
 typedef MST_VEC(struct mst_set_state *) mst_set_states;
@@ -113,12 +115,25 @@ uint32_t mst_slot_first_free(struct mst_set_state *state);
 /* The pods that should be pending or running now. */
 uint32_t mst_set_wanted_pods(const struct mst_set_state *state);
 
+/* ---- progress.c ---- */
+
+/* Sets the failures of an index to those that preceded the pod. */
+void mst_progress_read_pod(struct mst_slot *slot, const struct mst_pod *pod);
+/* Ends the indexes that a Job's status lists as failed or completed, unless they have a pod. */
+void mst_progress_read_indexes(struct mst_set_state *state, const struct mst_plan *plan);
+/* Returns a Job's status.succeeded, or 0. */
+uint32_t mst_progress_successes(const struct mst_plan *plan);
+/* Appends the failed indexes in the form "0,1,3-5". */
+void mst_progress_print_failed(const struct mst_set_state *state, struct mst_buf *out);
+
 /* ---- endings.c ---- */
 
 /* Forgets successes and failures; the next sync deletes the pods. */
 void mst_set_start_over(struct mst_workload_state *w, struct mst_set_state *state);
 /* Records the failure of a set's Job for the next sync, unless it has failed already. */
 void mst_set_fail(struct mst_set_state *state, struct mst_job_end end, const char *text);
+/* Gives up a completion index, and with one too many the Job. */
+void mst_set_fail_index(struct mst_set_state *state, uint32_t index);
 /* Returns until when a set of a failed workload keeps its pods; INT64_MAX: for ever. */
 int64_t mst_set_kept_until(const struct mst_workload_state *w, const struct mst_pod_set *set);
 /* Records that a pod has got a node. Returns whether a Ray cluster has become ready by that. */

@@ -216,6 +216,9 @@ const struct mst_value *mst_pod_set_pod(const struct mst_pod_set *set,
     if (request->failures)
         mst_doc_set_str(&scratch, mst_doc_at(&scratch, pod, "metadata.annotations", MST_OBJECT),
                         MST_JOB_INDEX_FAILURES, mst_arena_printf(arena, "%u", request->failures));
+    if (request->ignored)
+        mst_doc_set_str(&scratch, mst_doc_at(&scratch, pod, "metadata.annotations", MST_OBJECT),
+                        MST_JOB_INDEX_IGNORED, mst_arena_printf(arena, "%u", request->ignored));
     if (request->domain.p)
         mst_doc_make(&scratch, mst_doc_at(&scratch, pod, "spec.nodeSelector", MST_OBJECT),
                      set->exclusive, MST_STRING)
