@@ -2,13 +2,14 @@
  * api_volumes.c - what the scheduler writes to volumes and claims, and the volume controller that
  * finishes a binding.
  *
- * The controller is one that never fails and needs no time: a volume that points to a claim
- *                                                           becomes its
- * volume, a claim with a selected node gets a new volume.
+ * The controller never fails and needs no time: a volume that points to a claim becomes its volume,
+ * and a claim with a selected node gets a new volume.
  */
 #include "cluster/volumes.h"
 #include "codec/doc.h"
+#include "plugins/csi_translate.h"
 #include "sim/apiserver_internal.h"
+#include "sim/volume_topology.h"
 
 #define BIND_COMPLETED "pv.kubernetes.io/bind-completed"
 #define BOUND_BY_CONTROLLER "pv.kubernetes.io/bound-by-controller"
@@ -81,8 +82,27 @@ static struct mst_str update_pv(struct mst_apiserver *server, const struct mst_e
     return MST_STR_NONE;
 }
 
-/* A volume made for the claim. It is nobody's document. */
-static struct mst_served *provision(struct mst_apiserver *server, const struct mst_served *claim)
+static const struct mst_storage_class *class_of(struct mst_apiserver *server,
+                                                const struct mst_pvc *pvc)
+{
+    const struct mst_str name =
+        mst_sym_str(server->syms, mst_volume_class(server->syms, &pvc->meta, pvc->class_name));
+    const struct mst_served *served =
+        name.n ? live(server, MST_KIND_STORAGE_CLASS, MST_STR(""), name, MST_STR_NONE) : NULL;
+    return served ? &served->object.u.storage_class : NULL;
+}
+
+static mst_sym driver_of(struct mst_syms *syms, const struct mst_storage_class *class)
+{
+    if (!class)
+        return mst_sym_of_text(syms, "simulated");
+    const struct mst_migrated *plugin = mst_migrated_name(mst_sym_str(syms, class->provisioner));
+    return plugin && plugin->on ? mst_sym_of_text(syms, plugin->driver) : class->provisioner;
+}
+
+/* Adds a volume for the claim. Without a class the volume is only assumed, and has no limits. */
+static struct mst_served *provision(struct mst_apiserver *server, const struct mst_served *claim,
+                                    const struct mst_storage_class *class, struct mst_str node)
 {
     const struct mst_pvc *pvc = &claim->object.u.pvc;
     const struct mst_str uid = pvc->meta.uid;
@@ -92,7 +112,7 @@ static struct mst_served *provision(struct mst_apiserver *server, const struct m
                   .uid = mst_arena_printf(&server->arena, "pv-%.*s", MST_ARG(uid)) },
         .capacity = pvc->requests,
         .sources = MST_PV_CSI,
-        .driver = mst_sym_of_text(server->syms, "simulated"),
+        .driver = driver_of(server->syms, class),
         .handle = uid,
         .access_modes = pvc->access_modes,
         .claim_set = true,
@@ -100,8 +120,13 @@ static struct mst_served *provision(struct mst_apiserver *server, const struct m
         .claim_name = pvc->meta.name,
         .claim_uid = uid,
         .class_name = mst_volume_class(server->syms, &pvc->meta, pvc->class_name),
+        .volume_mode = pvc->volume_mode,
+        .attributes_class = pvc->attributes_class,
         .phase = mst_sym_of_text(server->syms, "Pending"),
     };
+    const struct mst_volume_request request = { pvc, class, object.u.pv.driver, node };
+    if (class)
+        object.u.pv.required = mst_volume_topology(server, &request);
     return mst_apiserver_add(server, &object, claim->doc);
 }
 
@@ -113,12 +138,7 @@ static bool assumes_claims(const struct mst_apiserver *server)
 void mst_apiserver_provision(struct mst_apiserver *server, const struct mst_served *claim)
 {
     const size_t index = (size_t)(claim - server->served.v);
-    const struct mst_str name =
-        mst_sym_str(server->syms, mst_volume_class(server->syms, &claim->object.u.meta,
-                                                   claim->object.u.pvc.class_name));
-    const struct mst_served *served =
-        name.n ? live(server, MST_KIND_STORAGE_CLASS, MST_STR(""), name, MST_STR_NONE) : NULL;
-    const struct mst_storage_class *class = served ? &served->object.u.storage_class : NULL;
+    const struct mst_storage_class *class = class_of(server, &claim->object.u.pvc);
     const struct mst_str volume = claim->object.u.pvc.volume_name;
     if (class && !volume.n &&
         !mst_str_is(mst_sym_str(server->syms, class->binding_mode), "Immediate"))
@@ -128,9 +148,10 @@ void mst_apiserver_provision(struct mst_apiserver *server, const struct mst_serv
         if (!assumes_claims(server))
             return;
         server->assumed_claims = true;
+        class = NULL;
     }
     struct mst_served *pv = live(server, MST_KIND_PV, MST_STR(""), volume, MST_STR_NONE);
-    pv = pv ? pv : provision(server, claim);
+    pv = pv ? pv : provision(server, claim, class, MST_STR_NONE);
     finish(server, pv, &server->served.v[index]);
 }
 
@@ -187,7 +208,8 @@ static struct mst_str update_pvc(struct mst_apiserver *server, const struct mst_
     mst_apiserver_publish(server, served);
     if (served->object.u.pvc.volume_name.n)
         return MST_STR_NONE;
-    struct mst_served *pv = provision(server, served);
+    struct mst_served *pv =
+        provision(server, served, class_of(server, &served->object.u.pvc), effect->write.pvc.node);
     mst_apiserver_publish(server, pv);
     /* The list of objects may have moved. */
     finish(server, pv, live(server, MST_KIND_PVC, effect->ns, effect->name, effect->uid));

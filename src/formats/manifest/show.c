@@ -237,6 +237,22 @@ static void show_node(const struct showing *s, struct mst_doc *doc, const struct
     show_amounts(s, make(s, status, "allocatable", MST_OBJECT), resources);
 }
 
+/* The simulated provisioner uses only labels, and only the operator In. */
+static void show_made_term(const struct showing *s, struct mst_doc *terms,
+                           const struct mst_node_selector_term *term)
+{
+    struct mst_doc *list =
+        make(s, mst_doc_append(s->arena, terms, MST_OBJECT), "matchExpressions", MST_ARRAY);
+    MST_EACH_ITEM (r, term->match_expressions) {
+        struct mst_doc *out = mst_doc_append(s->arena, list, MST_OBJECT);
+        set_sym(s, out, "key", r->key);
+        set_str(s, out, "operator", MST_STR("In"));
+        struct mst_doc *values = make(s, out, "values", MST_ARRAY);
+        MST_EACH_ITEM (value, r->values)
+            mst_doc_append(s->arena, values, MST_STRING)->text = mst_sym_str(s->syms, *value);
+    }
+}
+
 /* A volume that no document describes: the simulated provisioner made it. */
 static void show_made_volume(const struct showing *s, struct mst_doc *spec, const struct mst_pv *pv)
 {
@@ -249,6 +265,11 @@ static void show_made_volume(const struct showing *s, struct mst_doc *spec, cons
     for (uint32_t i = 0; i < pv->access_modes.n; i++)
         mst_doc_append(s->arena, modes, MST_STRING)->text =
             mst_sym_str(s->syms, pv->access_modes.v[i]);
+    set_sym(s, spec, "volumeMode", pv->volume_mode);
+    set_sym(s, spec, "volumeAttributesClassName", pv->attributes_class);
+    const char *terms = "nodeAffinity.required.nodeSelectorTerms";
+    MST_EACH_ITEM (term, pv->required.terms)
+        show_made_term(s, mst_doc_at(s->arena, spec, terms, MST_ARRAY), term);
 }
 
 static void show_pv(const struct showing *s, struct mst_doc *doc, const struct mst_object *object)
