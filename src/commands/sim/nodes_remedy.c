@@ -53,6 +53,7 @@ static void add_key(struct search *s, uint32_t row)
 struct waiting {
     const struct mst_pod_row *row;
     const struct mst_pod *pod;
+    uint32_t workload; /* or MST_WORKLOAD_NONE */
 };
 typedef MST_VEC(struct waiting) waiting_list;
 
@@ -66,8 +67,12 @@ static void collect_pods(const struct search *s, waiting_list *out)
             const struct mst_served *served = &server->served.v[job->pods.v[i]];
             const struct mst_pod *pod = &served->object.u.pod;
             const uint32_t row = mst_cluster_pod(s->cluster, pod->meta.namespace_, pod->meta.name);
-            if (row != MST_ROW_NONE && mst_nodes_trial_waits(server, served))
-                mst_vec_push(out, (struct waiting){ &s->cluster->pods.v[row], pod });
+            if (row == MST_ROW_NONE || !mst_nodes_trial_waits(server, served))
+                continue;
+            const uint32_t workload = server->reconciler
+                                          ? mst_reconciler_owner(server->reconciler, job->pods.v[i])
+                                          : MST_WORKLOAD_NONE;
+            mst_vec_push(out, (struct waiting){ &s->cluster->pods.v[row], pod, workload });
         }
     }
 }
@@ -98,6 +103,56 @@ static mst_sym_list topology_keys_of(struct search *s, uint32_t group)
     return keys;
 }
 
+/* ---- the pools ---- */
+
+/* Returns how many pods the sets with the template of set `first` run at once. */
+static uint32_t count_alike(const struct mst_plan *plan, uint32_t first)
+{
+    uint32_t count = 0;
+    for (const struct mst_pod_set *set = plan->sets.v + first; set < plan->sets.v + plan->sets.n;
+         set++)
+        if (set->template == plan->sets.v[first].template)
+            count += MST_MIN(set->parallelism, set->total);
+    return count;
+}
+
+/* Pods that are created only after others have started, like Spark's executors, need nodes too. */
+static bool shape_for_followers(struct search *s, const struct waiting *leader,
+                                struct mst_map *templates)
+{
+    struct mst_apiserver *server = &s->run->server;
+    const struct mst_workload_status status =
+        mst_reconciler_status(server->reconciler, leader->workload);
+    if (!status.withheld)
+        return true;
+    for (uint32_t i = 0; i < status.plan->sets.n && mst_map_count(templates) < CLASSES_MAX; i++) {
+        const struct mst_pod_set *set = &status.plan->sets.v[i];
+        const uintptr_t template = (uintptr_t)set->template;
+        if (!set->after.n || !mst_map_set(templates, MST_KEY(template), 0))
+            continue;
+        const struct mst_shape_need need = { mst_apiserver_sample_pod(server, set),
+                                             count_alike(status.plan, i),
+                                             topology_keys_of(s, leader->row->group) };
+        if (need.pod && need.count && !mst_nodes_shape_fit(&s->shape, &need))
+            return false;
+    }
+    return true;
+}
+
+static bool shape_for_later_pods(struct search *s, const waiting_list *pods)
+{
+    MST_AUTO(mst_map) workloads = { 0 };
+    MST_AUTO(mst_map) templates = { 0 };
+    MST_EACH_ITEM (pod, *pods) {
+        if (pod->workload == MST_WORKLOAD_NONE ||
+            !mst_map_set(&workloads, MST_KEY(pod->workload), 0))
+            continue;
+        if (!shape_for_followers(s, pod, &templates))
+            return false;
+    }
+    return true;
+}
+
 /* Pods that differ only in their claims are of different classes, so equal requests are counted. */
 static bool shape_pools(struct search *s)
 {
@@ -120,7 +175,6 @@ static bool shape_pools(struct search *s)
         needs[n++] = (struct mst_shape_need){ pods.v[i].pod,
                                               .topology_keys = topology_keys_of(s, p->group) };
     }
-    mst_vec_done(&pods);
     for (uint32_t i = 0; i < s->run->server.scenario->workload_count; i++)
         s->pod_count += mst_reconciler_status(s->run->server.reconciler, i).withheld;
     bool fits = n > 0;
@@ -128,6 +182,8 @@ static bool shape_pools(struct search *s)
         needs[i].count = by_usage[firsts[i]->usage];
         fits = mst_nodes_shape_fit(&s->shape, &needs[i]);
     }
+    fits = fits && shape_for_later_pods(s, &pods);
+    mst_vec_done(&pods);
     return fits;
 }
 

@@ -8,7 +8,9 @@
 #include "api/device_names.h"
 #include "api/devices.h"
 #include "api/names.h"
+#include "cluster/volumes.h"
 #include "manifest/node_manifests.h"
+#include "sim/volume_topology.h"
 
 enum { FORK_COST = 1000 };
 
@@ -165,12 +167,8 @@ static void fit_term(struct fitting *f, const struct mst_node_selector_term *ter
     }
 }
 
-static void fit_selectors(struct fitting *f)
+static void fit_affinity(struct fitting *f, const struct mst_node_selector *required)
 {
-    const struct mst_pod_spec *spec = &f->need->pod->spec;
-    const struct mst_node_selector *required = &spec->node_affinity.required;
-    for (uint32_t i = 0; i < spec->node_selector.n; i++)
-        fit_label(f, spec->node_selector.v[i].key, &spec->node_selector.v[i].value, 1);
     const struct fitting before = *f;
     for (uint32_t i = 0; i < required->terms.n; i++) {
         struct fitting other = before;
@@ -178,6 +176,14 @@ static void fit_selectors(struct fitting *f)
         if (!i || (!other.fails && (f->fails || other.edits < f->edits)))
             *f = other;
     }
+}
+
+static void fit_selectors(struct fitting *f)
+{
+    const struct mst_pod_spec *spec = &f->need->pod->spec;
+    for (uint32_t i = 0; i < spec->node_selector.n; i++)
+        fit_label(f, spec->node_selector.v[i].key, &spec->node_selector.v[i].value, 1);
+    fit_affinity(f, &spec->node_affinity.required);
 }
 
 /* `shared`: several pods have to be in one domain. */
@@ -447,6 +453,38 @@ static void fit_devices(struct fitting *f)
     }
 }
 
+/* ---- volumes ---- */
+
+static void fit_claim(struct fitting *f, const struct mst_pvc *claim)
+{
+    const struct mst_str name =
+        mst_sym_str(f->syms, mst_volume_class(f->syms, &claim->meta, claim->class_name));
+    const struct mst_object *volume = served(f, MST_KIND_PV, MST_SYM_NONE, claim->volume_name);
+    const struct mst_object *class = served(f, MST_KIND_STORAGE_CLASS, MST_SYM_NONE, name);
+    if (volume) {
+        fit_affinity(f, &volume->u.pv.required);
+    } else if (class) {
+        const struct mst_node_selector allowed =
+            mst_allowed_topologies(&class->u.storage_class, f->shape->arena);
+        fit_affinity(f, &allowed);
+    }
+}
+
+static void fit_volumes(struct fitting *f)
+{
+    const struct mst_pod *pod = f->need->pod;
+    MST_EACH_ITEM (volume, pod->spec.volumes) {
+        struct mst_str name = MST_STR_NONE;
+        if (volume->source == MST_VOLUME_PVC)
+            name = mst_sym_str(f->syms, volume->id);
+        else if (volume->source == MST_VOLUME_EPHEMERAL)
+            name = TEXT(f, "%.*s-%.*s", MST_ARG(pod->meta.name), MST_ARG(volume->name));
+        const struct mst_object *claim = served(f, MST_KIND_PVC, pod->meta.namespace_, name);
+        if (claim)
+            fit_claim(f, &claim->u.pvc);
+    }
+}
+
 /* ---- pools ---- */
 
 static void fit_pool(struct fitting *f, const struct mst_node_spec *spec)
@@ -460,6 +498,7 @@ static void fit_pool(struct fitting *f, const struct mst_node_spec *spec)
     f->pods_per_node = (f->need->count + spec->node_count - 1) / spec->node_count;
     check_taints(f);
     fit_selectors(f);
+    fit_volumes(f);
     fit_resources(f);
     fit_topology(f);
     fit_devices(f);

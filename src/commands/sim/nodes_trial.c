@@ -220,6 +220,32 @@ static void find_pending(const struct mst_run *run, bool at_once, struct mst_map
         }
 }
 
+static bool binds_volumes(const struct mst_run *run)
+{
+    const struct mst_cluster *cluster = mst_engine_cluster(run->engine);
+    MST_EACH_ITEM (served, run->server.served) {
+        const struct mst_pod *pod = &served->object.u.pod;
+        if (!mst_nodes_trial_waits(&run->server, served) || !pod->spec.volumes.n)
+            continue;
+        const uint32_t row = mst_cluster_pod(cluster, pod->meta.namespace_, pod->meta.name);
+        if (row != MST_ROW_NONE && cluster->pods.v[row].assumed)
+            return true;
+    }
+    return false;
+}
+
+/* A binding with a new volume takes a second, which a run of only the present does not have. */
+static void await_volumes(struct mst_run *run)
+{
+    enum { SECONDS_MAX = 600 };
+    if (run->options.until_ns)
+        return;
+    for (int i = 0; i < SECONDS_MAX && binds_volumes(run); i++) {
+        run->options.until_ns += MST_NS_PER_S;
+        mst_run_go(run);
+    }
+}
+
 /* Returns its cost. */
 static uint64_t run_trial(const struct mst_run *base, mst_node_specs specs, struct trial *out)
 {
@@ -245,6 +271,7 @@ static uint64_t run_trial(const struct mst_run *base, mst_node_specs specs, stru
                  mst_run_init(&run, &options, &err) == MST_OK;
     if (out->valid) {
         mst_run_go(&run);
+        await_volumes(&run);
         find_pending(&run, !base->options.scenario->node_specs.n, &out->pending);
         mst_run_done(&run);
     }
