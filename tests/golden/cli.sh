@@ -27,6 +27,13 @@ fits=examples/gang-fits
 expect 2 'usage: muster COMMAND'
 expect 0 'commands:' help
 expect 0 'commands:' --help
+expect 0 'everyday commands:' --help
+expect 0 'Start with ' --help
+expect 0 'less common flags:' jobs --help
+expect 2 'unknown command "queues"; did you mean muster top queues?' queues
+expect 2 'unknown command "nodes"; did you mean muster top nodes?' nodes -o json
+expect 2 'unknown command "node"; did you mean muster top nodes?' help node
+expect 2 'unknown command "job"; did you mean jobs?' job
 expect 0 'usage: muster simulate' simulate --help
 expect 0 'usage: muster explain' help explain
 expect 2 'unknown command "nope"' help nope

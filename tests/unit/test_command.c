@@ -36,6 +36,30 @@ static void test_commands_are_complete(struct mst_test *t)
         t_ok(t, strstr(overview.p, commands[i]->name) != NULL);
 }
 
+static void test_everyday_flags_come_first(struct mst_test *t)
+{
+    enum { UNGROUPED_MAX = 5 };
+    uint32_t count;
+    const struct mst_command *const *commands = mst_commands(&count);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct mst_command *c = commands[i];
+        MST_AUTO(mst_arena) arena = { 0 };
+        MST_AUTO(mst_buf) help = { 0 };
+        t_case(t, c->name);
+        mst_help_print(c, &help);
+        mst_buf_char(&help, 0);
+        const char *first = strstr(help.p, "\nflags:\n");
+        const char *rest = strstr(help.p, "\nless common flags:\n");
+        t_bool(t, rest != NULL, c->flag_count > UNGROUPED_MAX);
+        struct mst_str name;
+        for (const char *at = c->everyday; mst_next_alternative(&at, &name);) {
+            const char *word = mst_arena_printf(&arena, "--%.*s", MST_ARG(name)).p;
+            t_ok(t, mst_flag_of_word(c, word) != NULL);
+            t_ok(t, strstr(first, word) && strstr(first, word) < rest);
+        }
+    }
+}
+
 static void test_nearest(struct mst_test *t)
 {
     static const struct {
@@ -58,4 +82,4 @@ static void test_nearest(struct mst_test *t)
     t_ok(t, !mst_is_alternative("a|bc|d", "a|bc"));
 }
 
-MST_TEST_MAIN(T(test_commands_are_complete), T(test_nearest))
+MST_TEST_MAIN(T(test_commands_are_complete), T(test_everyday_flags_come_first), T(test_nearest))

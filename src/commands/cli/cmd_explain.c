@@ -778,7 +778,7 @@ static const struct mst_flag flags[] = {
 
 const struct mst_command mst_command_explain = {
     .name = "explain",
-    .summary = "why a pod or a group is pending, and what would change that",
+    .summary = "why a job waits and what would help, or what can evict it",
     .usage = "[-f FILE|DIR|- ...] [NAME|job/NAME|pod/NAME|podgroup/NAME|cpg/NAME] [flags]",
     .about =
         "Prints the cause, the expected start (see muster forecast) and up to three remedies,\n"
@@ -804,6 +804,7 @@ const struct mst_command mst_command_explain = {
         "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .everyday = "namespace|all-namespaces|output|filename|context",
     .positional_max = 1,
     .names_job = true,
     .examples = "  muster explain podgroup/train -n team-a\n"

@@ -139,6 +139,7 @@ const struct mst_command mst_command_forecast = {
         "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .everyday = "namespace|all-namespaces|output|watch|until|filename|nodes|queues|context",
     .positional_max = 1,
     .names_job = true,
     .examples = "  muster forecast -A\n"

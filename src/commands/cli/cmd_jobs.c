@@ -162,6 +162,7 @@ const struct mst_command mst_command_jobs = {
         "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .everyday = "namespace|all-namespaces|user|team|output|watch|context",
     .positional_max = 1,
     .names_job = true,
     .examples = "  muster jobs\n"

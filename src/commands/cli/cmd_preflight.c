@@ -167,6 +167,7 @@ const struct mst_command mst_command_preflight = {
              "Exit code 0: no blocker. 3: a blocker. 2: bad input. 1: the cluster is unreachable.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .everyday = "to|output|context",
     .examples = "  muster preflight\n"
                 "  muster preflight --scheduler-name volcano\n"
                 "  muster preflight --to 1.38 -f /etc/kubernetes/manifests -o json\n",

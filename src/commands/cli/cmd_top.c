@@ -229,6 +229,7 @@ const struct mst_command mst_command_top = {
         "Exit code 0: success. 2: bad input. 1: the cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .everyday = "namespace|all-namespaces|by|sort-by|output|context",
     .positional_max = 1,
     .words = "nodes|groups|namespaces|queues|jobs",
     .examples = "  muster top\n"

@@ -183,6 +183,7 @@ const struct mst_command mst_command_ui = {
              "2: bad input.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .everyday = "port|filename|context",
     .examples = "  muster ui\n"
                 "  muster ui --context prod --port 8080 --refresh 1m\n"
                 "  muster ui -f examples/rack-gang\n",

@@ -1,5 +1,5 @@
 /*
- * command.c - the list of subcommands, their help, and what they all print with.
+ * command.c - the list of subcommands, and what they all print with.
  */
 #include "cli/command.h"
 
@@ -12,7 +12,7 @@
 #include "view/table.h"
 
 static const struct mst_command *const commands[] = {
-#define MST_COMMAND(name) &mst_command_##name,
+#define MST_COMMAND(name, group) &mst_command_##name,
 #include "cli/commands.def"
 #undef MST_COMMAND
 };
@@ -96,97 +96,9 @@ int mst_usage_errors(const struct mst_command *command, struct mst_str lines)
     return MST_EXIT_BAD_INPUT;
 }
 
-/* ---- help ---- */
-
-/* Text with its further lines indented as far as the first. */
-static void print_indented(struct mst_buf *out, const char *text, uint32_t column)
-{
-    for (; *text; text++) {
-        mst_buf_char(out, *text);
-        if (*text == '\n')
-            mst_buf_printf(out, "%*s", (int)column, "");
-    }
-    mst_buf_char(out, '\n');
-}
-
-static void print_flag(struct mst_buf *out, const struct mst_flag *flag)
-{
-    enum { COLUMN = 34 };
-    size_t begin = out->n;
-    if (flag->letter)
-        mst_buf_printf(out, "  -%c, --%s", flag->letter, flag->name);
-    else
-        mst_buf_printf(out, "      --%s", flag->name);
-    if (flag->arg)
-        mst_buf_printf(out, " %s", flag->values ? flag->values : flag->arg);
-    else if (flag->boolean)
-        mst_buf_text(out, "[=true|false]");
-    if (out->n - begin + 2 > COLUMN)
-        mst_buf_printf(out, "\n%*s", COLUMN, "");
-    else
-        mst_buf_printf(out, "%*s", (int)(COLUMN - (out->n - begin)), "");
-    print_indented(out, flag->help, COLUMN);
-}
-
-void mst_help_plugin(struct mst_buf *out)
-{
-    mst_buf_text(
-        out, "muster shows the state of a cluster's pod groups and explains why they are pending.\n"
-             "\n"
-             "usage: kubectl muster COMMAND [FLAG...]\n"
-             "\n"
-             "commands:\n");
-    for (size_t i = 0; i < MST_COUNT(commands); i++)
-        if (commands[i]->plugin)
-            mst_buf_printf(out, "  %-12s %s\n", commands[i]->name, commands[i]->summary);
-    mst_buf_text(
-        out,
-        "\n"
-        "`kubectl muster COMMAND --help` describes one of them. They read the cluster of the\n"
-        "kubeconfig; -f FILE adds manifests for a what-if analysis. `muster` has more commands.\n"
-        "\n"
-        "exit codes: 0 success; 1 runtime error; 2 bad input; 3 pods stay unschedulable\n");
-}
-
-static void print_overview(struct mst_buf *out)
-{
-    mst_buf_text(out, "muster is a gang scheduler for Kubernetes.\n"
-                      "\n"
-                      "usage: muster COMMAND [FLAG...]\n"
-                      "\n"
-                      "commands:\n");
-    for (size_t i = 0; i < MST_COUNT(commands); i++)
-        mst_buf_printf(out, "  %-12s %s\n", commands[i]->name, commands[i]->summary);
-    mst_buf_text(
-        out, "\n"
-             "`muster help COMMAND` or `muster COMMAND --help` describes one of them.\n"
-             "\n"
-             "exit codes: 0 success; 1 runtime error; 2 bad input; 3 pods stay unschedulable\n");
-}
-
-void mst_help_print(const struct mst_command *command, struct mst_buf *out)
-{
-    if (!command) {
-        print_overview(out);
-        return;
-    }
-    mst_buf_printf(out, "muster %s - %s\n\nusage: muster %s %s\n", command->name, command->summary,
-                   command->name, command->usage);
-    if (command->about)
-        mst_buf_printf(out, "\n%s\n", command->about);
-    mst_buf_text(out, "\nflags:\n");
-    for (uint32_t i = 0; i < command->flag_count; i++)
-        print_flag(out, &command->flags[i]);
-    static const struct mst_flag help = { .name = "help", .letter = 'h', .help = "show this help" };
-    print_flag(out, &help);
-    if (command->examples)
-        mst_buf_printf(out, "\nexamples:\n%s", command->examples);
-}
-
 /* ---- alternatives ---- */
 
-/* Walks "a|b|c". */
-static bool next_alternative(const char **at, struct mst_str *out)
+bool mst_next_alternative(const char **at, struct mst_str *out)
 {
     if (!*at || !**at)
         return false;
@@ -199,7 +111,7 @@ static bool next_alternative(const char **at, struct mst_str *out)
 bool mst_is_alternative(const char *alternatives, const char *text)
 {
     struct mst_str word;
-    for (const char *at = alternatives; next_alternative(&at, &word);)
+    for (const char *at = alternatives; mst_next_alternative(&at, &word);)
         if (mst_str_is(word, text))
             return true;
     return false;
@@ -230,7 +142,7 @@ struct mst_str mst_nearest(const char *alternatives, const char *text)
 {
     struct mst_str word, best = MST_STR_NONE, given = mst_str_of(text);
     uint32_t best_distance = UINT32_MAX;
-    for (const char *at = alternatives; next_alternative(&at, &word);) {
+    for (const char *at = alternatives; mst_next_alternative(&at, &word);) {
         uint32_t d = distance(word, given);
         /* The beginning of a word is as good as a slip of one letter. */
         if (given.n && word.n > given.n && memcmp(word.p, given.p, given.n) == 0)

@@ -38,6 +38,7 @@ struct mst_command {
     const char *about;   /* paragraphs */
     const struct mst_flag *flags;
     uint32_t flag_count;
+    const char *everyday;    /* "namespace|output": the flags that help lists first; NULL: all */
     uint32_t positional_max; /* words that are no flags */
     bool names_job;          /* Its one word may be typed as two: "job train" is "job/train". */
     const char *words;       /* "bash|zsh": what the first word may be; NULL: anything */
@@ -62,7 +63,7 @@ struct mst_args {
     bool plugin;           /* run by kubectl, as kubectl-muster */
 };
 
-#define MST_COMMAND(name) extern const struct mst_command mst_command_##name;
+#define MST_COMMAND(name, group) extern const struct mst_command mst_command_##name;
 #include "cli/commands.def"
 #undef MST_COMMAND
 
@@ -112,7 +113,9 @@ bool mst_args_duration(const struct mst_args *args, const char *name, int64_t *r
 
 /* "muster COMMAND: text" and a hint to --help, to standard error; returns MST_EXIT_BAD_INPUT. */
 int mst_usage_error(const struct mst_command *command, const char *format, ...) MST_PRINTF(2, 3);
-/* The same for lines that mst_args_parse wrote. */
+/* Reports a word that names no command, with the likeliest meaning; returns the same code. */
+int mst_unknown_command(const char *name);
+/* As mst_usage_error, for lines that mst_args_parse wrote. */
 int mst_usage_errors(const struct mst_command *command, struct mst_str lines);
 /* The help of one command, or the overview (NULL). */
 void mst_help_print(const struct mst_command *command, struct mst_buf *out);
@@ -125,6 +128,8 @@ void mst_help_plugin(struct mst_buf *out);
 void mst_complete(int count, char *const *words, struct mst_buf *out);
 /* The alternative of "a|b|c" (or NULL) nearest to `text`, absent when none is near. */
 struct mst_str mst_nearest(const char *alternatives, const char *text);
+/* Walks "a|b|c", or NULL. Returns false at its end. */
+bool mst_next_alternative(const char **at, struct mst_str *out);
 bool mst_is_alternative(const char *alternatives, const char *text);
 
 /* To standard error, with control characters escaped. */

@@ -7,22 +7,6 @@
 #include "cli/command.h"
 #include "view/status_line.h"
 
-static int unknown_command(const char *name)
-{
-    uint32_t count;
-    const struct mst_command *const *commands = mst_commands(&count);
-    MST_AUTO(mst_buf) names = { 0 };
-    for (uint32_t i = 0; i < count; i++)
-        mst_buf_printf(&names, "%s%s", i ? "|" : "", commands[i]->name);
-    mst_buf_char(&names, 0);
-    struct mst_str near = mst_nearest(names.p, name);
-    fprintf(stderr, "muster: unknown command \"%s\"", name);
-    if (near.n)
-        fprintf(stderr, "; did you mean %.*s?", MST_ARG(near));
-    fprintf(stderr, "\nmuster help lists the commands\n");
-    return MST_EXIT_BAD_INPUT;
-}
-
 static int run(const struct mst_command *command, int argc, char *const *argv, bool plugin)
 {
     struct mst_args args = { .plugin = plugin };
@@ -96,5 +80,5 @@ int main(int argc, char **argv)
     if (name[0] == '-' && name[1] && !plugin)
         return run(mst_command_find("scheduler"), argc - 1, argv + 1, false);
     command = mst_command_find(name);
-    return command ? run(command, argc - 2, argv + 2, plugin) : unknown_command(name);
+    return command ? run(command, argc - 2, argv + 2, plugin) : mst_unknown_command(name);
 }
