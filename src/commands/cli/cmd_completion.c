@@ -62,7 +62,11 @@ static void bash_flag_values(struct mst_buf *out, const struct mst_command *comm
         if (flag->letter)
             mst_buf_printf(out, " | %s:-%c", command->name, flag->letter);
         mst_buf_text(out, ")\n        ");
-        if (flag->values) {
+        if (flag->list) {
+            mst_buf_text(out, "COMPREPLY=($(compgen -P \"${cur%\"${cur##*,}\"}\" -W \"");
+            add_words(out, flag->values);
+            mst_buf_text(out, "\" -- \"${cur##*,}\"))");
+        } else if (flag->values) {
             mst_buf_text(out, "COMPREPLY=($(compgen -W \"");
             add_words(out, flag->values);
             mst_buf_text(out, "\" -- \"$cur\"))");
@@ -158,7 +162,10 @@ static void zsh_value(struct mst_buf *out, const struct mst_flag *flag)
     if (!flag->arg)
         return;
     mst_buf_printf(out, ":%s:", flag->name);
-    if (flag->values) {
+    if (flag->list) {
+        mst_buf_text(out, "_sequence compadd - ");
+        add_words(out, flag->values);
+    } else if (flag->values) {
         mst_buf_char(out, '(');
         add_words(out, flag->values);
         mst_buf_char(out, ')');

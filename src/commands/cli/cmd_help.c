@@ -107,7 +107,7 @@ static void print_flag(struct mst_buf *out, const struct mst_flag *flag)
     else
         mst_buf_printf(out, "      --%s", flag->name);
     if (flag->arg)
-        mst_buf_printf(out, " %s", flag->values ? flag->values : flag->arg);
+        mst_buf_printf(out, " %s", flag->values && !flag->list ? flag->values : flag->arg);
     else if (flag->boolean)
         mst_buf_text(out, "[=true|false]");
     if (out->n - begin + 2 > COLUMN)

@@ -1,6 +1,7 @@
 /*
  * cmd_jobs.c - muster jobs: one row for each job that runs or waits.
  */
+#include "api/names.h"
 #include "cli/explain_target.h"
 #include "cli/job_view.h"
 #include "cli/published_maps.h"
@@ -29,9 +30,101 @@ static mst_strs names_of(const struct mst_args *args, const char *flag, struct m
     return names;
 }
 
+/* Returns false after it has printed an error. */
+static bool read_selector(const struct mst_args *args, struct mst_arena *arena,
+                          mst_label_query *out)
+{
+    const char *text = mst_args_text(args, "selector", "");
+    struct mst_err err;
+    if (mst_label_query_parse(mst_str_of(text), arena, out, &err) == MST_OK)
+        return true;
+    mst_usage_error(args->command, "flag --selector: invalid value \"%s\": %s", text, err.text);
+    return false;
+}
+
+/* Finds the mistakes that need no cluster, before one is read. */
+static bool check_filters(const struct mst_args *args)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const mst_strs nodes = names_of(args, "node", &arena);
+    MST_EACH_ITEM (node, nodes) {
+        if (mst_name_ok(MST_NAME_SUBDOMAIN, *node))
+            continue;
+        mst_usage_error(args->command, "flag --node: \"%s\" is not the name of a node%s", node->p,
+                        mst_str_contains(*node, ":") ? "; did you mean --nodes?" : "");
+        return false;
+    }
+    return read_selector(args, &arena, &(mst_label_query){ 0 });
+}
+
+static bool has_nodes(const struct mst_job_view *view)
+{
+    return mst_engine_cluster(view->run.engine)->nodes.count > 0;
+}
+
+/* Returns an exit code. */
+static int check_nodes(const struct mst_job_view *view, mst_strs nodes)
+{
+    MST_EACH_ITEM (node, nodes) {
+        if (mst_job_list_knows_node(&view->list, *node))
+            continue;
+        if (has_nodes(view))
+            return mst_usage_error(
+                view->args->command,
+                "flag --node: there is no node \"%s\"; muster top nodes lists them", node->p);
+        mst_print_error("muster jobs: no nodes were read, so \"%s\" may not exist\n", node->p);
+    }
+    return MST_EXIT_OK;
+}
+
+/* Returns an exit code. */
+static int check_teams(struct mst_job_view *view, mst_strs teams)
+{
+    if (teams.n && !mst_share_is_on(view->run.engine))
+        return mst_usage_error(view->args->command,
+                               "flag --team: there are no team queues, or you may not read them; "
+                               "select a namespace with -n");
+    MST_EACH_ITEM (team, teams)
+        if (!mst_job_list_knows_team(&view->list, team->p))
+            return mst_usage_error(
+                view->args->command,
+                "flag --team: there is no team \"%s\"; muster top queues lists them", team->p);
+    return MST_EXIT_OK;
+}
+
+/* Applies all filters but --state, and returns an exit code. */
+static int select_jobs(struct mst_job_view *view)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_job_filter filter = { .scope = view->scope,
+                                           .teams = names_of(view->args, "team", &arena),
+                                           .users = names_of(view->args, "user", &arena) };
+    const mst_strs nodes = names_of(view->args, "node", &arena);
+    mst_label_query labels;
+    if (check_teams(view, filter.teams) || check_nodes(view, nodes) ||
+        !read_selector(view->args, &arena, &labels))
+        return MST_EXIT_BAD_INPUT;
+    const bool any = view->list.rows.n > 0;
+    const bool lacks_user_label = view->setup->live.confined && !view->uses_published;
+    mst_job_list_filter(&view->list, &filter);
+    if (filter.users.n && any && !view->list.rows.n && lacks_user_label)
+        mst_print_error("muster jobs: you may not read which label names the users here, so only "
+                        "the usual ones count; list the jobs without --user\n");
+    mst_job_list_keep_on_nodes(&view->list, nodes);
+    mst_job_list_keep_labelled(&view->list, labels);
+    return MST_EXIT_OK;
+}
+
+static void select_states(struct mst_job_view *view)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    mst_job_list_keep_in_states(&view->list, names_of(view->args, "state", &arena));
+}
+
 static int answer_from_published(struct mst_job_view *view)
 {
     mst_job_list_take_published(&view->list, view->published);
+    select_states(view); /* The fault of a node changes a state, and only the answers know of it. */
     const int code = mst_job_view_print(view);
     if (view->list.rows.n && strcmp(mst_args_text(view->args, "output", "table"), "json") != 0)
         mst_published_tell_age(&view->list);
@@ -40,28 +133,12 @@ static int answer_from_published(struct mst_job_view *view)
 
 static int answer(struct mst_job_view *view)
 {
-    MST_AUTO(mst_arena) arena = { 0 };
-    const struct mst_job_filter filter = { .scope = view->scope,
-                                           .teams = names_of(view->args, "team", &arena),
-                                           .users = names_of(view->args, "user", &arena) };
-    const bool has_nodes = mst_engine_cluster(view->run.engine)->nodes.count > 0;
-    if (filter.teams.n && !mst_share_is_on(view->run.engine))
-        return mst_usage_error(view->args->command,
-                               "flag --team: there are no team queues, or you may not read them; "
-                               "select a namespace with -n");
-    MST_EACH_ITEM (team, filter.teams)
-        if (!mst_job_list_knows_team(&view->list, team->p))
-            return mst_usage_error(
-                view->args->command,
-                "flag --team: there is no team \"%s\"; muster top queues lists them", team->p);
-    const bool any = view->list.rows.n > 0;
-    mst_job_list_filter(&view->list, &filter);
+    if (select_jobs(view))
+        return MST_EXIT_BAD_INPUT;
     if (view->uses_published)
         return answer_from_published(view);
-    if (filter.users.n && any && !view->list.rows.n && view->setup->live.confined)
-        mst_print_error("muster jobs: you may not read which label names the users here, so only "
-                        "the usual ones count; list the jobs without --user\n");
-    if (!has_nodes)
+    select_states(view);
+    if (!has_nodes(view))
         mst_job_list_read_events(&view->list);
     else if (any_waits(&view->list))
         mst_job_list_forecast(&view->list, mst_diagnosis_starts(&view->diagnosis));
@@ -69,7 +146,7 @@ static int answer(struct mst_job_view *view)
         mst_job_list_sort(&view->list);
     mst_job_list_add_risks(&view->list);
     const int code = mst_job_view_print(view);
-    if (!mst_diagnosis_is_small(&view->diagnosis) && has_nodes)
+    if (!mst_diagnosis_is_small(&view->diagnosis) && has_nodes(view))
         mst_published_tell_lack(view->published);
     return code;
 }
@@ -114,7 +191,9 @@ static int run_once(const struct mst_args *args)
 
 static int run(const struct mst_args *args)
 {
-    return mst_scope_check(args) ? mst_watch(args, run_once) : MST_EXIT_BAD_INPUT;
+    if (!mst_scope_check(args) || !check_filters(args))
+        return MST_EXIT_BAD_INPUT;
+    return mst_watch(args, run_once);
 }
 
 static const struct mst_flag flags[] = {
@@ -127,6 +206,17 @@ static const struct mst_flag flags[] = {
       .arg = "NAME,...",
       .help = "only the jobs of these users: the label scheduling.muster/user, or else\n"
               "the user that a launcher names, or else the namespace" },
+    { .name = "state",
+      .arg = "STATE,...",
+      .values = "running|ending|starting|failing|partial|waiting|suspended",
+      .list = true,
+      .help = "only the jobs in these states, as in waiting,partial" },
+    { .name = "node", .arg = "NAME,...", .help = "only the jobs with a pod on one of these nodes" },
+    { .name = "selector",
+      .letter = 'l',
+      .arg = "SELECTOR",
+      .help = "only the jobs whose workload or pods have these labels, as in kubectl:\n"
+              "a=b, a!=b, 'a in (b,c)', 'a notin (b,c)', a or '!a', joined by commas" },
     { .name = "fresh",
       .help = "read the whole cluster and make a whole forecast, even if answers are published" },
     MST_WATCH_FLAGS,
@@ -162,11 +252,13 @@ const struct mst_command mst_command_jobs = {
         "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
-    .everyday = "namespace|all-namespaces|user|team|output|watch|context",
+    .everyday = "namespace|all-namespaces|user|team|state|node|selector|output|watch|context",
     .positional_max = 1,
     .names_job = true,
     .examples = "  muster jobs\n"
                 "  muster jobs train -w\n"
+                "  muster jobs --state waiting,partial -l project=llm\n"
+                "  muster jobs -A --node gpu-07\n"
                 "  muster jobs --fresh\n"
                 "  muster jobs -A --team vision\n"
                 "  muster jobs -A --user alice,bob -o json\n"

@@ -1,6 +1,7 @@
 /*
  * cmdline.c - a command line against the flags of its command.
  */
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -57,14 +58,35 @@ static void add_alternatives(struct mst_buf *errors, const char *alternatives, c
     mst_buf_char(errors, '\n');
 }
 
+static bool check_value(const struct mst_flag *flag, const char *value, struct mst_buf *errors)
+{
+    if (!flag->values || mst_is_alternative(flag->values, value))
+        return true;
+    mst_buf_printf(errors, "flag --%s: invalid value \"%s\"; ", flag->name, value);
+    add_alternatives(errors, flag->values, value);
+    return false;
+}
+
+static bool check_list(const struct mst_flag *flag, const char *list, struct mst_buf *errors)
+{
+    do {
+        MST_AUTO(mst_buf) item = { 0 };
+        for (; *list && *list != ','; list++)
+            mst_buf_char(&item, (char)tolower((unsigned char)*list));
+        mst_buf_char(&item, 0);
+        if (!check_value(flag, item.p, errors))
+            return false;
+    } while (*list++);
+    return true;
+}
+
 static void add_given(struct mst_args *args, const struct mst_flag *flag, const char *value,
                       struct mst_buf *errors)
 {
-    if (flag->values && !mst_is_alternative(flag->values, value)) {
-        mst_buf_printf(errors, "flag --%s: invalid value \"%s\"; ", flag->name, value);
-        add_alternatives(errors, flag->values, value);
+    const bool valid =
+        flag->list ? check_list(flag, value, errors) : check_value(flag, value, errors);
+    if (!valid)
         return;
-    }
     if (!flag->repeats && mst_args_has(args, flag->name)) {
         mst_buf_printf(errors, "flag --%s: given more than once\n", flag->name);
         return;

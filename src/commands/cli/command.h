@@ -24,6 +24,7 @@ struct mst_flag {
     const char *values; /* "table|wide|json": the only ones allowed; NULL: any */
     const char *help;   /* one line, may hold newlines for more */
     bool repeats;       /* may be given more than once */
+    bool list;          /* The value has several of `values`, with commas and in any case. */
     bool file;          /* the value is a path, for completion */
     bool many_files;    /* Further paths may follow the value, as from a shell's `*`. */
     bool boolean;       /* no value, or =true or =false; the last one counts */

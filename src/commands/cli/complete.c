@@ -26,6 +26,19 @@ static void offer_alternatives(struct mst_buf *out, struct mst_str begun, const 
     }
 }
 
+/* In a list, the word to complete follows the last comma. */
+static void offer_values(struct mst_buf *out, struct mst_str begun, const struct mst_flag *flag)
+{
+    const char *comma = flag->list ? strrchr(begun.p, ',') : NULL;
+    const int finished = comma ? (int)(comma + 1 - begun.p) : 0;
+    struct mst_str value;
+    for (const char *at = flag->values; mst_next_alternative(&at, &value);) {
+        MST_AUTO(mst_buf) word = { 0 };
+        mst_buf_printf(&word, "%.*s%.*s", finished, begun.p, MST_ARG(value));
+        offer(out, begun, mst_buf_span(&word));
+    }
+}
+
 static void offer_commands(struct mst_buf *out, struct mst_str begun)
 {
     uint32_t count;
@@ -64,7 +77,7 @@ void mst_complete(int count, char *const *words, struct mst_buf *out)
     if (at == finished && !flag)
         offer_commands(out, begun);
     else if (command && flag && flag->values)
-        offer_alternatives(out, begun, flag->values);
+        offer_values(out, begun, flag);
     else if (command && !flag && begun.n && begun.p[0] == '-')
         offer_flags(out, begun, command);
     else if (command && !flag && command->words)

@@ -15,7 +15,6 @@
 #include "inspect/gangs.h"
 #include "manifest/job_names.h"
 #include "share/users.h"
-#include "view/queue_print.h"
 
 struct gathering {
     struct mst_job_list *list;
@@ -291,70 +290,6 @@ void mst_job_list_done(struct mst_job_list *list)
         row_done(row);
     mst_vec_done(&list->rows);
     mst_arena_done(&list->arena);
-}
-
-struct filtering {
-    const struct mst_job_filter *filter;
-    struct mst_map teams, users;
-};
-
-static struct mst_queues_view queues_of(struct mst_job_list *list)
-{
-    const struct mst_run *run = list->diagnosis->options.run;
-    return mst_queues_view_of(run->engine, run->options.config, &list->arena);
-}
-
-/* The report lists the queues depth first. */
-static void add_team_and_descendants(struct mst_job_list *list, const char *team,
-                                     struct mst_map *names)
-{
-    const struct mst_queues_view view = queues_of(list);
-    uint32_t top_depth = UINT32_MAX;
-    mst_map_set(names, mst_str_of(team), 0);
-    MST_EACH_ITEM (queue, view.report.queues)
-        if (queue->team->depth > top_depth)
-            mst_map_set(names, queue->name, 0);
-        else
-            top_depth = mst_str_is(queue->name, team) ? queue->team->depth : UINT32_MAX;
-}
-
-bool mst_job_list_knows_team(struct mst_job_list *list, const char *team)
-{
-    const struct mst_queues_view view = queues_of(list);
-    MST_EACH_ITEM (queue, view.report.queues)
-        if (mst_str_is(queue->name, team))
-            return true;
-    MST_EACH_ITEM (row, list->rows)
-        if (mst_str_is(row->prospect.team, team))
-            return true;
-    return false;
-}
-
-static bool passes(const struct mst_job_row *row, const void *ctx)
-{
-    const struct filtering *f = ctx;
-    if (f->filter->teams.n && !(row->prospect.team.n && mst_map_has(&f->teams, row->prospect.team)))
-        return false;
-    if (f->filter->users.n && !mst_map_has(&f->users, row->user))
-        return false;
-    const bool waits =
-        row->waiting || row->state == MST_JOB_WAITING || row->state == MST_JOB_PARTIAL;
-    if (f->filter->only_waiting && !waits)
-        return false;
-    return mst_scope_has_job(&f->filter->scope, row->ns, row->job);
-}
-
-void mst_job_list_filter(struct mst_job_list *list, const struct mst_job_filter *filter)
-{
-    struct filtering f = { .filter = filter };
-    MST_EACH_ITEM (team, filter->teams)
-        add_team_and_descendants(list, team->p, &f.teams);
-    MST_EACH_ITEM (user, filter->users)
-        mst_map_set(&f.users, *user, 0);
-    list->scope = filter->scope;
-    mst_job_list_keep_if(list, passes, &f);
-    mst_map_done(&f.teams);
-    mst_map_done(&f.users);
 }
 
 /* Zero stands for unknown, and comes last. */

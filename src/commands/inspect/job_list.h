@@ -11,6 +11,7 @@
 
 #include "codec/json.h"
 #include "diagnosis/diagnosis.h"
+#include "inspect/label_query.h"
 #include "inspect/scope.h"
 #include "inspect/start_event.h"
 
@@ -68,6 +69,19 @@ void mst_job_list_init_with(struct mst_job_list *list, struct mst_diagnosis *d,
                             struct mst_str user_label);
 void mst_job_list_done(struct mst_job_list *list);
 
+/* Drops the other rows. */
+void mst_job_list_keep_if(struct mst_job_list *list,
+                          bool (*keeps)(const struct mst_job_row *row, const void *ctx),
+                          const void *ctx);
+void mst_job_list_sort(struct mst_job_list *list);
+
+/* Takes an entry of a row's `pods`. */
+const struct mst_pod *mst_job_list_pod(const struct mst_job_list *list, uint32_t index);
+/* Returns what blocks the job apart from placement, or NULL. */
+struct mst_hold *mst_job_row_hold(const struct mst_job_list *list, const struct mst_job_row *row);
+
+/* ---- job_filter.c and job_labels.c ---- */
+
 struct mst_job_filter {
     struct mst_ns_scope scope;
     mst_strs teams, users; /* NUL-terminated names; none: any */
@@ -75,16 +89,15 @@ struct mst_job_filter {
 };
 /* Drops the other rows. A team includes those below it. */
 void mst_job_list_filter(struct mst_job_list *list, const struct mst_job_filter *filter);
-void mst_job_list_keep_if(struct mst_job_list *list,
-                          bool (*keeps)(const struct mst_job_row *row, const void *ctx),
-                          const void *ctx);
 bool mst_job_list_knows_team(struct mst_job_list *list, const char *team);
-void mst_job_list_sort(struct mst_job_list *list);
-
-/* Takes an entry of a row's `pods`. */
-const struct mst_pod *mst_job_list_pod(const struct mst_job_list *list, uint32_t index);
-/* Returns what blocks the job apart from placement, or NULL. */
-struct mst_hold *mst_job_row_hold(const struct mst_job_list *list, const struct mst_job_row *row);
+/* Whether the node was read, or a pod of some row is on it. */
+bool mst_job_list_knows_node(const struct mst_job_list *list, struct mst_str name);
+/* Keeps the jobs with a pod on one of the nodes. For these three, an empty list keeps all. */
+void mst_job_list_keep_on_nodes(struct mst_job_list *list, mst_strs names);
+/* Takes NUL-terminated names of states, in any case. */
+void mst_job_list_keep_in_states(struct mst_job_list *list, mst_strs states);
+/* job_labels.c says which labels a job has. */
+void mst_job_list_keep_labelled(struct mst_job_list *list, mst_label_query query);
 
 /* ---- job_prospects.c ---- */
 
