@@ -6,8 +6,10 @@
 #include <stdio.h>
 
 #include "api/names.h"
+#include "cli/job_view.h"
 #include "cli/setup.h"
 #include "inspect/top.h"
+#include "inspect/top_users.h"
 #include "inspect/workload_notes.h"
 #include "sim/run.h"
 #include "view/held_print.h"
@@ -15,55 +17,56 @@
 #include "view/queue_print.h"
 #include "view/table.h"
 
-static int print(struct mst_top *top, const struct mst_args *args)
+static bool wants_table(const struct mst_args *args)
 {
-    const char *format = mst_args_text(args, "output", "table");
-    MST_AUTO(mst_buf) out = { 0 };
-    MST_AUTO(mst_buf) json = { 0 };
+    return mst_is_alternative("table|wide", mst_args_text(args, "output", "table"));
+}
+
+/* Prints a table or JSON as it is, or converts the JSON for -o yaml. */
+static int print(const struct mst_buf *answer, const struct mst_args *args)
+{
+    MST_AUTO(mst_buf) yaml = { 0 };
     struct mst_err err;
-    if (strcmp(format, "json") == 0) {
-        mst_top_json(top, &out);
-    } else if (strcmp(format, "yaml") == 0) {
-        mst_top_json(top, &json);
-        if (mst_output_yaml(mst_buf_span(&json), &out, &err)) {
-            mst_print_error("muster top: %s\n", err.text);
-            return MST_EXIT_FAILED;
-        }
-    } else {
+    if (strcmp(mst_args_text(args, "output", "table"), "yaml") != 0)
+        return mst_print(answer);
+    if (mst_output_yaml(mst_buf_span(answer), &yaml, &err)) {
+        mst_print_error("muster top: %s\n", err.text);
+        return MST_EXIT_FAILED;
+    }
+    return mst_print(&yaml);
+}
+
+static int print_rows(struct mst_top *top, const struct mst_args *args)
+{
+    MST_AUTO(mst_buf) out = { 0 };
+    if (wants_table(args)) {
         mst_top_print(top, mst_colours_wanted(), &out);
         mst_holdings_print(top->scenario, top->held, mst_colours_wanted(), &out);
+    } else {
+        mst_top_json(top, &out);
     }
-    return mst_print(&out);
+    return print(&out, args);
 }
 
 static int show_queues(struct mst_run *run, const struct mst_args *args)
 {
-    const char *format = mst_args_text(args, "output", "table");
-    const bool wide = strcmp(format, "wide") == 0;
+    const bool wide = strcmp(mst_args_text(args, "output", "table"), "wide") == 0;
     MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_buf) out = { 0 };
-    MST_AUTO(mst_buf) json = { 0 };
-    struct mst_err err;
     const struct mst_queues_view view =
         mst_queues_view_of(run->engine, run->options.config, &arena);
     if (!view.source)
         return mst_usage_error(args->command,
                                "there are no team queues: the ConfigMap muster-queues is missing "
                                "or cannot be listed; add --queues FILE, Volcano or KAI");
-    if (wide || strcmp(format, "table") == 0) {
+    if (wants_table(args)) {
         mst_queues_print(&view, (struct mst_queues_printing){ mst_colours_wanted(), wide, false },
                          &out);
-        return mst_print(&out);
+    } else {
+        mst_queues_json(&view, &(struct mst_json_writer){ .out = &out, .indent = 2 });
+        mst_buf_char(&out, '\n');
     }
-    mst_queues_json(&view, &(struct mst_json_writer){ .out = &json, .indent = 2 });
-    mst_buf_char(&json, '\n');
-    if (strcmp(format, "json") == 0)
-        return mst_print(&json);
-    if (mst_output_yaml(mst_buf_span(&json), &out, &err)) {
-        mst_print_error("muster top: %s\n", err.text);
-        return MST_EXIT_FAILED;
-    }
-    return mst_print(&out);
+    return print(&out, args);
 }
 
 static bool shows(const struct mst_args *args, const char *word)
@@ -80,6 +83,39 @@ static int unknown_column(const struct mst_top *top, const struct mst_args *args
                            mst_args_text(args, "sort-by", ""), MST_ARG(mst_buf_span(&names)));
 }
 
+/* Returns the first name on the command line that no node has, or NULL. */
+static const char *unknown_node(const struct mst_nodes *nodes, const struct mst_args *args)
+{
+    for (uint32_t i = 1; i < args->words.n; i++) {
+        const mst_sym name = mst_sym_find(nodes->syms, mst_str_of(args->words.v[i]));
+        if (name == MST_SYM_NONE || mst_nodes_row(nodes, name) == MST_ROW_NONE)
+            return args->words.v[i];
+    }
+    return NULL;
+}
+
+static void select_nodes(struct mst_top *top, const struct mst_args *args)
+{
+    top->only_unavailable = mst_args_has(args, "unavailable");
+    top->only_named.v = MST_NEW_N(&top->arena, struct mst_str, args->words.n + 1);
+    for (uint32_t i = 1; i < args->words.n; i++)
+        top->only_named.v[top->only_named.n++] = mst_str_of(args->words.v[i]);
+}
+
+static bool shows_holding(const struct mst_top *top, const struct mst_ns_scope *scope,
+                          const struct mst_holding *holding)
+{
+    if (top->groups)
+        return (top->namespaces || mst_ref_is_group(holding->holder)) &&
+               mst_scope_has(scope, holding->ns);
+    MST_EACH_ITEM (node, holding->nodes) {
+        const uint32_t row = mst_nodes_row(top->nodes, mst_sym_find(top->nodes->syms, node->name));
+        if (mst_top_has_node(top, top->nodes, row))
+            return true;
+    }
+    return !mst_top_selects(top);
+}
+
 static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_args *args)
 {
     struct mst_top top = { .key = mst_str_of(mst_args_text(args, "by", "")),
@@ -90,6 +126,10 @@ static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_a
     mst_workload_notes(&run->server, &(struct mst_workload_filter){ .scope = scope }, NULL);
     if (shows(args, "queues"))
         return show_queues(run, args);
+    const char *unknown = unknown_node(&cluster->nodes, args);
+    if (unknown)
+        return mst_usage_error(args->command, "there is no node \"%s\"", unknown);
+    select_nodes(&top, args);
     top.levels = shows(args, "nodes") ? mst_run_levels(run) : NULL;
     const mst_holdings held = top.held =
         mst_holdings_shown(mst_engine_cluster(run->engine),
@@ -104,11 +144,10 @@ static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_a
         mst_top_nodes(&top, cluster);
     top.held.n = 0;
     for (uint32_t i = 0; i < held.n; i++)
-        if (!top.groups || ((top.namespaces || mst_ref_is_group(held.v[i].holder)) &&
-                            mst_scope_has(&scope, held.v[i].ns)))
+        if (shows_holding(&top, &scope, &held.v[i]))
             top.held.v[top.held.n++] = held.v[i];
     const int code = mst_top_sort(&top, mst_args_text(args, "sort-by", "name"))
-                         ? print(&top, args)
+                         ? print_rows(&top, args)
                          : unknown_column(&top, args);
     mst_top_done(&top);
     return code;
@@ -134,20 +173,79 @@ static int show_jobs(const struct mst_args *args)
     return code;
 }
 
-static int run(const struct mst_args *args)
+static int print_users(struct mst_job_view *view)
 {
-    if (shows(args, "jobs"))
-        return show_jobs(args);
-    struct mst_setup setup;
+    MST_AUTO(mst_buf) out = { 0 };
+    mst_job_list_filter(&view->list, &(struct mst_job_filter){ .scope = view->scope });
+    if (wants_table(view->args))
+        mst_top_users_print(&view->list, mst_colours_wanted(), &out);
+    else
+        mst_top_users_json(&view->list, &out);
+    return print(&out, view->args);
+}
+
+static int show_users(struct mst_setup *setup, const struct mst_args *args)
+{
+    struct mst_args of_jobs = *args;
+    of_jobs.words.n = 0; /* The list of jobs would take "users" for the name of one. */
+    setup->live.may_confine = true;
+    return mst_job_view_answer(setup, &of_jobs, print_users);
+}
+
+static int show_cluster(struct mst_setup *setup, const struct mst_args *args)
+{
     struct mst_run world;
     struct mst_err err;
-    const struct mst_setup_words words = { .level = -1,
-                                           .config = mst_args_text(args, "config", NULL) };
+    setup->live.shows_holds = true;
+    int code = mst_setup_load(setup, args, true);
+    if (code)
+        return code;
+    const struct mst_run_options options = {
+        .scenario = &setup->scenario,
+        .config = &setup->config,
+        .registry = &setup->registry,
+        .until_ns = 0,
+        .send = mst_setup_send, /* Nothing is attempted, so no extender is called. */
+    };
+    if (mst_run_init(&world, &options, &err)) {
+        mst_print_error("muster top: %s\n", err.text);
+        return MST_EXIT_FAILED;
+    }
+    code = show(setup, &world, args);
+    mst_run_done(&world);
+    return code;
+}
+
+/* Returns an exit code, like the next. */
+static int check_names(const struct mst_args *args)
+{
+    for (uint32_t i = 1; i < args->words.n; i++) {
+        const char *word = args->words.v[i], *dot = strrchr(word, '.');
+        if (dot && mst_is_alternative("yaml|yml|json", dot + 1))
+            return mst_usage_error(args->command,
+                                   "unexpected argument \"%s\"; files are given with -f %s", word,
+                                   word);
+        if (!shows(args, "nodes"))
+            return mst_usage_error(args->command,
+                                   "unexpected argument \"%s\"; only top nodes takes names", word);
+    }
+    return MST_EXIT_OK;
+}
+
+static int check_flags(const struct mst_args *args)
+{
     const bool queues = shows(args, "queues");
     const bool scoped = mst_args_has(args, "namespace") || mst_args_has(args, "all-namespaces");
-    if (queues && (scoped || mst_args_has(args, "by") || mst_args_has(args, "sort-by")))
+    const bool arranged = mst_args_has(args, "by") || mst_args_has(args, "sort-by");
+    if (queues && (scoped || arranged))
         return mst_usage_error(args->command,
                                "queues are shown as one tree, without -n, -A, --by or --sort-by");
+    if (shows(args, "users") && arranged)
+        return mst_usage_error(args->command,
+                               "users are sorted by their GPUs in use, without --by or --sort-by");
+    if (mst_args_has(args, "unavailable") && (!shows(args, "nodes") || mst_args_has(args, "by")))
+        return mst_usage_error(args->command,
+                               "flag --unavailable: only for top nodes, without --by");
     if (!queues && strcmp(mst_args_text(args, "output", ""), "wide") == 0)
         return mst_usage_error(args->command, "flag --output: wide is only for top queues");
     if (shows(args, "nodes") && scoped)
@@ -157,30 +255,31 @@ static int run(const struct mst_args *args)
         return mst_usage_error(
             args->command,
             "flag --by: \"%s\" is not a node label key, such as topology.kubernetes.io/zone", key);
-    if (!mst_scope_check(args))
+    return mst_scope_check(args) ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
+}
+
+static int run(const struct mst_args *args)
+{
+    if (check_names(args))
         return MST_EXIT_BAD_INPUT;
-    const bool valid = mst_setup_read(&setup, &words);
-    setup.live.shows_holds = true;
-    int code = valid ? mst_setup_load(&setup, args, true) : MST_EXIT_BAD_INPUT;
-    const struct mst_run_options options = {
-        .scenario = &setup.scenario,
-        .config = &setup.config,
-        .registry = &setup.registry,
-        .until_ns = 0,
-        .send = mst_setup_send, /* Nothing is attempted, so no extender is called. */
-    };
-    if (!code && mst_run_init(&world, &options, &err)) {
-        mst_print_error("muster top: %s\n", err.text);
-        code = MST_EXIT_FAILED;
-    } else if (!code) {
-        code = show(&setup, &world, args);
-        mst_run_done(&world);
-    }
+    if (shows(args, "jobs"))
+        return show_jobs(args);
+    if (check_flags(args))
+        return MST_EXIT_BAD_INPUT;
+    struct mst_setup setup;
+    const struct mst_setup_words words = { .level = -1,
+                                           .config = mst_args_text(args, "config", NULL) };
+    int code = MST_EXIT_BAD_INPUT;
+    if (mst_setup_read(&setup, &words))
+        code = shows(args, "users") ? show_users(&setup, args) : show_cluster(&setup, args);
     mst_setup_done(&setup);
     return code;
 }
 
 static const struct mst_flag flags[] = {
+    { .name = "unavailable",
+      .help = "only the nodes that are out, and why: cordoned, faulty, in or near\n"
+              "maintenance, or short of a device" },
     { .name = "by",
       .arg = "KEY",
       .help = "a node label: sum the nodes of each topology domain, or count the domains\n"
@@ -205,8 +304,8 @@ static const struct mst_flag flags[] = {
 
 const struct mst_command mst_command_top = {
     .name = "top",
-    .summary = "show resource requests by node, gang, namespace or team queue",
-    .usage = "[nodes|groups|namespaces|queues|jobs] [flags]",
+    .summary = "show who has the GPUs and other resources: by node, user, team, namespace or gang",
+    .usage = "[nodes [NAME...]|users|groups|namespaces|queues|jobs] [flags]",
     .about =
         "Shows resource requests, which the scheduler counts, rather than actual usage.\n"
         "\n"
@@ -216,6 +315,7 @@ const struct mst_command mst_command_top = {
         "                   not usable by pods like those that run or wait; why devices\n"
         "                   are free, and for whom; then the levels of compact placement:\n"
         "                   racks, zones and GPU models\n"
+        "  users            each user's jobs, and their GPUs in use or awaited, as in muster jobs\n"
         "  groups           requests of bound members/of all members, and the bound members'\n"
         "                   share of the cluster\n"
         "  namespaces       the same for all pods of each namespace, in a group or not\n"
@@ -223,16 +323,19 @@ const struct mst_command mst_command_top = {
         "                   it borrows, and its running and pending jobs\n"
         "  jobs             the same as muster jobs\n"
         "\n"
-        "Except for queues and jobs, placeholders, nominations and reservations follow, each\n"
+        "Placeholders, nominations and reservations follow nodes, groups and namespaces, each\n"
         "with its holder.\n"
         "\n"
         "Exit code 0: success. 2: bad input. 1: the cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
-    .everyday = "namespace|all-namespaces|by|sort-by|output|context",
-    .positional_max = 1,
-    .words = "nodes|groups|namespaces|queues|jobs",
+    .everyday = "namespace|all-namespaces|unavailable|by|sort-by|output|context",
+    .positional_max = UINT32_MAX,
+    .words = "nodes|users|groups|namespaces|queues|jobs",
     .examples = "  muster top\n"
+                "  muster top users -A\n"
+                "  muster top nodes gpu-07 gpu-08\n"
+                "  muster top nodes --unavailable\n"
                 "  muster top nodes --sort-by nvidia.com/gpu\n"
                 "  muster top --by topology.kubernetes.io/zone\n"
                 "  muster top groups -A --sort-by cpu\n"

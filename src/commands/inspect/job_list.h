@@ -121,6 +121,8 @@ void mst_job_row_explain(struct mst_job_list *list, const struct mst_job_row *ro
 /* ---- job_list_print.c ---- */
 
 const char *mst_job_state_name(mst_job_state state);
+/* Returns the size of the whole job, in units of MST_CARD. */
+int64_t mst_job_row_cards(const struct mst_job_row *row);
 void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours,
                         struct mst_buf *out);
 void mst_job_list_json(const struct mst_job_list *list, struct mst_json_writer *w);

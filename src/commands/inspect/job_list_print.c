@@ -99,12 +99,17 @@ static int64_t kept_cards(const struct mst_job_row *row)
     return row->held_cards - MST_MIN(row->leaving_cards, row->asked_cards);
 }
 
+int64_t mst_job_row_cards(const struct mst_job_row *row)
+{
+    return kept_cards(row) + row->asked_cards;
+}
+
 static struct mst_str cards_cell(const struct mst_job_row *row, struct mst_arena *arena)
 {
     if (row->cards_unknown)
         return MST_STR("?");
     if (!kept_cards(row) || !row->asked_cards)
-        return mst_cards_text(kept_cards(row) + row->asked_cards, arena);
+        return mst_cards_text(mst_job_row_cards(row), arena);
     return mst_arena_printf(arena, "%s+%s", mst_cards_text(kept_cards(row), arena).p,
                             mst_cards_text(row->asked_cards, arena).p);
 }
@@ -283,7 +288,7 @@ static void row_json(const struct mst_job_list *list, const struct mst_job_row *
     mst_jw_put_int(w, "priority", row->priority);
     mst_jw_put_int(w, "pods", row->running + row->waiting);
     mst_jw_put_int(w, "waitingPods", row->waiting);
-    put_cards(w, "gpus", kept_cards(row) + row->asked_cards, row->cards_unknown);
+    put_cards(w, "gpus", mst_job_row_cards(row), row->cards_unknown);
     put_cards(w, "gpusInUse", row->held_cards, row->cards_unknown);
     put_nodes(list, row, w);
     if (row->started_s)

@@ -4,6 +4,7 @@
 #include "inspect/top.h"
 
 #include "base/sort.h"
+#include "base/time_text.h"
 #include "cluster/split.h"
 #include "dra/report.h"
 #include "view/held_print.h"
@@ -156,6 +157,56 @@ static void merge_rows(struct mst_top *top)
     top->rows.n = n;
 }
 
+static bool is_unavailable(const struct mst_top *top, const struct mst_nodes *nodes, uint32_t row)
+{
+    const struct mst_idle_node *node = &top->idle.nodes[row];
+    return nodes->unschedulable[row] || node->fault.n || node->maintenance || node->lost;
+}
+
+static struct mst_str outage_of(struct mst_top *top, uint32_t row)
+{
+    const struct mst_idle_node *node = &top->idle.nodes[row];
+    const int64_t closes_s = top->nodes->closes_s[row];
+    const size_t separator = strlen("; ");
+    MST_AUTO(mst_buf) text = { 0 };
+    if (!is_unavailable(top, top->nodes, row))
+        return MST_STR_NONE;
+    if (top->nodes->unschedulable[row])
+        mst_buf_text(&text, "; cordoned");
+    if (node->fault.n)
+        mst_buf_printf(&text, "; %.*s", MST_ARG(node->fault));
+    if (node->lost)
+        mst_buf_printf(&text, "; %u device%s lost", node->lost, node->lost == 1 ? "" : "s");
+    if (node->maintenance)
+        mst_buf_text(&text, "; maintenance");
+    if (node->maintenance && closes_s) {
+        mst_buf_text(&text, " at ");
+        mst_time_print(closes_s, 0, &text);
+    }
+    return mst_arena_str(&top->arena, (struct mst_str){ text.p + separator, text.n - separator });
+}
+
+bool mst_top_has_node(const struct mst_top *top, const struct mst_nodes *nodes, uint32_t row)
+{
+    if (top->only_unavailable && !is_unavailable(top, nodes, row))
+        return false;
+    MST_EACH_ITEM (name, top->only_named)
+        if (mst_str_eq(*name, mst_sym_str(nodes->syms, nodes->name[row])))
+            return true;
+    return !top->only_named.n;
+}
+
+static void sum_selected_rows(struct mst_top *top)
+{
+    for (uint32_t c = 0; c < top->resources.n; c++) {
+        top->used.v[c] = top->allocatable.v[c] = 0;
+        MST_EACH_ITEM (row, top->rows) {
+            top->used.v[c] = add(top->used.v[c], row->amounts[c].used);
+            top->allocatable.v[c] = add(top->allocatable.v[c], row->amounts[c].of);
+        }
+    }
+}
+
 void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
 {
     const struct mst_nodes *nodes = &cluster->nodes;
@@ -164,6 +215,8 @@ void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
     const struct mst_str *notes =
         mst_idle_notes(top->scenario, nodes, &top->idle, top->held, &top->arena);
     for (uint32_t i = 0; i < nodes->count; i++) {
+        if (!mst_top_has_node(top, nodes, i))
+            continue;
         struct mst_top_row *row = add_row(top);
         const mst_sym name = top->key.n ? domain_of(top, nodes, i) : nodes->name[i];
         row->name = name == MST_SYM_NONE ? MST_STR("") : mst_sym_str(nodes->syms, name);
@@ -171,6 +224,7 @@ void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
         row->cordoned = nodes->unschedulable[i];
         row->lost = top->idle.nodes[i].lost;
         row->notes = notes[i];
+        row->outage = top->key.n ? MST_STR_NONE : outage_of(top, i);
         memcpy(row->idle, top->idle.nodes[i].milli, sizeof(row->idle));
         for (uint32_t c = 0; c < top->resources.n; c++) {
             const struct mst_use use = mst_top_use(top, cluster, top->resources.v[c], i);
@@ -181,6 +235,8 @@ void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
     }
     sort_by_name(top);
     merge_rows(top);
+    if (mst_top_selects(top))
+        sum_selected_rows(top);
     for (uint32_t i = 0; i < top->rows.n; i++) {
         struct mst_top_row *row = &top->rows.v[i];
         if (top->key.n)

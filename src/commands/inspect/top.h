@@ -34,6 +34,7 @@ struct mst_top_row {
     int64_t idle[MST_IDLE_REASONS]; /* nodes: see mst_idle_node */
     uint32_t lost;                  /* likewise */
     struct mst_str notes;           /* nodes: see mst_idle_notes */
+    struct mst_str outage;          /* single nodes: why it is unavailable, wholly or in part */
     struct mst_top_amount *amounts; /* by column */
 };
 
@@ -53,17 +54,27 @@ struct mst_top {
     mst_holdings held;                   /* input */
     struct mst_idle idle;                /* input, for nodes */
     const struct mst_levels *levels;     /* The caller may set it for nodes. */
+    mst_strs only_named;                 /* input, for nodes; none: any */
+    bool only_unavailable;               /* likewise */
     const struct mst_nodes *nodes;
     struct mst_arena arena;
     MST_VEC(uint32_t) resources; /* by column: the cluster's, or MST_TOP_* */
     mst_sym_list device_classes;
     MST_VEC(struct mst_str) names;
-    MST_VEC(int64_t) allocatable, used; /* by column: of all nodes */
+    MST_VEC(int64_t) allocatable, used; /* by column: of all nodes, or the selected ones */
     MST_VEC(struct mst_top_row) rows;
     MST_VEC(struct mst_top_block) blocks; /* nodes only */
     bool has_notes;                       /* Some row has them. */
 };
 
+/* A selection of nodes is shown without the summaries of the whole cluster. */
+static inline bool mst_top_selects(const struct mst_top *top)
+{
+    return top->only_named.n || top->only_unavailable;
+}
+
+/* Whether the inputs select the node of this row. */
+bool mst_top_has_node(const struct mst_top *top, const struct mst_nodes *nodes, uint32_t row);
 /* Only the columns and their sums, without rows. */
 void mst_top_columns(struct mst_top *top, const struct mst_cluster *cluster);
 /* One node's amount of an entry of top->resources. */

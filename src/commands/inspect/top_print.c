@@ -41,6 +41,14 @@ static void add_amount(struct mst_top *top, const struct mst_top_amount *amount,
                        "%lld%%", (long long)share);
 }
 
+/* Returns the title of the last column, or NULL if there is none with text. */
+static const char *remarks_title(const struct mst_top *top)
+{
+    if (top->only_unavailable)
+        return "WHY";
+    return top->has_notes ? "NOTES" : NULL;
+}
+
 static void add_row(struct mst_top *top, const struct mst_top_row *row, struct mst_table *table)
 {
     if (top->groups) {
@@ -57,8 +65,8 @@ static void add_row(struct mst_top *top, const struct mst_top_row *row, struct m
         mst_table_addf(table, MST_STYLE_PLAIN, "%u", top->groups ? row->domains : row->nodes);
     for (uint32_t c = 0; c < top->resources.n; c++)
         add_amount(top, &row->amounts[c], c, table);
-    if (top->has_notes)
-        mst_table_add(table, MST_STYLE_PLAIN, row->notes);
+    if (remarks_title(top))
+        mst_table_add(table, MST_STYLE_PLAIN, top->only_unavailable ? row->outage : row->notes);
 }
 
 /* The sum of all nodes, as the last row. */
@@ -77,7 +85,7 @@ static void add_sum(struct mst_top *top, struct mst_table *table)
         const struct mst_top_amount sum = { .used = top->used.v[c], .of = top->allocatable.v[c] };
         add_amount(top, &sum, c, table);
     }
-    if (top->has_notes)
+    if (remarks_title(top))
         mst_table_add(table, MST_STYLE_PLAIN, MST_STR(""));
 }
 
@@ -135,13 +143,20 @@ static void print_accelerators(struct mst_top *top, struct mst_buf *out)
     }
 }
 
+static const char *text_without_rows(const struct mst_top *top)
+{
+    if (top->namespaces)
+        return "no pods\n";
+    if (top->groups)
+        return "no PodGroups\n";
+    return top->only_unavailable && top->nodes->count ? "no unavailable nodes\n" : "no nodes\n";
+}
+
 void mst_top_print(struct mst_top *top, bool colours, struct mst_buf *out)
 {
     MST_VEC(struct mst_column) columns = { 0 };
     if (!top->rows.n) {
-        mst_buf_text(out, top->namespaces ? "no pods\n"
-                          : top->groups   ? "no PodGroups\n"
-                                          : "no nodes\n");
+        mst_buf_text(out, text_without_rows(top));
         return;
     }
     if (top->groups) {
@@ -158,8 +173,8 @@ void mst_top_print(struct mst_top *top, bool colours, struct mst_buf *out)
         mst_vec_push(&columns, (struct mst_column){ title_of(top, c), true, 0 });
         mst_vec_push(&columns, (struct mst_column){ "%", true, 0 });
     }
-    if (top->has_notes)
-        mst_vec_push(&columns, (struct mst_column){ "NOTES", false, 0 });
+    if (remarks_title(top))
+        mst_vec_push(&columns, (struct mst_column){ remarks_title(top), false, 0 });
     struct mst_table table = { .columns = columns.v, .column_count = columns.n };
     for (uint32_t i = 0; i < top->rows.n; i++)
         add_row(top, &top->rows.v[i], &table);
@@ -171,6 +186,8 @@ void mst_top_print(struct mst_top *top, bool colours, struct mst_buf *out)
     if (top->groups)
         mst_buf_text(out, "\nAmounts are bound/requested; % is the bound part of the cluster.\n");
     print_blocks(top, out);
+    if (mst_top_selects(top))
+        return;
     print_accelerators(top, out);
     mst_levels_print(top->levels, top->nodes, out);
 }
@@ -227,6 +244,7 @@ static void row_json(const struct mst_top *top, const struct mst_top_row *row,
         if (row->lost)
             mst_jw_put_int(w, "lostDevices", row->lost);
         mst_jw_put_nonempty(w, "notes", row->notes);
+        mst_jw_put_nonempty(w, "unavailable", row->outage);
     }
     if (top->key.n) {
         mst_jw_key(w, top->groups ? "domains" : "nodes");
@@ -289,8 +307,9 @@ void mst_top_json(struct mst_top *top, struct mst_buf *out)
     for (uint32_t i = 0; i < top->rows.n; i++)
         row_json(top, &top->rows.v[i], &w);
     mst_jw_array_end(&w);
-    if (!top->groups) {
+    if (!top->groups)
         blocks_json(top, &w);
+    if (!top->groups && !mst_top_selects(top)) {
         accelerators_json(top, &w);
         mst_levels_json(top->levels, top->nodes, &w);
     }
