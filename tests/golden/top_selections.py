@@ -79,7 +79,7 @@ class Nodes(unittest.TestCase):
                "n4": f"maintenance at {date(-MINUTE)}", "n5": "1 device lost"}
         assert {name: row["unavailable"] for name, row in self.rows("--unavailable").items()} == why
         head, *lines = damaged().run("top", "nodes", "--unavailable").splitlines()
-        assert {line.split()[0]: line[head.index("WHY"):] for line in lines[:5]} == why
+        assert {line.split()[0]: line[head.index("WHY"):] for line in lines} == why | {"(all": "-"}
         assert list(self.rows("nodes", "n0", "n1", "--unavailable")) == ["n1"]
         assert damaged().run("top", "nodes", "n0", "--unavailable") == "no unavailable nodes\n"
 

@@ -243,6 +243,8 @@ void mst_top_nodes(struct mst_top *top, const struct mst_cluster *cluster)
             row->notes = mst_idle_text(row->idle, NULL, row->lost, &top->arena);
         top->has_notes |= row->notes.n > 0;
     }
+    if (top->only_unavailable) /* What is free on such nodes is mostly of no use. */
+        return;
     for (uint32_t c = 0; c < top->resources.n; c++) {
         const uint32_t resource = top->resources.v[c];
         if (resource >= MST_TOP_DEVICES ||
