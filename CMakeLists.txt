@@ -181,7 +181,7 @@ endif()
 # --- tests ----------------------------------------------------------------------------------------
 
 enable_testing()
-set(test_environment MST_BUILD_DIR=${PROJECT_BINARY_DIR})
+set(test_environment MST_BUILD_DIR=${PROJECT_BINARY_DIR} TZ=) # The expected outputs are in UTC.
 if(CMAKE_CROSSCOMPILING_EMULATOR)
   # Scripts need a single file to run. qemu passes its name on, since the name can select a command.
   list(JOIN CMAKE_CROSSCOMPILING_EMULATOR "' '" emulator)

@@ -7,6 +7,8 @@ SEED   ?= 1
 SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
 export JOBS
+# The tests expect times in UTC.
+unexport TZ
 # Quoted for the shell, because the checkout's path may have spaces.
 BUILD_PATH = "$(abspath $(BUILD))"
 # The folder that `make dist` fills for this machine.

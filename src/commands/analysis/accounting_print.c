@@ -206,7 +206,9 @@ static void put_table(const struct printer *p, struct mst_buf *out)
 void mst_accounting_print(const struct mst_accounting *accounting, mst_sheet_format format,
                           bool wide, struct mst_buf *out, struct mst_buf *ret_notes)
 {
-    MST_AUTO(mst_sheet) sheet = { .format = format, .writer = { .out = out, .indent = 2 } };
+    MST_AUTO(mst_sheet) sheet = { .format = format,
+                                  .lacks_zones = accounting->trace->lacks_zones,
+                                  .writer = { .out = out, .indent = 2 } };
     const bool table = format == MST_SHEET_TABLE;
     const struct printer p = { accounting, &sheet, table, table && !wide, ret_notes };
     if (format == MST_SHEET_JSON) {

@@ -7,19 +7,29 @@
 
 #include "analysis/trace_print.h"
 #include "base/time_text.h"
+#include "view/local_time.h"
 
 static bool is_numeric(const struct mst_sheet_cell *cell)
 {
     return cell->type != MST_SHEET_TEXT && cell->type != MST_SHEET_DATE;
 }
 
-static struct mst_str date_text(struct mst_arena *arena, int64_t unix_s, bool brief)
+/* A table leaves out the seconds, and the Z of UTC. */
+static struct mst_str date_text(struct mst_sheet *sheet, int64_t unix_s)
 {
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_time_print(unix_s, 0, &text);
-    if (brief)
-        text.n -= strlen(":00Z");
-    return mst_arena_str(arena, mst_buf_span(&text));
+    MST_AUTO(mst_buf) utc = { 0 };
+    MST_AUTO(mst_buf) local = { 0 };
+    mst_time_print(unix_s, 0, &utc);
+    if (sheet->format != MST_SHEET_TABLE)
+        return mst_arena_str(&sheet->scratch, mst_buf_span(&utc));
+    if (!sheet->lacks_zones)
+        mst_local_times(mst_buf_span(&utc), &local);
+    const int to_minute = (int)(utc.n - strlen(":00Z"));
+    if (local.n <= utc.n)
+        return mst_arena_printf(&sheet->scratch, "%.*s", to_minute, utc.p);
+    const int offset = (int)strlen("+01:00");
+    return mst_arena_printf(&sheet->scratch, "%.*s%.*s", to_minute, local.p, offset,
+                            local.p + local.n - offset);
 }
 
 static struct mst_str text_of(struct mst_sheet *sheet, const struct mst_sheet_cell *cell)
@@ -30,7 +40,7 @@ static struct mst_str text_of(struct mst_sheet *sheet, const struct mst_sheet_ce
         return MST_STR_NONE;
     switch (is_numeric(cell) && !table ? MST_SHEET_NUMBER : cell->type) {
     case MST_SHEET_TEXT: break;
-    case MST_SHEET_DATE: return date_text(arena, (int64_t)cell->number, table);
+    case MST_SHEET_DATE: return date_text(sheet, (int64_t)cell->number);
     case MST_SHEET_NUMBER: return mst_arena_printf(arena, "%.15g", round(cell->number * 1e6) / 1e6);
     case MST_SHEET_SECONDS: return mst_trace_time_text(arena, llround(cell->number * 1000));
     case MST_SHEET_HOURS: return mst_arena_printf(arena, "%.2f", cell->number);

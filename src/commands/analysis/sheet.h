@@ -31,6 +31,7 @@ struct mst_sheet_cell {
 
 struct mst_sheet {
     mst_sheet_format format;
+    bool lacks_zones; /* The dates only count as UTC, so a table cannot convert them. */
     struct mst_json_writer writer; /* CSV goes to its buffer too. */
     struct mst_table table;
     struct mst_arena scratch;

@@ -148,6 +148,7 @@ const struct mst_command mst_command_doctor = {
         "unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .local_times = true,
     .everyday = "namespace|all-namespaces|filename|output|context",
     .positional_max = 1,
     .names_job = true,

@@ -804,6 +804,7 @@ const struct mst_command mst_command_explain = {
         "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .local_times = true,
     .everyday = "namespace|all-namespaces|output|filename|context",
     .positional_max = 1,
     .names_job = true,

@@ -6,6 +6,7 @@
 #include "cli/published_maps.h"
 #include "cli/watch.h"
 #include "inspect/forecast_list.h"
+#include "view/local_time.h"
 #include "view/table.h"
 
 enum { EFFORT = 5 };
@@ -37,6 +38,7 @@ static int answer_from_events(struct mst_job_view *view)
 static int publish(struct mst_job_view *view, const struct mst_starts_options *options)
 {
     struct mst_map_writes maps = { 0 };
+    mst_local_time_enable(false); /* The output of a round is a pod's log. */
     view->list.publishes = true;
     mst_job_list_forecast(&view->list, mst_diagnosis_forecast(&view->diagnosis, options));
     if (view->scope.all) /* A ConfigMap is replaced as a whole, and has several namespaces. */
@@ -139,6 +141,7 @@ const struct mst_command mst_command_forecast = {
         "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .local_times = true,
     .everyday = "namespace|all-namespaces|output|watch|until|filename|nodes|queues|context",
     .positional_max = 1,
     .names_job = true,

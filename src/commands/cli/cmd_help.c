@@ -65,6 +65,7 @@ static void print_overview(struct mst_buf *out)
     print_groups(false, out);
     mst_buf_text(out, "\n"
                       "`muster help COMMAND` or `muster COMMAND --help` describes one of them.\n"
+                      "Times are in UTC unless TZ is set, as in `TZ=Asia/Tokyo muster forecast`.\n"
                       "\n" EXIT_CODES);
 }
 

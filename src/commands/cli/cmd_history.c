@@ -216,6 +216,7 @@ const struct mst_command mst_command_history = {
         "or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .local_times = true,
     .everyday = "namespace|all-namespaces|user|team|since|until|by|output|context",
     .positional_max = 1,
     .names_job = true,

@@ -252,6 +252,7 @@ const struct mst_command mst_command_jobs = {
         "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .local_times = true,
     .everyday = "namespace|all-namespaces|user|team|state|node|selector|output|watch|context",
     .positional_max = 1,
     .names_job = true,

@@ -428,6 +428,7 @@ const struct mst_command mst_command_simulate = {
         "2: bad input. 1: a file could not be written, or a replay differs.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .local_times = true,
     .everyday = "filename|nodes|context|queues|config|explain|until|trace|compare|output",
     .examples =
         "  muster simulate -f examples/gang-fits\n"

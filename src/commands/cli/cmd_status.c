@@ -189,6 +189,7 @@ const struct mst_command mst_command_status = {
         "cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .local_times = true,
     .everyday = "namespace|all-namespaces|output|watch|context",
     .positional_max = 1,
     .names_job = true,

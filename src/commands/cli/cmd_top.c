@@ -329,6 +329,7 @@ const struct mst_command mst_command_top = {
         "Exit code 0: success. 2: bad input. 1: the cluster is unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
+    .local_times = true,
     .everyday = "namespace|all-namespaces|unavailable|by|sort-by|output|context",
     .positional_max = UINT32_MAX,
     .words = "nodes|users|groups|namespaces|queues|jobs",

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "codec/encoding.h"
+#include "view/local_time.h"
 #include "view/status_line.h"
 #include "view/table.h"
 
@@ -156,7 +157,7 @@ struct mst_str mst_nearest(const char *alternatives, const char *text)
     return best_distance <= 1 + longest / 5 ? best : MST_STR_NONE;
 }
 
-int mst_print(const struct mst_buf *buf)
+static int write_out(const struct mst_buf *buf)
 {
     enum { PIECE_BYTES = 1 << 16 };
     MST_AUTO(mst_buf) shown = { 0 };
@@ -175,4 +176,13 @@ int mst_print(const struct mst_buf *buf)
     if (errno != EPIPE)
         fprintf(stderr, "muster: standard output cannot be written\n");
     return MST_EXIT_FAILED;
+}
+
+int mst_print(const struct mst_buf *buf)
+{
+    MST_AUTO(mst_buf) local = { 0 };
+    if (!mst_local_time_is_on()) /* A snapshot is too large to copy for nothing. */
+        return write_out(buf);
+    mst_local_times(mst_buf_span(buf), &local);
+    return write_out(&local);
 }

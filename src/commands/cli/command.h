@@ -46,6 +46,7 @@ struct mst_command {
     const char *file_after;  /* the one of them that a path follows, for completion; NULL: none */
     const char *examples;    /* lines */
     bool plugin;             /* of use to kubectl's users: shown in the help of kubectl-muster */
+    bool local_times; /* Its tables and texts follow TZ. Other values of --output never do. */
     int (*run)(const struct mst_args *args);
 };
 
@@ -136,8 +137,8 @@ bool mst_is_alternative(const char *alternatives, const char *text);
 /* To standard error, with control characters escaped. */
 void mst_print_error(const char *format, ...) MST_PRINTF(1, 2);
 /*
- * To standard output, with control characters escaped and the styles of mst_styled applied.
- * MST_EXIT_FAILED with a message when it cannot be written.
+ * To standard output, with control characters escaped, the styles of mst_styled applied and times
+ * as mst_local_times shows them. MST_EXIT_FAILED with a message when it cannot be written.
  */
 int mst_print(const struct mst_buf *buf);
 

@@ -5,7 +5,14 @@
 #include <stdio.h>
 
 #include "cli/command.h"
+#include "view/local_time.h"
 #include "view/status_line.h"
+
+static bool wants_local_times(const struct mst_args *args)
+{
+    return args->command->local_times &&
+           mst_is_alternative("table|wide|text", mst_args_text(args, "output", "table"));
+}
 
 static int run(const struct mst_command *command, int argc, char *const *argv, bool plugin)
 {
@@ -20,6 +27,7 @@ static int run(const struct mst_command *command, int argc, char *const *argv, b
     } else if (!ok) {
         code = mst_usage_errors(command, mst_buf_span(&errors));
     } else {
+        mst_local_time_enable(wants_local_times(&args));
         (void)mst_status_line_begin(MST_STATUS_LINE_DELAY_MS);
         code = command->run(&args);
         mst_status_line_end();

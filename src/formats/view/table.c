@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "codec/encoding.h"
+#include "view/local_time.h"
 
 bool mst_colours_wanted(void)
 {
@@ -73,8 +74,10 @@ static struct mst_str cut(struct mst_arena *arena, struct mst_str text, uint32_t
 void mst_table_add(struct mst_table *table, mst_style style, struct mst_str text)
 {
     uint32_t column = table->cells.n % table->column_count;
+    MST_AUTO(mst_buf) local = { 0 };
     MST_AUTO(mst_buf) escaped = { 0 };
-    mst_text_escape(text, false, &escaped);
+    mst_local_times(text, &local); /* An offset widens the column. */
+    mst_text_escape(mst_buf_span(&local), false, &escaped);
     struct mst_str kept =
         text.n ? mst_arena_str(&table->arena, mst_buf_span(&escaped)) : MST_STR("-");
     mst_vec_push(&table->cells,

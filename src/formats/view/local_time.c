@@ -1,0 +1,138 @@
+/*
+ * local_time.c - see local_time.h.
+ */
+#include "view/local_time.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "api/api.h"
+#include "base/time_text.h"
+#include "codec/encoding.h"
+#include "view/status_line.h"
+
+#define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+
+static const char *zone; /* the value of TZ; NULL: times stay in UTC */
+static bool zone_checked;
+
+void mst_local_time_enable(bool for_people)
+{
+    const char *value = getenv("TZ");
+    zone = for_people && value && *value ? value : NULL;
+    zone_checked = false;
+}
+
+bool mst_local_time_is_on(void)
+{
+    return zone != NULL;
+}
+
+/* ---- the zone ---- */
+
+static bool is_zone_file(const char *name)
+{
+    MST_AUTO(mst_buf) path = { 0 };
+    const char *folder = getenv("TZDIR");
+    char magic[4];
+    if (name[0] != '/')
+        mst_buf_printf(&path, "%s/", folder && *folder ? folder : "/usr/share/zoneinfo");
+    mst_buf_printf(&path, "%s%c", name, 0);
+    FILE *file = fopen(path.p, "rb");
+    if (!file)
+        return false;
+    const bool complete = fread(magic, sizeof(magic), 1, file) == 1;
+    fclose(file);
+    return complete && memcmp(magic, "TZif", sizeof(magic)) == 0;
+}
+
+/* POSIX's form begins with a name and an offset, as in "JST-9" or "<+0330>-3:30". */
+static bool is_zone_rule(const char *text)
+{
+    enum { NAME_MIN = 3 };
+    const bool quoted = text[0] == '<';
+    const size_t length = strspn(text + quoted, quoted ? LETTERS "0123456789+-" : LETTERS);
+    const char *rest = text + quoted + length;
+    if (length < NAME_MIN || (quoted && *rest != '>'))
+        return false;
+    rest += quoted;
+    rest += *rest == '+' || *rest == '-';
+    return isdigit((unsigned char)*rest);
+}
+
+/* The C library silently takes an unknown zone for UTC. */
+static void check_zone(void)
+{
+    const char *name = zone + (zone[0] == ':');
+    zone_checked = true;
+    if (strcmp(name, "UTC") == 0 || is_zone_file(name) || is_zone_rule(name)) {
+        tzset();
+        return;
+    }
+    MST_AUTO(mst_buf) shown = { 0 };
+    mst_text_escape(mst_str_of(zone), false, &shown);
+    mst_status_line_erase();
+    fprintf(stderr,
+            "muster: warning: TZ=%.*s is not a time zone that this machine knows, so the "
+            "times are in UTC\n",
+            MST_ARG(shown));
+    zone = NULL;
+}
+
+/* RFC 3339 has no seconds in an offset. */
+static int offset_minutes(int64_t unix_s)
+{
+    const time_t seconds = (time_t)unix_s;
+    struct tm local;
+    if (zone && !zone_checked)
+        check_zone();
+    return zone && localtime_r(&seconds, &local) ? (int)(local.tm_gmtoff / 60) : 0;
+}
+
+/* ---- the text ---- */
+
+/* Returns the length of the time in UTC that begins at text.p[at], or 0. */
+static size_t time_at(struct mst_str text, size_t at, struct mst_time *out)
+{
+    size_t end = at + strlen("2026-11-30T12:00:00");
+    if (end >= text.n || text.p[at + strlen("2026-11-30")] != 'T')
+        return 0;
+    if (at && strchr("\"'=0123456789", text.p[at - 1]))
+        return 0;
+    while (end < text.n && (text.p[end] == '.' || isdigit((unsigned char)text.p[end])))
+        end++;
+    if (end == text.n || text.p[end] != 'Z')
+        return 0;
+    const struct mst_str time = { text.p + at, end + 1 - at };
+    return mst_time_parse(time, out) ? time.n : 0;
+}
+
+static void print_local(struct mst_time time, struct mst_buf *out)
+{
+    const int minutes = offset_minutes(time.unix_s);
+    mst_time_print(time.unix_s + 60LL * minutes, time.nanos, out);
+    if (!minutes)
+        return;
+    out->n -= strlen("Z");
+    mst_buf_printf(out, "%c%02d:%02d", minutes < 0 ? '-' : '+', abs(minutes) / 60,
+                   abs(minutes) % 60);
+}
+
+void mst_local_times(struct mst_str text, struct mst_buf *out)
+{
+    if (!zone) {
+        mst_buf_str(out, text);
+        return;
+    }
+    for (size_t at = 0; at < text.n;) {
+        struct mst_time time;
+        const size_t length = time_at(text, at, &time);
+        if (length)
+            print_local(time, out);
+        else
+            mst_buf_char(out, text.p[at]);
+        at += MST_MAX(length, (size_t)1);
+    }
+}

@@ -1,0 +1,26 @@
+/*
+ * local_time.h - shows times in the zone of the variable TZ.
+ *
+ * All of muster writes times in UTC, because one sentence may go to an Event, to JSON and to a
+ * terminal. Only the last step before a person reads them converts them, so the zone cannot reach
+ * a decision or anything that is stored.
+ *
+ * Invariants: a converted time is the same instant, and has its offset.
+ */
+#ifndef MST_LOCAL_TIME_H
+#define MST_LOCAL_TIME_H
+
+#include "base/mem.h"
+
+/* Says whether the output of this process is for people. At first it is not. */
+void mst_local_time_enable(bool for_people);
+/* False if mst_local_times would change nothing. */
+bool mst_local_time_is_on(void);
+/*
+ * Appends the text, with "2026-11-30T12:00:00Z" as "2026-11-30T13:00:00+01:00". A time directly
+ * after a quote or "=" is a value to copy, and stays. With an unknown zone all times stay, and the
+ * first one causes a warning on standard error.
+ */
+void mst_local_times(struct mst_str text, struct mst_buf *out);
+
+#endif
