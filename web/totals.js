@@ -46,6 +46,7 @@ function renderSummary({ model, gangs }) {
     ["Pending at the end", pending],
   ] : [
     ["Unhealthy", formatNumber(model.nodes.filter(({ fault, lost }) => fault || lost).length)],
+    ["Cordoned", formatNumber(model.nodes.filter(({ cordoned }) => cordoned).length)],
     ["Whole nodes free", formatNumber(wholeFreeNodes(model))],
     [`${unitName(name)} in use`, formatUse(name, used, capacity)],
     ["Jobs", formatNumber(roots.length)],

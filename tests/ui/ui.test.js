@@ -241,7 +241,7 @@ test("a busy cluster at 1440 by 900", async (t) => {
     assert.equal(await count(page, "#map .cordoned"), 4);
     await page.locator("#map .unhealthy").first().hover();
     assert.match(await page.locator("#map .unhealthy").first().getAttribute("title"), /^gpu-0 .*\n8 closing \(node.kubernetes.io\/unreachable\)/);
-    await see(page, "#summary div", `Whole nodes free${200 - 64 - 2 - 4}`);
+    assert.deepEqual((await texts(page, "#summary div")).slice(1, 4), ["Unhealthy2", "Cordoned4", `Whole nodes free${200 - 64 - 2 - 4}`]);
   });
   await t.test("rows name jobs, also a suspended one", () => {
     assert.equal(row("job/train").Bound, "0/8");
@@ -418,7 +418,7 @@ test("the map says why nodes are empty, and for whom", async (t) => {
     assert.deepEqual([looks.length, new Set(looks).size], [8, 8]);
   }
   await screenshot(live, "marks");
-  assert.deepEqual((await texts(live, "#summary div")).slice(1, 3), ["Unhealthy1", "Whole nodes free1"]);
+  assert.deepEqual((await texts(live, "#summary div")).slice(1, 4), ["Unhealthy1", "Cordoned0", "Whole nodes free1"]);
   await pick(simulated, "big");
   const [summary, panel] = await Promise.all(["#summary", "#nodes"].map((id) => simulated.locator(id).boundingBox()));
   assert.ok(panel.y - summary.y - summary.height <= 10);
