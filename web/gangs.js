@@ -18,6 +18,9 @@ const EMPTY_BECAUSE = new Map([["suspended", "Suspended"], ["queue", "Queued"], 
 /** What a job is called by its failure, other than "Failing". @type {Map<string, string>} */
 const FAILURES = new Map([["failed-job", "Failed"], ["failed-pods", "Restarting"], ["device", "At risk"]]);
 
+/** Most running jobs of a busy cluster have this risk, so only their panel shows it. */
+const USUAL_RISK = "team borrows";
+
 /** Waiting for nodes is no fault, so the page does not use Kubernetes' word for it. @param {Gang} gang */
 function stateName({ state, cause }) {
   if (cause?.failure) return FAILURES.get(cause.failure) ?? "Failing";
@@ -67,7 +70,7 @@ function riskOf({ bound, depth, listed }) {
 /** @param {Gang} gang */
 function riskCell(gang) {
   const risk = riskOf(gang);
-  if (!risk?.summary) return undefined;
+  if (!risk?.summary || risk.summary === USUAL_RISK) return undefined;
   return Object.assign(el("div", risk.expectedEviction ? "bad" : "dim", risk.summary), { title: risk.text });
 }
 
