@@ -72,6 +72,15 @@ const NOTHING = "\u2013";
 const compareNames = new Intl.Collator("en", { numeric: true }).compare;
 const formatNumber = new Intl.NumberFormat("en", { maximumFractionDigits: 1 }).format;
 
+/** @typedef {string | number | undefined} SortKey */
+
+/** Missing values come last in both directions. @param {SortKey} a @param {SortKey} b @param {boolean} descending */
+function compareKeys(a, b, descending = false) {
+  if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
+  const order = typeof a === "number" && typeof b === "number" ? a - b : compareNames(String(a), String(b));
+  return descending ? -order : order;
+}
+
 /** The two largest units: "1h 5m". @param {number} ms */
 function formatDuration(ms) {
   const s = Math.round(ms / 1000);

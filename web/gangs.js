@@ -1,7 +1,6 @@
 // The table of jobs, its filters and its order.
 
 /**
- * @typedef {string | number | undefined} SortKey
  * @typedef {object} Column
  * @property {string} title
  * @property {string} [id] for a column whose title can change
@@ -38,17 +37,9 @@ function stateLabel(gang) {
   return el("span", good ? "good" : neutral ? "dim" : "bad", state);
 }
 
-/** @param {Model} model @param {Gang} gang */
-function expectedStartOf({ status, covered }, gang) {
-  if (covered && !covered[gang.rootId]) return undefined; // The forecast may know an earlier job of this name.
-  const item = status.forecast?.items.find(({ namespace, job }) => namespace === gang.namespace && job === gang.label);
-  return gang.expectedStart ?? item?.expectedStart;
-}
-
 /** @param {Gang} gang @param {Model} model */
 function formatStart(gang, model) {
-  const start = isPending(gang) && expectedStartOf(model, gang);
-  return start ? formatFromNow(Date.parse(start) - model.now) : undefined;
+  return gang.startsAt === undefined ? undefined : formatFromNow(gang.startsAt - model.now);
 }
 
 /** A time of `muster jobs`, for a row with bound pods. @param {Gang} gang @param {"ranSeconds" | "secondsLeft"} key */
@@ -155,8 +146,7 @@ function columnsOf(model) {
     { title: "Wait", className: hasTimeline(model) ? "number" : "number wide", key: ({ wait }) => wait,
       cell: ({ wait }) => duration(wait || hasTimeline(model) ? wait : undefined) },
     { title: "Place", className: "number wide", cell: placeCell, key: ({ place }) => place && `${place.queue ?? ""} ${place.position}` },
-    { title: "Est. start", className: "number", cell: (gang) => formatStart(gang, model),
-      key: (gang) => (isPending(gang) ? expectedStartOf(model, gang) : undefined) },
+    { title: "Est. start", className: "number", cell: (gang) => formatStart(gang, model), key: ({ startsAt }) => startsAt },
     { title: "Cause", className: "why", cell: causeCell },
   ];
 }
@@ -171,13 +161,6 @@ function sortKey({ key, cell }, gang) {
   if (key) return key(gang);
   const content = cell(gang);
   return content instanceof Node ? content.textContent ?? undefined : content;
-}
-
-/** Missing values come last in both directions. @param {SortKey} a @param {SortKey} b @param {boolean} descending */
-function compareKeys(a, b, descending) {
-  if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
-  const order = typeof a === "number" && typeof b === "number" ? a - b : compareNames(String(a), String(b));
-  return descending ? -order : order;
 }
 
 /**

@@ -86,6 +86,7 @@
  * @typedef {Status & {
  *   id: string, kind: string, label: string, rootId: string, depth: number, tracks: Track[], spans: Span[],
  *   size: number, wait?: number, cause?: Cause, requests?: Amounts, listed?: Job, place?: Place, equalPods?: string[],
+ *   startsAt?: number,
  * }} Gang A row of the table: a group, a tree, or an entry of `ungrouped`. `tracks` are those of all PodGroups in it.
  *
  * @typedef {object} View
@@ -294,7 +295,21 @@ function collectGangs(model) {
   return [...gangs.values()];
 }
 
-/** Unhealthy trees first, then pending ones by wait, priority and size. @param {Model} model */
+/** @param {Model} model @param {Gang} gang */
+function expectedStartOf({ status, covered }, gang) {
+  if (covered && !covered[gang.rootId]) return undefined; // The forecast may know an earlier job of this name.
+  const item = status.forecast?.items.find(({ namespace, job }) => namespace === gang.namespace && job === gang.label);
+  const start = gang.expectedStart ?? item?.expectedStart;
+  return start ? Date.parse(start) : undefined;
+}
+
+/** The order of waiting jobs in `muster jobs`. Jobs with neither a start nor a place are equal. @param {Gang} a @param {Gang} b */
+function compareTurns(a, b) {
+  const order = compareKeys(a.startsAt, b.startsAt) || compareKeys(a.place?.position, b.place?.position);
+  return order || (a.place ? compareNames(a.namespace, b.namespace) : 0);
+}
+
+/** Unhealthy trees first, then pending ones by their turn, and otherwise by wait, priority and size. @param {Model} model */
 function gangsOf(model) {
   let gangs = collectGangs(model);
   for (const gang of gangs) completeGang(gang, model);
@@ -303,9 +318,10 @@ function gangsOf(model) {
     listNamedGroups(gangs, model);
     gangs = gangs.filter((gang) => !isLeftOver(gang));
   }
+  for (const gang of gangs.filter(isPending)) gang.startsAt = expectedStartOf(model, gang);
   /** @param {Gang} gang */
   const rank = (gang) => (isUnhealthy(gang) ? 0 : isPending(gang) ? 1 : gang.cause ? 2 : gang.members ? 3 : 4);
-  gangs.sort((a, b) => rank(a) - rank(b) || (b.wait ?? 0) - (a.wait ?? 0) ||
+  gangs.sort((a, b) => rank(a) - rank(b) || compareTurns(a, b) || (b.wait ?? 0) - (a.wait ?? 0) ||
     (b.priority ?? 0) - (a.priority ?? 0) || b.members - a.members || compareNames(a.label, b.label));
   const children = groupBy(gangs, ({ namespace, parent }) =>
     (parent ? gangId(COMPOSITE, { namespace, name: parent }) : ""));

@@ -312,11 +312,11 @@ test("the long lines of two teams", async (t) => {
   const names = () => texts(page, "#rows button");
   const unsorted = await names();
 
-  await t.test("places and causes are those of muster jobs", async () => {
+  await t.test("order, places and causes are those of muster jobs", async () => {
     const rows = (await rowsOf(page, "#columns", "#rows")).filter(({ Place }) => Place !== "\u2013");
     assert.equal(rows.length, 38);
-    assert.deepEqual(rows.map(({ Job, Place, Cause }) => [Job, Place, Cause]).sort(),
-      waiting.map((each) => [each.job, `${each.position}/${each.waitingJobs}`, each.cause]).sort());
+    assert.deepEqual(rows.map(({ Job, Place, Cause }) => [Job, Place, Cause]),
+      waiting.map((each) => [each.job, `${each.position}/${each.waitingJobs}`, each.cause]));
   });
   await t.test("the table fills the window", async () => {
     await page.locator("#gangs").evaluate((section) => section.scrollIntoView());
