@@ -60,7 +60,7 @@ async function explain({ kind, namespace, name, rootId }) {
 function renderGangs() {
   const matching = filterGangs(view.gangs);
   renderRows(view, matching, rowLimit, rowOrder);
-  renderCauses(matching);
+  renderCauses(view.model, matching);
   renderPlan(view, matching);
   if (hasTimeline(view.model)) {
     renderTimeline(matching, rowLimit, view.model.end);
@@ -231,7 +231,10 @@ function listen() {
       paintMap(view);
     });
   }
-  byId("colour").addEventListener("change", () => paintMap(view));
+  byId("colour").addEventListener("change", () => {
+    byId("colour").dataset.chosen = "true";
+    paintMap(view);
+  });
   byId("search").addEventListener("input", filterChanged);
   byId("search").addEventListener("keydown", moveInRows);
   byId("rows").addEventListener("keydown", moveInRows);

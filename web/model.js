@@ -149,6 +149,11 @@ function hasTimeline(model) {
   return model.end >= 1000;
 }
 
+/** An invalid document has no queues. @param {Model} model */
+function hasQueues({ status }) {
+  return Boolean(status.teamQueues?.queues.length);
+}
+
 /** @param {Amounts | undefined} amounts @param {string} resource */
 function amountOf(amounts, resource) {
   return amounts && Object.hasOwn(amounts, resource) ? amounts[resource] : 0;

@@ -12,7 +12,7 @@ const NAMED_CELL = 64;
 const CAPTIONS_MAX = 120;
 /** Hues that are this far apart stay distinct, however many teams there are. */
 const GOLDEN_ANGLE = 137.5;
-const FIRST_HUE = 212;
+const FIRST_HUE = 255;
 /** The kinds of remedies that name occupied nodes. */
 const FREEING = ["waitForJobs", "freeResource"];
 /** Label keys that usually name topology levels, narrowest first. */
@@ -56,6 +56,8 @@ function fillNodeMenus(model) {
   setOptions("resource", names, preferred[0]);
   const keys = model.levels.map(({ key }) => key).sort(compareNames);
   setOptions("level", ["", ...keys], topologyLevels(model)[0]?.key ?? "", "nothing");
+  // The list of jobs does not know where a simulated pass has placed them.
+  setOptions("colour", ["use", "team"], hasQueues(model) && model.mode === "cluster" ? "team" : "use");
 }
 
 /** @param {number[]} nodes @param {Level | undefined} level */
@@ -141,19 +143,31 @@ function teamsByNode(model) {
   }));
 }
 
-/** Shows the legend of the teams, and returns each node's colour. Both are empty for colours by use. @param {Model} model */
+/** The queues fix the hues, so that no colour changes when a team starts or stops running. @param {Model} model @param {string[]} shown */
+function teamHues({ status }, shown) {
+  const queues = (status.teamQueues?.queues ?? []).filter(({ implicit }) => !implicit).map(({ name }) => name);
+  return new Map([...new Set([...queues, ...shown])].map((team, i) => [team, String((FIRST_HUE + GOLDEN_ANGLE * i) % 360)]));
+}
+
+/** Without a hue, a node that is in use turns grey. @param {HTMLElement} element @param {string | undefined} hue */
+function setHue(element, hue) {
+  element.style.setProperty("--team", hue ? `var(--team-tone) ${hue}` : "");
+}
+
+/** Shows the legend of the teams, and returns each node's hue. Both are empty for colours by use. @param {Model} model */
 function teamColours(model) {
+  /** @type {Map<string, string>} */
   const teams = control("colour").value === "team" ? teamsByNode(model) : new Map();
   const names = [...new Set(teams.values())].sort(compareNames);
-  const colourOf = (/** @type {string} */ team) => `hsl(${(FIRST_HUE + GOLDEN_ANGLE * names.indexOf(team)) % 360} 55% 48%)`;
-  byId("use-legend").hidden = names.length > 0;
+  const hues = teamHues(model, names);
+  byId("nodes").classList.toggle("by-team", names.length > 0);
   byId("team-legend").hidden = !names.length;
   update(byId("team-legend"), names.map((team) => {
-    const sample = el("i", "");
-    sample.style.backgroundColor = colourOf(team);
+    const sample = el("i", "use4");
+    setHue(sample, hues.get(team));
     return el("span", "", sample, ` ${team}`);
   }));
-  return new Map([...teams].map(([node, team]) => [node, colourOf(team)]));
+  return new Map([...teams].map(([node, team]) => [node, hues.get(team)]));
 }
 
 /** @param {View} view */
@@ -162,7 +176,7 @@ function paintMap(view) {
   const wanted = nearestFit(view).nodes;
   const resource = chosenResource(model);
   const members = nodesAt(selected, view);
-  const colours = teamColours(model);
+  const hues = teamColours(model);
   for (const { use, cells } of domains) {
     const sum = { used: 0, capacity: 0 };
     for (const { node, element } of cells) {
@@ -174,7 +188,7 @@ function paintMap(view) {
       const className = shade + (mark ? ` ${mark}` : "") + (lost && time === model.end ? " lost" : "") +
         (members.has(name) ? " member" : wanted.has(name) ? " wanted" : "");
       if (element.className !== className) element.className = className;
-      element.style.backgroundColor = members.has(name) ? "" : colours.get(name) ?? "";
+      setHue(element, hues.get(name));
       element.style.backgroundSize = mark === "reserved" ? `100% ${100 - (100 * used) / capacity}%` : "";
       sum.used += used;
       sum.capacity += capacity;
@@ -193,7 +207,8 @@ function describeNode({ model, time }, node) {
   const domain = level?.values[level.byNode[node]];
   const { name, cordoned, fault, notes } = model.nodes[node];
   const why = time === model.end && notes ? notes.split("; ") : [fault, cordoned && "cordoned"];
-  return [name + (domain ? ` in ${domain}` : ""), ...why, ...lines].filter(Boolean).join("\n");
+  const team = teamsByNode(model).get(name);
+  return [name + (domain ? ` in ${domain}` : ""), ...why, ...lines, team && `team ${team}`].filter(Boolean).join("\n");
 }
 
 /** Scrolls the map, but not the page, to the selected gang. */

@@ -62,12 +62,13 @@ function numberRow(name, numbers) {
   return el("tr", "", el("td", "", name), ...numbers.map((number) => el("td", "number", number)));
 }
 
-/** @param {Gang[]} gangs */
-function renderCauses(gangs) {
+/** With queues, the box stays when it is empty, since nothing else stands beside the map. @param {Model} model @param {Gang[]} gangs */
+function renderCauses(model, gangs) {
   const pending = rootsOf(gangs).filter(isPending);
   const causes = [...groupBy(pending, ({ cause, state }) => cause?.summary ?? state)].sort(([, a], [, b]) => b.length - a.length);
-  byId("blockers").hidden = !causes.length;
-  update(byId("causes"), causes.map(([cause, { length }]) => numberRow(cause, [formatNumber(length)])));
+  byId("blockers").hidden = !causes.length && !hasQueues(model);
+  const rows = causes.map(([cause, { length }]) => numberRow(cause, [formatNumber(length)]));
+  update(byId("causes"), rows.length ? rows : [el("tr", "", el("td", "dim", "None"))]);
 }
 
 /** Amounts include pods without a group. Namespaces that request none of the resource come last. @param {View} view */
@@ -81,7 +82,8 @@ function renderTeams({ model, gangs }) {
     !amountOf(amounts.get(name)?.used, resource) && !amountOf(amounts.get(name)?.pending, resource));
   const names = [...new Set([...jobs.keys(), ...amounts.keys()])].sort((a, b) => idle(a) - idle(b) || compareNames(a, b));
   const titles = hasTimeline(model) ? ["Jobs", "Median wait", "Longest wait"] : [`${unit} in use`, "Pending jobs", `Pending ${unit}`];
-  byId("totals").hidden = !names.length;
+  // The table of teams has the same amounts, but not the waits of a simulation.
+  byId("totals").hidden = !names.length || (hasQueues(model) && !hasTimeline(model));
   update(byId("team-columns"), [el("th", "", "Name"), ...titles.map((title) => el("th", "number", title))]);
   update(byId("teams"), names.map((name) => {
     const own = jobs.get(name) ?? [];

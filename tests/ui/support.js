@@ -123,6 +123,7 @@ export async function open(t, url, options = {}) {
 export const see = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
 export const texts = (page, selector) => page.locator(selector).allTextContents();
 export const count = (page, selector) => page.locator(selector).count();
+export const colours = (page, selector) => page.locator(selector).evaluateAll((all) => all.map((e) => getComputedStyle(e).backgroundColor));
 export const pick = (page, name) => page.locator("#rows").getByText(name, { exact: true }).click();
 export const sortBy = (page, title) => page.locator("#columns").getByText(title, { exact: true }).click();
 export const screenshot = (page, name, fullPage = true) => page.screenshot({ path: `build/ui/${name}.png`, fullPage });

@@ -6,7 +6,7 @@ import { request } from "node:http";
 import { join } from "node:path";
 import { test } from "node:test";
 import {
-  count, directory, gang, job, manifest, muster, node, open, pick, report, screenshot, see, serve, sortBy, start, texts,
+  colours, count, directory, gang, job, manifest, muster, node, open, pick, report, screenshot, see, serve, sortBy, start, texts,
 } from "./support.js";
 import "./plan.test.js";
 import "./refresh.test.js";
@@ -394,9 +394,12 @@ test("running pods without a group are jobs, a finished Job is none, and nodes c
   assert.deepEqual((await rowsOf(page, "#columns", "#rows")).map(({ Job, State, GPUs }) => [Job, State, GPUs]),
     ["x", "y", "z"].map((name) => [`pod/${name}-0`, "Running", "8"]));
   await see(page, "#summary div", "Jobs3");
+  assert.equal(await page.inputValue("#colour"), "use");
+  const free = (await colours(page, "#map i"))[3];
   await page.selectOption("#colour", "team");
-  const [a, b, c, d] = await page.locator("#map i").evaluateAll((all) => all.map(({ style }) => style.backgroundColor));
-  assert.deepEqual([a === b, a === c, d], [true, false, ""]);
+  const [blue, red] = await colours(page, "#team-legend i");
+  assert.notEqual(blue, red);
+  assert.deepEqual(await colours(page, "#map i"), [red, red, blue, free]);
   assert.deepEqual(await texts(page, "#team-legend span"), [" blue", " red"]);
 });
 
