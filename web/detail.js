@@ -33,6 +33,11 @@ function jobsInTheWay(view, wanted) {
     .filter(({ count }) => count).sort((a, b) => b.count - a.count);
 }
 
+/** The map may be scrolled away or covered, so the panel leads there. */
+function mapButton() {
+  return el("button", "to-map", "Show on the map");
+}
+
 /** @param {View} view */
 function nearestParts(view) {
   const { nodes, captions } = nearestFit(view);
@@ -45,7 +50,7 @@ function nearestParts(view) {
   if (jobs.length > JOBS_NAMED) items.push(el("li", "dim", `and ${jobs.length - JOBS_NAMED} more`));
   const domains = captions.map((caption) => el("p", "nearest", caption));
   if (!domains.length && !items.length) return [];
-  return [el("h3", "", "Nearest fit, marked on the map"), ...domains,
+  return [el("h3", "", "Nearest fit"), ...domains, mapButton(),
     ...(items.length ? [el("p", "dim", "Jobs on these nodes:"), el("ul", "in-the-way", ...items)] : [])];
 }
 
@@ -104,7 +109,7 @@ function gangFacts(view, gang) {
     ["Estimated start", formatStart(gang, model)],
     ["Domains", gang.domains && el("div", "", ...gang.domains.map((level) => el("div", "", domainsText(level))))],
     ["Models", gang.models?.join(", ")],
-    ["Nodes", nodes.length ? nodes.slice(0, NODES_NAMED).join(", ") + others : undefined],
+    ["Nodes", nodes.length ? el("div", "", el("p", "", nodes.slice(0, NODES_NAMED).join(", ") + others), mapButton()) : undefined],
   ]);
 }
 

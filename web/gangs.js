@@ -224,11 +224,36 @@ function rowButton(id) {
   return rowButtons().find((button) => gangIdAt(button) === id);
 }
 
+/** A search keeps the height, or a click on a node would move the map from under the pointer. @param {boolean} filtered */
+function keepTableHeight(filtered) {
+  const box = byId("job-table");
+  box.style.minHeight = filtered ? `min(${box.getBoundingClientRect().height}px, var(--tallest))` : "";
+}
+
+function toggleTableHeight() {
+  const expanded = byId("gangs").classList.toggle("expanded");
+  byId("expand").setAttribute("aria-pressed", String(expanded));
+  byId("gangs").scrollIntoView({ block: "nearest" });
+}
+
+/** Scrolls the table, but not the page, to the selected job. */
+function revealRow() {
+  const box = byId("job-table");
+  const row = box.querySelector(".selected")?.getBoundingClientRect();
+  if (!row) return;
+  const top = box.getBoundingClientRect().top;
+  const above = top + byId("columns").offsetHeight - row.top;
+  const below = row.bottom - top - box.clientHeight;
+  if (above > 0) box.scrollTop -= Math.ceil(above);
+  else if (below > 0) box.scrollTop += Math.ceil(below);
+}
+
 /** @param {View} view @param {Gang[]} matching @param {number} limit @param {Order} order */
 function renderRows({ model, gangs }, matching, limit, order) {
   const focused = gangIdAt(document.activeElement);
   const shown = sortGangs(model, matching, order).slice(0, limit);
   const columns = columnsOf(model).filter(({ cell }, i) => !i || matching.some(cell));
+  keepTableHeight(matching.length < gangs.length);
   renderHeadings(columns, order);
   byId("rows").replaceChildren(...shown.map((gang) => {
     const row = el("tr", "", ...columns.map(({ className, cell }) => el("td", className, cell(gang) ?? NOTHING)));
@@ -244,7 +269,7 @@ function renderRows({ model, gangs }, matching, limit, order) {
 
 /** The table is one tab stop; the arrow keys move within it. @param {Gang | undefined} selected */
 function markSelected(selected) {
-  for (const element of document.querySelectorAll("#primary [data-gang]")) {
+  for (const element of document.querySelectorAll(":is(#rows, #plan, #timeline) [data-gang]")) {
     element.classList.toggle("selected", gangIdAt(element) === selected?.id);
   }
   const current = rowButton(selected?.id);

@@ -126,7 +126,9 @@ async function select(id) {
   view.explanation = "";
   saveAddress();
   byId("side").scrollTop = 0;
-  await renderSelection();
+  const explained = renderSelection();
+  revealRow();
+  await explained;
   revealMembers();
   revealBars();
 }
@@ -146,7 +148,8 @@ function show(model) {
     files: `${sources}, after one simulated scheduling pass`,
     simulation: `Simulation of ${sources}, ${formatDuration(model.end)} of virtual time`,
   }[model.mode];
-  if (hasTimeline(model) && !view.gangs.some(isPending)) byId("gangs").before(byId("history"));
+  // Where no job is left waiting, the timeline says more than the table.
+  if (hasTimeline(model) && !view.gangs.some(isPending)) byId("main").append(byId("gangs"), byId("side"));
   byId("nodes-title").textContent = model.mode === "cluster" ? "Nodes" : "Nodes, simulated";
   const notes = model.notes + (model.causesOmitted
     ? `To save time, the cause was omitted for ${model.causesOmitted} of the pending jobs. ${
@@ -246,6 +249,8 @@ function listen() {
   window.addEventListener("resize", () => view && fitMap(view.model));
   byId("map").addEventListener("mouseover", onMapPointer);
   byId("map").addEventListener("click", onMapPointer);
+  byId("expand").addEventListener("click", toggleTableHeight);
+  byId("detail").addEventListener("click", ({ target }) => target instanceof Element && target.matches(".to-map") && showMarks());
   byId("more").addEventListener("click", () => {
     rowLimit += PAGE_ROWS;
     renderGangs();

@@ -5,9 +5,11 @@ const MAP_STYLES = [
   ...[128, 104, 84, 64, 52, 44, 36, 30, 26, 22, 18, 14, 10].map((cell) => ({ cell, captions: true })),
   ...[14, 12, 10, 8, 5].map((cell) => ({ cell, captions: false })),
 ];
-/** Larger cells only fill a low panel, and from the second size on they have room for a name. */
-const USUAL_CELL = 18;
+/** From this size on, cells have room for a name. */
 const NAMED_CELL = 64;
+/** Up to this size, the map may grow beyond the first screen. */
+const DENSE_CELL = 8;
+const BLINK_MS = 600;
 /** More than this fit on no screen, so the style is not tried. */
 const CAPTIONS_MAX = 120;
 /** Hues that are this far apart stay distinct, however many teams there are. */
@@ -102,7 +104,7 @@ function fitMap({ nodes }) {
   for (const style of styles) {
     map.style.setProperty("--cell", `${style.cell}px`);
     map.classList.toggle("overview", !style.captions);
-    map.classList.toggle("roomy", style.cell > USUAL_CELL);
+    map.classList.toggle("dense", style.cell <= DENSE_CELL);
     map.classList.toggle("named", style.cell >= NAMED_CELL);
     if (style === styles.at(-1) || map.scrollHeight <= map.clientHeight) break;
   }
@@ -177,6 +179,7 @@ function paintMap(view) {
   const resource = chosenResource(model);
   const members = nodesAt(selected, view);
   const hues = teamColours(model);
+  byId("map").classList.toggle("marked", members.size + wanted.size > 0);
   for (const { use, cells } of domains) {
     const sum = { used: 0, capacity: 0 };
     for (const { node, element } of cells) {
@@ -216,4 +219,11 @@ function revealMembers() {
   const map = byId("map");
   const first = map.querySelector(".member, .wanted");
   if (first instanceof HTMLElement) map.scrollTop = first.offsetTop - map.clientHeight / 2;
+}
+
+/** Scrolls the page to the map. The marks blink, since the map may be in sight already. */
+function showMarks() {
+  byId("map").scrollIntoView({ block: "nearest" });
+  revealMembers();
+  for (const cell of byId("map").querySelectorAll(".member, .wanted")) cell.animate({ opacity: [0, 1] }, BLINK_MS);
 }

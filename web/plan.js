@@ -144,11 +144,10 @@ function planTerms({ status: { forecast }, plan }, end) {
   return sentences.join(" ");
 }
 
-/** A search keeps the height, or its field would move while the reader types. @param {HTMLElement[]} lanes @param {boolean} filtered */
-function showLanes(lanes, filtered) {
+/** @param {HTMLElement[]} lanes */
+function showLanes(lanes) {
   const box = byId("plan-lanes");
   const focused = box.querySelector("button:focus")?.getAttribute("name");
-  box.style.minHeight = filtered ? `${box.clientHeight}px` : "";
   update(box, lanes.length ? lanes : [el("p", "dim", "No node matches.")]);
   [...box.querySelectorAll("button")].find(({ name }) => name === focused)?.focus({ preventScroll: true });
 }
@@ -177,7 +176,7 @@ function renderPlan({ model, gangs }, matching) {
   const end = chooseSpan(bookings);
   const frame = { model, resource, uses, end, pixels, gangOf, matches };
   const lanes = rows.flatMap((row) => [...(row.heading ? [el("b", "caption", row.heading)] : []), planLane(frame, row)]);
-  showLanes(lanes, filtered);
+  showLanes(lanes);
   update(byId("plan-axis"), [el("span", "dim", unitName(resource.name)), timeAxis(end, "now")]);
   update(byId("plan-terms"), [new Text(planTerms(model, end))]);
   byId("plan-title").textContent = opened ? `Plan of ${opened.name}` : "Plan";

@@ -127,3 +127,9 @@ export const colours = (page, selector) => page.locator(selector).evaluateAll((a
 export const pick = (page, name) => page.locator("#rows").getByText(name, { exact: true }).click();
 export const sortBy = (page, title) => page.locator("#columns").getByText(title, { exact: true }).click();
 export const screenshot = (page, name, fullPage = true) => page.screenshot({ path: `build/ui/${name}.png`, fullPage });
+
+/** How many of the elements lie in the window and are not covered or scrolled away. */
+export const inSight = (page, selector) => page.locator(selector).evaluateAll((all) => all.filter((element) => {
+  const { left, right, top, bottom } = element.getBoundingClientRect();
+  return [top + 1, bottom - 1].every((y) => element.contains(document.elementFromPoint((left + right) / 2, y)));
+}).length);

@@ -6,8 +6,9 @@ import { request } from "node:http";
 import { join } from "node:path";
 import { test } from "node:test";
 import {
-  colours, count, directory, gang, job, manifest, muster, node, open, pick, report, screenshot, see, serve, sortBy, start, texts,
+  colours, count, directory, gang, inSight, job, manifest, muster, node, open, pick, report, screenshot, see, serve, sortBy, start, texts,
 } from "./support.js";
+import "./first_screen.test.js";
 import "./plan.test.js";
 import "./refresh.test.js";
 
@@ -194,12 +195,6 @@ function busyNodes() {
   return nodes;
 }
 
-/** How many of the elements lie in the window and are not covered or scrolled away. */
-const inSight = (page, selector) => page.locator(selector).evaluateAll((all) => all.filter((element) => {
-  const { left, right, top, bottom } = element.getBoundingClientRect();
-  return [top + 1, bottom - 1].every((y) => element.contains(document.elementFromPoint((left + right) / 2, y)));
-}).length);
-
 async function rowsOf(page, head, body) {
   const titles = await texts(page, `${head} th`);
   const rows = await page.locator(`${body} tr`).evaluateAll((all) => all.map((row) => [...row.cells].map((cell) => cell.textContent)));
@@ -318,10 +313,12 @@ test("the long lines of two teams", async (t) => {
     assert.deepEqual(rows.map(({ Job, Place, Cause }) => [Job, Place, Cause]),
       waiting.map((each) => [each.job, `${each.position}/${each.waitingJobs}`, each.cause]));
   });
-  await t.test("the table fills the window", async () => {
-    await page.locator("#gangs").evaluate((section) => section.scrollIntoView());
+  await t.test("the expanded table fills the window", async () => {
+    await page.click("#expand");
     assert.ok(await inSight(page, "#rows tr") >= 25);
     assert.equal(await inSight(page, "#search, #count"), 2);
+    await page.click("#expand[aria-pressed=true]");
+    assert.equal(await inSight(page, "#map i"), 2);
   });
   await t.test("a heading sorts by value, then in reverse, and then restores the order", async () => {
     const keys = { GPUs: (each) => each.gpus, Wait: (each) => each.waitedSeconds, "Est. start": (each) => each.startsInSeconds,
@@ -381,7 +378,7 @@ function markedCluster(size, idle = 0) {
   const input = ["-f", manifest(nodes, broken, gang("old", 1, { spec: on(4, 7200) }), big, later, queues, ...quiet), "--until", "3610s"];
   const url = report(...input);
   const { items } = JSON.parse(muster("simulate", ...input, "-o", "json").stdout.replaceAll("simulate.muster/", "past/"));
-  return { url, path: manifest(items) };
+  return { url, items };
 }
 
 test("running pods without a group are jobs, a finished Job is none, and nodes can have their team's colour", async (t) => {
@@ -404,8 +401,8 @@ test("running pods without a group are jobs, a finished Job is none, and nodes c
 });
 
 test("the map says why nodes are empty, and for whom", async (t) => {
-  const { url, path } = markedCluster(7);
-  const live = await open(t, (await serve(t, "-f", path)).url);
+  const { url, items } = markedCluster(7);
+  const live = await open(t, (await serve(t, "-f", manifest(items))).url);
   const simulated = await open(t, url);
   for (const page of [live, simulated]) {
     const cells = page.locator("#map i");
@@ -423,21 +420,22 @@ test("the map says why nodes are empty, and for whom", async (t) => {
   await screenshot(live, "marks");
   assert.deepEqual((await texts(live, "#summary div")).slice(1, 4), ["Unhealthy1", "Cordoned0", "Whole nodes free1"]);
   await pick(simulated, "big");
-  const [summary, panel] = await Promise.all(["#summary", "#nodes"].map((id) => simulated.locator(id).boundingBox()));
-  assert.ok(panel.y - summary.y - summary.height <= 10);
+  const [jobs, panel] = await Promise.all(["#gangs", "#nodes"].map((id) => simulated.locator(id).boundingBox()));
+  assert.equal(Math.round(panel.y - jobs.y - jobs.height), 10);
   await simulated.fill("#time", "0");
   assert.equal(await count(simulated, "#map :is(.held, .reserved)"), 0);
 });
 
 test("the map fills its panel, and many namespaces hide nothing", async (t) => {
-  const { url } = await serve(t, "-f", markedCluster(40, 60).path);
+  const { items } = markedCluster(40, 60);
+  const { url } = await serve(t, "-f", manifest(items.filter(({ kind }) => kind !== "ConfigMap")));
   for (const viewport of [{ width: 1400, height: 1500 }, { width: 1000, height: 800 }]) {
     const page = await open(t, url, { viewport });
     await screenshot(page, `forty-${viewport.width}`, false);
-    const [summary, panel, map, cell] = await Promise.all(["#summary", "#nodes", "#map", "#map i"]
+    const [jobs, panel, map, cell] = await Promise.all(["#gangs", "#nodes", "#map", "#map i"]
       .map((selector) => page.locator(selector).first().boundingBox()));
     assert.equal(await inSight(page, "#map i"), 40);
-    assert.ok(panel.y - summary.y - summary.height <= 10);
+    assert.equal(Math.round(panel.y - jobs.y - jobs.height), 10);
     assert.ok(panel.height - map.height < 130);
     assert.ok(40 * cell.width * cell.height > (map.width * map.height) / 2);
     assert.equal(await inSight(page, "#teams tr:first-child td:first-child"), 1);
@@ -446,7 +444,6 @@ test("the map fills its panel, and many namespaces hide nothing", async (t) => {
       range.selectNodeContents(td);
       return `${td.textContent}, ${range.getClientRects().length} line`;
     }), "default, 1 line");
-    if (viewport.height > 1000) assert.equal(await inSight(page, "#queue-rows tr"), 2);
     const parts = page.locator("#rows tr:has-text('big') .why div");
     assert.deepEqual(await parts.evaluateAll((all) => all.map(({ className }) => className)), ["reason"]);
     assert.match(await parts.getAttribute("title"), /^1 of 2 required pods fit/);
@@ -520,7 +517,9 @@ test("the keyboard reaches search, gangs and the explanation", async (t) => {
   await see(page, "#detail h2", "tune");
   await press("/", ..."pend", "Tab", "Tab", "Tab", "Enter");
   assert.deepEqual(await texts(page, "#rows button"), ["train"]);
-  await press("Tab", "Tab", "Enter");
+  await press("Tab", "Tab");
+  assert.deepEqual(await texts(page, ":focus"), ["Show on the map"]);
+  await press("Tab", "Enter");
   await see(page, "#full pre", "example.com/rack");
   await press("Escape");
   assert.equal(await count(page, "#detail h2"), 0);
