@@ -76,6 +76,14 @@ class OneStuckPod(Case):
         run = Run(hanging("n0"), node("n1"), node("n2"), running(1), busy, job("a/gang", 2, 1500, **TOLERANT), small)
         self.expect(run, gang=[2 * HOUR])
 
+    def test_a_reservation_moves_to_another_node_although_that_is_due_later(self):
+        last = pod("a/last", on="n0", delete=HOUR, deadline=HOUR + 60, grace=30, **TOLERANT)
+        halves = [pod(f"a/half{i}", 4, on="n2", run=HOUR + 1200 * i, deadline=4 * HOUR) for i in (1, 2)]
+        busy = pod("a/busy", on="n1", run=HOUR, deadline=HOUR + 5)
+        jobs = job("a/gang", 2, 600, run=HOUR, **TOLERANT), pod("a/next", 4, at=HOUR + 900, run=20 * HOUR)
+        run = Run(hanging("n0", HOUR - 5), node("n1"), node("n2"), last, halves, busy, *jobs)
+        self.expect(run, gang=[HOUR + 2400])
+
 
 class LatePod(Case):
     """The gang needs all four nodes. The pod on n0 ends when that node is reachable again."""

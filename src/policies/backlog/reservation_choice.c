@@ -39,8 +39,12 @@ static struct mst_str plan_in_time(const struct mst_plan_trial *trial, struct ms
     return reason;
 }
 
-static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w, bool alone,
-                                bool partial, struct mst_start_plan *out)
+struct request {
+    bool alone, partial, avoids_overdue;
+};
+
+static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w, struct request how,
+                                struct mst_start_plan *out)
 {
     const struct mst_pool_list pools = mst_open_pools(engine, w->entity);
     struct mst_str reason = MST_STR_NONE;
@@ -50,18 +54,35 @@ static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w,
         struct mst_plan_trial trial;
         struct mst_start_plan plan;
         mst_pool_choose(engine, w->entity, pools.v[i]);
-        mst_plan_trial_begin(&trial, engine, w, alone);
-        reason = plan_in_time(&trial, w, partial, &plan);
+        mst_plan_trial_begin(&trial, engine, w, how.alone);
+        trial.avoids_overdue = how.avoids_overdue;
+        reason = plan_in_time(&trial, w, how.partial, &plan);
         mst_plan_trial_end(&trial);
         const bool better =
-            !out->holds.n ||
-            (partial ? plan.holds.n > out->holds.n : plan.holds.n && plan.start_ns < out->start_ns);
+            !out->holds.n || (how.partial ? plan.holds.n > out->holds.n
+                                          : plan.holds.n && plan.start_ns < out->start_ns);
         mst_vec_done(better ? &out->holds : &plan.holds);
         if (better)
             *out = plan;
         out->valid_ns = valid_ns = MST_MIN(valid_ns, plan.valid_ns);
     }
     mst_pool_choose(engine, w->entity, MST_POOL_ANY);
+    return reason;
+}
+
+/* An overdue pod may never end, so only a job that has no other plan counts on it. */
+static struct mst_str plan_whole(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                                 struct mst_start_plan *out)
+{
+    struct request how = { .alone = alone, .avoids_overdue = engine->cluster.overdue.n > 0 };
+    struct mst_str reason = plan_once(engine, w, how, out);
+    if (out->holds.n || !how.avoids_overdue)
+        return reason;
+    const int64_t valid_ns = out->valid_ns;
+    how.avoids_overdue = false;
+    mst_vec_done(&out->holds);
+    reason = plan_once(engine, w, how, out);
+    out->valid_ns = MST_MIN(out->valid_ns, valid_ns);
     return reason;
 }
 
@@ -91,7 +112,8 @@ static uint32_t mark_kept(const struct mst_engine *engine, const struct mst_wait
 static void plan_part(struct mst_engine *engine, struct mst_waiter *w, bool alone,
                       struct mst_start_plan *out)
 {
-    (void)plan_once(engine, w, alone, true, out);
+    const struct request how = { .alone = alone, .partial = true };
+    (void)plan_once(engine, w, how, out);
     if (!mst_waiter_keeps_new_only(w) || mark_kept(engine, w, out) == out->holds.n)
         return;
     struct mst_whatif whatif = { .cluster = &engine->cluster };
@@ -99,7 +121,7 @@ static void plan_part(struct mst_engine *engine, struct mst_waiter *w, bool alon
         if (!mst_waiter_keeps(engine, w, row))
             mst_whatif_fill(&whatif, row);
     mst_vec_done(&out->holds);
-    (void)plan_once(engine, w, alone, true, out);
+    (void)plan_once(engine, w, how, out);
     mst_whatif_done(&whatif);
     (void)mark_kept(engine, w, out);
 }
@@ -107,7 +129,7 @@ static void plan_part(struct mst_engine *engine, struct mst_waiter *w, bool alon
 struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
                                     struct mst_start_plan *out)
 {
-    const struct mst_str reason = plan_once(engine, w, alone, false, out);
+    const struct mst_str reason = plan_whole(engine, w, alone, out);
     if (!w->kept.awaits_nodes || out->immediate)
         return reason;
     struct mst_start_plan part;
