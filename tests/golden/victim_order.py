@@ -66,6 +66,14 @@ class Starvation(Case):
         run = Run(nodes(5), *jobs, teams=[team("a"), team("owner", 32)], until=24 * HOUR)
         assert run.evictions["train"] == [8 * HOUR], run.evictions
 
+    def test_a_large_borrower_is_spared_only_if_it_would_lose_more_work(self):
+        """The gang has waited for 19 hours, and restarts ten minutes before the claim."""
+        borrowers = sweep("a/tune", 8, gpus=1), job("a/train", 2, at=60)
+        owners = job("owner/first", 2, at=1, run=19 * HOUR), job("owner/again", 2, at=19 * HOUR + 600, run=2400)
+        run = Run(nodes(3), *borrowers, *owners, pod("owner/notebook", 1, at=20 * HOUR),
+                  teams=[team("a"), team("owner", 16)], until=21 * HOUR)
+        self.expect(run, {"train": [19 * HOUR + 600, 20 * HOUR]})
+
     def test_a_guaranteed_job_that_started_last_goes_only_once(self):
         first = pod("a/first", run=5 * HOUR), [pod(f"owner/base-{i}", 5, run=6 * HOUR) for i in range(3)]
         jobs = job("a/fit", at=10, run=6 * HOUR), sweep("a/late", 3, at=20, gpus=3), claims(9 * HOUR)
