@@ -96,6 +96,25 @@ class Pools(Case):
             run = Run(CLASSES, pools, *running, job("red/train", 2, at=3600), teams=teams, pools=True, until=3700)
             assert run.nodes["train"] == ["a0", "a1"], run.nodes
 
+    def covered_claim(self, running, claim, blue=0):
+        pools = [node(name) for name in ("a0", "a1", "h0", "h1")]
+        teams = [team("red", {"nvidia.com/gpu@A": 16}), team("blue", {"nvidia.com/gpu@A": blue}), FILLER_QUEUE[1]]
+        fill = sweep("f/fill", 2, at=60, rank="filler")
+        return losses(Run(CLASSES, pools, running, fill, claim, teams=teams, pools=True, until=3700))
+
+    def test_a_covered_job_evicts_fillers_and_not_its_teammate(self):
+        assert self.covered_claim(job("red/train", 2), job("red/new", 2, at=3600, rank="high")) == {"fill": 2}
+
+    def test_a_covered_job_evicts_a_filler_and_not_a_larger_borrower(self):
+        assert self.covered_claim(job("blue/train", 2), pod("red/new", 1, at=3600)) == {"fill": 1}
+
+    def test_a_covered_job_evicts_a_filler_and_not_another_covered_job(self):
+        running = [pod("blue/covered", on="a0"), pod("blue/kept", on="a1", at=1)]
+        claim = pod("red/new", at=3600, affinity={"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {
+            "nodeSelectorTerms": [{"matchExpressions": [
+                {"key": "kubernetes.io/hostname", "operator": "NotIn", "values": ["a1"]}]}]}}})
+        assert self.covered_claim(running, claim, blue=8) == {"fill": 1}
+
     def test_a_job_that_borrows_anyway_evicts_a_filler_and_not_its_teammate(self):
         pools = [node(name) for name in ("a0", "a1", "h0")]
         running = pod("red/first", on="a0", rank="high"), pod("red/mate", on="a1"), pod("f/fill", at=2, rank="filler")

@@ -340,15 +340,43 @@ static bool evicts_running_pod(const struct mst_cluster *c, const struct mst_pre
     return false;
 }
 
+/* Returns whether the pod is of another team's borrower that is no larger than the claim. */
+static bool is_small_borrower(struct mst_reclaim *r, const struct mst_standing *claim, uint32_t pod)
+{
+    const struct mst_pod_charge charge = mst_ledger_charge(mst_reclaim_ledger(r), pod);
+    if (charge.state != MST_CHARGE_RUNNING || charge.leaf == claim->leaf)
+        return false;
+    const struct mst_share_unit *unit = mst_unit_of_pod(r, pod);
+    return !mst_unit_covered(unit, mst_bound_at(MST_BOUND_BACKED, 0)) &&
+           unit->toll.size <= claim->size;
+}
+
+/* The mere risk of a reclaim is not worth the work of a teammate, a covered job or a larger one. */
+static bool evicts_only_small_borrowers(struct mst_engine *engine, const struct mst_standing *claim,
+                                        const struct mst_preemption *found)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    for (uint32_t i = 0; i < found->victims.n; i++) {
+        const uint32_t pod = found->victims.pods[i];
+        if (c->pods.v[pod].deleting || mst_pod_is_filler(c, pod))
+            continue;
+        if (!is_small_borrower(engine->reclaim, claim, pod))
+            return false;
+    }
+    return true;
+}
+
 /* Terminating pods or fillers may make room in a later pool, where no other job has to go. */
 static bool looks_further(struct mst_engine *engine, struct mst_ref job,
                           const struct mst_preemption *found)
 {
     struct mst_share *s = engine->share;
     const bool ordinary = mst_evicts_ordinary_pod(&engine->cluster, found);
-    const bool guaranteed = mst_rights_are_guaranteed(mst_standing_of(engine->reclaim, job).rights);
+    const struct mst_standing claim = mst_standing_of(engine->reclaim, job);
+    const bool guaranteed = mst_rights_are_guaranteed(claim.rights);
     if (engine->pass.awaits == MST_NOT_AWAITING) {
-        s->pools.postpones_guarantee = guaranteed;
+        s->pools.postpones_guarantee =
+            guaranteed && evicts_only_small_borrowers(engine, &claim, found);
         return ordinary && (any_pod_ends(&s->ledger) || any_pod_fills(engine));
     }
     /* A filler's room is no substitute for the guarantee: its owner could reclaim it at once. */

@@ -60,7 +60,7 @@ struct mst_confined_pod {
 struct mst_pools {
     mst_sym key;
     bool on;                  /* The tree in force uses pools. */
-    bool postpones_guarantee; /* It covers the job in the pool that this attempt returns to. */
+    bool postpones_guarantee; /* The attempt returns to a pool where it reclaims at little cost. */
     MST_VEC(mst_sym) names;
     struct mst_map positions;            /* It maps a name to its index in `names`. */
     uint64_t present;                    /* These have a node. */
