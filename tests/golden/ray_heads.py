@@ -1,6 +1,7 @@
 """A Ray head without accelerators starts with its workers, and outlives their eviction."""
 
 import copy
+import itertools
 import json
 from collections import Counter
 
@@ -31,6 +32,12 @@ def ray(form="fixed", least=2, most=2, at=0, on=None):
     return o
 
 
+def as_job(cluster):
+    """Returns a RayJob that runs the cluster, and needs no pod to submit it."""
+    spec = {"entrypoint": "x", "submissionMode": "HTTPMode", "rayClusterSpec": cluster["spec"]}
+    return cluster | {"kind": "RayJob", "spec": spec}
+
+
 def steps(run):
     effects = [e for e in map(json.loads, run.text.splitlines()) if e.get("op") in ("bind", "delete")]
     return Counter((int(float(e["at"][:-1])), e["op"], "head" if "head" in e["object"] else "worker")
@@ -45,25 +52,31 @@ END = START | {(HOUR, "delete", "worker"): 2, (HOUR, "delete", "head"): 1}
 class LostHead(Case):
     """A drain takes the head's node after an hour, and with it one worker."""
 
-    def drained(self, form, *others, workers=2, **args):
+    def drained(self, form, *others, workers=2, owned=as_job, **args):
         cluster = ray(form, workers, workers)
         cluster["spec"]["headGroupSpec"]["template"]["spec"]["affinity"] = {"nodeAffinity": {
             "preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": {
                 "matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["n0"]}]}}]}}
-        return Run(node("n0", delete=HOUR), [node(f"n{i}") for i in range(1, workers)], cluster, *others, **args)
+        left = [node(f"n{i}") for i in range(1, workers)]
+        return Run(node("n0", delete=HOUR), left, owned(cluster), *others, **args)
 
     def binds(self, run, role):
         return sorted(at for at, op, who in steps(run) if op == "bind" and who == role and at)
 
     @each("fixed", "autoscaling", "labels")
     def test_the_new_head_starts_before_the_worker_has_a_node(self, form):
-        for teams in [], [team("a", 16)]:
-            run = self.drained(form, node("n9", at=2 * HOUR), teams=teams)
+        for teams, owned in itertools.product(([], [team("a", 16)]), (as_job, dict)):
+            run = self.drained(form, node("n9", at=2 * HOUR), owned=owned, teams=teams)
             assert (self.binds(run, "head"), self.binds(run, "worker")) == ([HOUR + 5], [2 * HOUR])
 
     def test_it_starts_once_it_has_room_although_no_worker_is_left(self):
         run = self.drained("fixed", node("c", gpus=0, at=HOUR + 120), workers=1)
         assert (self.binds(run, "head"), self.binds(run, "worker")) == ([HOUR + 125], [])
+
+    def test_without_a_ray_job_or_a_worker_it_leaves_its_teams_slot_to_others(self):
+        others = node("c", gpus=0, at=HOUR + 120), pod("a/small", 0, at=2 * HOUR)
+        run = self.drained("fixed", *others, workers=1, owned=dict, teams=[team("a", maxRunningJobs=1)])
+        assert (self.binds(run, "head"), run.starts["small"]) == ([], [2 * HOUR])
 
     def test_a_new_leader_starts_it_too(self):
         items = json.loads(dump(self.drained("fixed", workers=1), HOUR + 60))["items"]
@@ -89,7 +102,7 @@ class LostHead(Case):
         head = o["spec"]["headGroupSpec"]["template"]["spec"]
         head["nodeSelector"] = {"model": "C"}
         head["containers"][0]["resources"]["limits"]["cpu"] = 40
-        return o
+        return as_job(o)
 
     def two_heads(self, *others, **args):
         """Both lose their nodes. One head has room a minute later, and both workers after an hour."""

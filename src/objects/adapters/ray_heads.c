@@ -66,10 +66,20 @@ static void touch_if_of_cluster(struct mst_adapters *a, struct mst_foreign_gang 
             mst_gang_touch(a, gang);
 }
 
+static bool is_of_ray_job(const struct mst_object *cluster)
+{
+    MST_EACH_ITEM (owner, cluster->u.meta.owners)
+        if (mst_str_is(owner->kind, "RayJob"))
+            return true;
+    return false;
+}
+
 void mst_heads_see_cluster(struct mst_adapters *a, const struct mst_object *cluster, bool exists)
 {
     const struct mst_str uid = cluster->u.meta.uid;
-    const bool provisioned = exists && mst_ray_is_provisioned(cluster->source);
+    /* Only a RayJob fails without its head. Any other idle head would just keep others waiting. */
+    const bool provisioned =
+        exists && is_of_ray_job(cluster) && mst_ray_is_provisioned(cluster->source);
     if (provisioned == mst_map_has(&a->provisioned, uid))
         return;
     if (provisioned)

@@ -146,7 +146,7 @@ struct mst_adapters {
     int64_t wake_ns;                 /* no later than that of any gang */
     uint32_t needs, report_at;
     struct mst_map serving;       /* It has the UIDs of the RayClusters that no RayJob owns. */
-    struct mst_map provisioned;   /* the UIDs of the RayClusters whose pods have all run */
+    struct mst_map provisioned;   /* the UIDs of RayJobs' clusters whose pods have all run */
     struct mst_map pending_heads; /* key -> gang whose Ray head is not bound */
     struct mst_map undeclared;    /* It has the records of undeclared.h. */
     bool requires_admission;      /* see admission.h */

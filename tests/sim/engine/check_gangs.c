@@ -215,7 +215,7 @@ static bool head_returns(const struct sim *s, int group)
     for (int i = 0; i < SIM_PODS; i++)
         if (w->pods[i].group == group && s->attempts[i].bound_now && !sim_is_lasting_head(w, i))
             return false;
-    return w->groups[group].provisioned || was_running(s, group);
+    return (w->groups[group].provisioned && w->groups[group].of_ray_job) || was_running(s, group);
 }
 
 /* Whether the group reaches its minimum, or may run without. */

@@ -7,7 +7,9 @@
 #include "members.h"
 
 #define METADATA                                                                                   \
-    "'metadata':{'name':'g%d','uid':'g%d-%d','annotations':{'scheduling.muster/gang':'true'}},"
+    "'metadata':{'name':'g%d','uid':'g%d-%d',%s'annotations':{'scheduling.muster/gang':'true'}},"
+#define RAY_JOB                                                                                    \
+    "'ownerReferences':[{'apiVersion':'ray.io/v1','kind':'RayJob','name':'j','uid':'j'}],"
 
 bool sim_has_ranks(const struct sim_world *w, int group)
 {
@@ -20,6 +22,7 @@ struct mst_object *sim_elastic_object(struct sim_world *w, int i)
     const struct sim_group *g = &w->groups[i];
     const bool has_master = g->roles && !sim_has_ranks(w, i);
     const int workers = has_master ? g->min - 1 : g->min;
+    const char *owner = g->of_ray_job ? RAY_JOB : "";
     struct mst_object *o;
     if (g->owner_kind == SIM_RAY_CLUSTER)
         o = sim_object(w,
@@ -27,13 +30,13 @@ struct mst_object *sim_elastic_object(struct sim_world *w, int i)
                        "'spec':{'enableInTreeAutoscaling':true,'headGroupSpec':{},"
                        "'workerGroupSpecs':[{'minReplicas':%d,'maxReplicas':%d}]},"
                        "'status':{'conditions':[{'type':'RayClusterProvisioned','status':'%s'}]}}",
-                       i, i, g->life, workers, SIM_PODS, g->provisioned ? "True" : "False");
+                       i, i, g->life, owner, workers, SIM_PODS, g->provisioned ? "True" : "False");
     else
         o = sim_object(w,
                        "{'apiVersion':'kubeflow.org/v1','kind':'PyTorchJob'," METADATA
                        "'spec':{'elasticPolicy':{'minReplicas':%d},"
                        "'pytorchReplicaSpecs':{%s'Worker':{'replicas':%d}}}}",
-                       i, i, g->life, workers, has_master ? "'Master':{}," : "", SIM_PODS);
+                       i, i, g->life, owner, workers, has_master ? "'Master':{}," : "", SIM_PODS);
     sim_annotate_foreign(w, g, &o->u.meta);
     return o;
 }

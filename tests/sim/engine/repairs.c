@@ -70,6 +70,7 @@ static void lost_head(struct sim *s)
         (void)sim_submit(s, i ? member(1, CPU) : member(0, HEAD_CPU));
     sim_wait(s, 5 * SIM_SECOND);
     w->groups[RANKED].provisioned = true;
+    w->groups[RANKED].of_ray_job = sim_chance(w, 60);
     sim_send_group(s, RANKED);
     sim_wait(s, 600 * SIM_SECOND);
 
@@ -79,7 +80,10 @@ static void lost_head(struct sim *s)
     sim_add_plain_node(s, small_node, HEAD_CPU);
     perhaps_fail_over(s);
     sim_wait(s, 10 * SIM_SECOND);
-    sim_expect_node(s, head, small_node);
+    if (w->groups[RANKED].of_ray_job || workers > 1)
+        sim_expect_node(s, head, small_node);
+    else if (w->pods[head].node != SIM_NONE)
+        sim_flaw(s, SIM_FLAW_SCRIPT, "a head starts alone, although no job and no worker needs it");
     sim_add_plain_node(s, 0, CPU);
     sim_wait(s, 20 * SIM_SECOND);
     if (sim_running(w, RANKED) != 1 + workers)

@@ -198,6 +198,7 @@ struct sim_group {
     int owner_kind;
     bool elastic;
     bool provisioned;   /* The RayCluster says that all its pods have run. */
+    bool of_ray_job;    /* A RayJob owns the RayCluster. */
     bool failing;       /* The Job has the condition FailureTarget. */
     bool led;           /* its leader may start with placeholders for the others */
     int life;           /* counts the objects of this name that are gone */
