@@ -78,6 +78,23 @@ class LostHead(Case):
         run = self.drained("fixed", *others, workers=1, owned=dict, teams=[team("a", maxRunningJobs=1)])
         assert (self.binds(run, "head"), run.starts["small"]) == ([], [2 * HOUR])
 
+    def beside_large_workers(self, *others):
+        """An urgent job has the workers' nodes from before the drain until hour 3. A new CPU node comes late."""
+        o = ray()
+        o["spec"]["headGroupSpec"]["template"]["spec"]["containers"][0]["resources"]["limits"]["cpu"] = 8
+        o["spec"]["workerGroupSpecs"][0]["template"]["spec"]["containers"][0]["resources"]["limits"]["cpu"] = 60
+        heads = node("c0", gpus=0, delete=HOUR), node("c1", gpus=0, at=HOUR + 180)
+        urgent = [pod(f"urgent-{i}", at=1770, run=9000, rank="high", on=f"n{i}") for i in range(2)]
+        return Run(*heads, nodes(2), as_job(o), urgent, *others)
+
+    def test_it_takes_no_node_that_its_workers_need(self):
+        run = self.beside_large_workers()
+        assert self.binds(run, "head") == [HOUR + 185] and len(self.binds(run, "worker")) == 1, steps(run)
+
+    def test_it_takes_such_a_node_if_enough_others_suit_them(self):
+        run = self.beside_large_workers(node("n2"), pod("other", on="n2", rank="high", run=3 * HOUR))
+        assert self.binds(run, "head") == [HOUR + 5] and len(self.binds(run, "worker")) == 1, steps(run)
+
     def test_a_new_leader_starts_it_too(self):
         items = json.loads(dump(self.drained("fixed", workers=1), HOUR + 60))["items"]
         resumed = Run([o for o in items if o["kind"] != "PriorityClass"], node("c", gpus=0))

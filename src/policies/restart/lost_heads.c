@@ -14,6 +14,7 @@
 #include "context/context.h"
 #include "context/engine_placer.h"
 #include "cycle/trial.h"
+#include "restart/head_room.h"
 
 /* The whole gang has its attempt first, and a burst of changes costs one review. */
 #define PAUSE_NS (5 * MST_NS_PER_S)
@@ -80,10 +81,13 @@ static bool fits_alone(struct mst_engine *engine, uint32_t head)
     engine->evals.asks = NULL;
     const struct mst_trial_scope trial = mst_trial_begin(engine, MST_WORK_PREVIEW, &popped);
     mst_placer_pick(&placer, head, (struct mst_scope){ 0 }, &pick);
+    /* Nothing ends a head whose workers wait, so one in their way would strand the job for good. */
+    const bool fits =
+        pick.code == MST_SUCCESS && !mst_head_blocks_workers(&placer, head, pick.node);
     mst_trial_end(engine, &trial);
     engine->evals.asks = asks;
     engine->evals.next_start = next_start;
-    return pick.code == MST_SUCCESS;
+    return fits;
 }
 
 static bool has_tried(const struct mst_lost_heads *all, uint32_t head)
