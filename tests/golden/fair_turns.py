@@ -340,6 +340,16 @@ class WithoutGpus(Case):
         run = Run(*self.cpu_nodes, nodes(1), *jobs, job("ann/fit", at=1800, gpus=1), teams=[{"name": "default"}])
         self.expect(run, fit=[HOUR])
 
+    def test_a_sweep_of_a_user_with_many_gpus_does_not_pass_a_colleagues_training(self):
+        running = tasks("ann/long", 2, cpu=32, run=DAY), pod("bob/first", cpu=48, run=HOUR)
+        waiting = tasks("ann/sweep", 5, gpus=0, cpu=48, at=600, run=4 * HOUR), job("cy/tune", cpu=32, at=1200)
+        self.expect(Run(nodes(3), *running, *waiting, teams=[{"name": "default"}]), tune=[HOUR])
+
+    def test_a_users_gpus_do_not_keep_their_small_job_behind_a_sweep(self):
+        trainings = tasks("ann/long", 2, run=DAY), job("cy/tune", at=60)
+        jobs = self.sweep("bob/sweep", 40), self.sweep("ann/small", 1, at=600)
+        self.expect(Run(*self.cpu_nodes, nodes(2), *trainings, *jobs, teams=[{"name": "default"}]), small=[HOUR])
+
     def test_starts_and_places_are_those_of_jobs_with_gpus(self):
         def line(gpus, cpu):
             users = ("bob", 0), ("ann", 60)

@@ -7,7 +7,8 @@
  * have started as much since that submission, and the user's oldest start does not count at all.
  *
  * Pods without accelerators make a second load of cores, which counts for such jobs alone. So a
- * sweep on other nodes does not delay its user's training.
+ * sweep on other nodes does not delay its user's training. That load is raised just enough to stay
+ * behind the waiting jobs with accelerators of colleagues who run fewer of them.
  *
  * Users who run little could pass a colleague's reservation for ever. So the team's first job that
  * has reserved keeps its turn until it starts. All candidates plan before the next job is chosen
