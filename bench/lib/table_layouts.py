@@ -164,7 +164,7 @@ def gains(stream: Lines, unreserved: Lines, week: Lines, cards: Lines, *draws: L
         return f"[{text}](docs/benchmarks.md#{section})"
 
     def gang_wait(lines: Lines) -> str:
-        return f"{mean(line['gang_wait_min'] for line in where(lines, bench='gang-16')):.0f} min"
+        return f"{span(where(lines, bench='gang-16'), 'gang_wait_min')} min"
 
     runs = {name: percent(week, "job_runs_pct", configuration=name) for name in ("default", "no holds")}
     used = {line["configuration"]: f"{line['allocated_pct']:.1f} %" for line in where(cards, list="multigpu50")}
