@@ -323,6 +323,7 @@ struct mst_request_handle *mst_client_send(struct mst_client *client,
     r->spec.path = r->spec.body = MST_STR_NONE;
     r->seen = false;
     r->got_bytes = 0;
+    r->awaits_end = false;
     r->sent_ns = mst_client_now_ns();
     r->limited_ns = -1;
     mst_request_move(r, spec->urgent ? MST_REQ_URGENT : MST_REQ_QUEUED);

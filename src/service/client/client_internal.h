@@ -45,7 +45,8 @@ struct mst_request_handle {
     mst_request_state state;
     bool stream; /* has `data`: not for the pool */
     CURL *easy;
-    bool spent; /* `easy` has begun a transfer that did not leave it reusable */
+    bool awaits_end; /* see mst_liveness_await_end */
+    bool spent;      /* `easy` has begun a transfer that did not leave it reusable */
     uint32_t attempts;
     uint64_t tls_version;  /* of the certificates that `easy` has */
     uint64_t auth_version; /* of the credentials it was sent with */
@@ -109,6 +110,7 @@ struct mst_client_socket {
 struct mst_liveness {
     MST_VEC(struct mst_client_socket) sockets; /* open and not shut down */
     struct event tick;
+    struct event stall; /* see mst_liveness_await_end */
     bool probing;
     uint32_t probe_ticks;
 };
@@ -158,6 +160,8 @@ bool mst_request_fenced(const struct mst_request_handle *request);
 void mst_liveness_init(struct mst_client *client);
 /* After libcurl has closed its sockets. */
 void mst_liveness_done(struct mst_client *client);
+/* A large answer has got bytes. If no more follow, a probe makes libcurl see whether it has ended. */
+void mst_liveness_await_end(struct mst_request_handle *r);
 void mst_liveness_opened(struct mst_client *client, curl_socket_t fd);
 void mst_liveness_heard(struct mst_client *client, curl_socket_t fd);
 /* CURLOPT_CLOSESOCKETFUNCTION; `ctx` is the client. */

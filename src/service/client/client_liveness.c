@@ -17,6 +17,7 @@ enum {
     PROBE_TICKS = 20,
     CLOSE_TICKS = 35,
     OVERDUE_TICKS = 10, /* a probe this old counts as unanswered */
+    STALL_MS = 100,
 };
 
 static struct mst_client_socket *find_socket(const struct mst_liveness *l, curl_socket_t fd)
@@ -72,6 +73,39 @@ static void send_probe(struct mst_client *client)
     mst_client_send(client, &spec);
 }
 
+/*
+ * If the last frame of an answer fills its buffer, these versions see the end only when further
+ * bytes arrive on the connection. After a command's last request, none would until the timeout.
+ */
+static bool may_miss_end(const struct mst_request_handle *r)
+{
+    const unsigned version = curl_version_info(CURLVERSION_NOW)->version_num;
+    long protocol = 0;
+    (void)curl_easy_getinfo(r->easy, CURLINFO_HTTP_VERSION, &protocol);
+    return protocol == CURL_HTTP_VERSION_2_0 && version >= CURL_VERSION_BITS(7, 88, 0) &&
+           version < CURL_VERSION_BITS(8, 1, 0);
+}
+
+void mst_liveness_await_end(struct mst_request_handle *r)
+{
+    static const struct timeval stall = { .tv_usec = STALL_MS * 1000 };
+    if (!r->awaits_end)
+        r->awaits_end = may_miss_end(r);
+    if (r->awaits_end)
+        evtimer_add(&r->client->liveness.stall, &stall);
+}
+
+static void on_stall(evutil_socket_t fd, short what, void *ctx)
+{
+    struct mst_client *client = ctx;
+    const struct mst_request_handle *r = client->lists[MST_REQ_RUNNING].first;
+    (void)fd, (void)what;
+    while (r && !r->awaits_end)
+        r = r->next;
+    if (r && !client->liveness.probing)
+        send_probe(client);
+}
+
 static void report_dead(struct mst_client *client)
 {
     const struct mst_client_options *o = &client->options;
@@ -109,6 +143,7 @@ void mst_liveness_init(struct mst_client *client)
     const int64_t ms = client->options.liveness_tick_ms;
     const struct timeval period = { .tv_sec = ms / 1000, .tv_usec = ms % 1000 * 1000 };
     event_assign(&client->liveness.tick, client->options.loop, -1, EV_PERSIST, on_tick, client);
+    evtimer_assign(&client->liveness.stall, client->options.loop, on_stall, client);
     if (ms > 0)
         event_add(&client->liveness.tick, &period);
 }
@@ -116,5 +151,6 @@ void mst_liveness_init(struct mst_client *client)
 void mst_liveness_done(struct mst_client *client)
 {
     event_del(&client->liveness.tick);
+    event_del(&client->liveness.stall);
     mst_vec_done(&client->liveness.sockets);
 }

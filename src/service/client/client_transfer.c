@@ -63,6 +63,8 @@ static size_t take_body(char *bytes, size_t size, size_t n, void *ctx)
     }
     if ((status >= 200 && status < 300) || r->body.n + count <= REFUSAL_BYTES_MAX)
         mst_buf_add(&r->body, bytes, count);
+    if (r->got_bytes >= BUFFER_BYTES)
+        mst_liveness_await_end(r);
     return count;
 }
 
