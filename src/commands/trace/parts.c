@@ -7,6 +7,7 @@
 
 #include "api/launchers.h"
 #include "base/sort.h"
+#include "effects/job_log.h"
 #include "teams/tree.h"
 #include "trace/gpu_models.h"
 
@@ -170,11 +171,15 @@ static bool is_launched(const struct mst_part *part)
 {
     if (!part->launched_as.n || !mst_str_contains(part->launched_as, "/") || part->group.n)
         return false;
+    if (mst_str_has_prefix(part->launched_as, MST_LAUNCHED_BY_POD))
+        return false;
     return !part->owner.n || mst_trace_word_in(part->owner_kind, "pod|<none>");
 }
 
 static struct mst_str workload_of(struct mst_parts *all, const struct mst_part *part)
 {
+    if (part->driver)
+        part = part->driver;
     const struct mst_part *owner = owner_of(all, part);
     if (owner && part->kind == MST_PART_WORKLOAD && mst_str_is(part->owner_kind, "Pod")) {
         part = owner;
@@ -190,6 +195,9 @@ static struct mst_str workload_of(struct mst_parts *all, const struct mst_part *
         !mst_trace_word_in(kind, "jobset|mpijob|rayjob")) {
         kind = MST_STR("job");
         name = part->name;
+    } else if (part->driver_name.n) {
+        kind = MST_STR("pod");
+        name = part->driver_name;
     } else if (is_launched(part)) {
         kind = (struct mst_str){ part->launched_as.p, strcspn(part->launched_as.p, "/") };
         name = mst_str_of(kind.p + kind.n + 1);
@@ -220,7 +228,11 @@ static int by_workload_and_start(const void *a, const void *b, void *ctx)
     const int order = compare_workloads(x, y);
     const int64_t later = x->part->started_s - y->part->started_s;
     (void)ctx;
-    return order ? order : (later > 0) - (later < 0);
+    if (order)
+        return order;
+    if (!later)
+        return y->part->is_driver - x->part->is_driver;
+    return later > 0 ? 1 : -1;
 }
 
 /* Accounting counts what still runs. A running owner stands in only if no pod is known. */
@@ -258,6 +270,8 @@ void mst_parts_read(struct mst_trace_reader *r, mst_trace_format format,
         mst_decisions_read(&all);
     else
         mst_series_read(&all);
+    if (r->accounting) /* A replay starts and ends executors singly, as their driver did. */
+        mst_parts_find_drivers(&all);
     const uint32_t count = r->diags->error_count == errors_before ? all.list.n : 0;
     struct mst_workload_part *members = MST_NEW_N(&all.arena, struct mst_workload_part, count);
     for (uint32_t i = 0; i < count; i++)

@@ -34,6 +34,8 @@ struct mst_part {
     struct mst_str ns, name, owner_kind, owner, group, queue, user, model, priority;
     struct mst_str cluster, partition;
     struct mst_str launched_as;            /* a launcher's job, as in "SkyPilot/NAME" */
+    struct mst_str driver_name;            /* the pod that owns this one */
+    const struct mst_part *driver;         /* a part of that name; may be NULL */
     uint64_t owner_uid;                    /* a hash; 0: unknown */
     int64_t created_s, started_s, ended_s; /* Unix times; 0: unknown */
     double amounts[MST_TRACE_RESOURCES];   /* of all its pods, as in mst_trace_job */
@@ -54,6 +56,7 @@ struct mst_part {
     struct mst_sightings seen;
     bool created_is_first_seen, ended_unseen, never_preempts, other_devices;
     bool has_launcher; /* The times include pods without GPUs, which may have run for longer. */
+    bool is_driver;    /* The pod owns other pods. */
     bool is_array;     /* a Job with more completions than pods at once, and no gang */
 };
 
@@ -90,6 +93,9 @@ bool mst_parts_have_room(struct mst_parts *all, uint32_t records);
 void mst_parts_labels(struct mst_parts *all, struct mst_part *part, const struct mst_value *map);
 /* Takes only the user. */
 void mst_parts_user(struct mst_parts *all, struct mst_part *part, const struct mst_value *map);
+
+/* parts_drivers.c: sets `driver_name`, `driver` and `is_driver` of all parts. */
+void mst_parts_find_drivers(struct mst_parts *all);
 
 /* The sources. */
 void mst_objects_read(struct mst_parts *all);

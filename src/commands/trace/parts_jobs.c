@@ -50,6 +50,7 @@ struct workload {
     int64_t declared_pods, deleted_pods; /* by its Jobs' spec and status */
     int64_t began_s;                     /* when an owner of such pods first started; 0: unknown */
     bool has_admission;                  /* a Workload of Kueue */
+    bool has_executors;                  /* Some pod has a driver. */
     bool has_tasks;                      /* Each pod is a job. */
     const struct mst_part *unfinished;   /* the youngest such pods; may be NULL */
     MST_VEC(struct mst_trace_stint) stints; /* of the parts that have joined an attempt */
@@ -354,6 +355,15 @@ static void add_stints(struct workload *w, const struct mst_part *part, double r
         add_stint(w, part->restarted_s, last_s, weight_of(part) * last_s);
 }
 
+static void add_size(struct mst_part *sum, const struct mst_part *part)
+{
+    sum->pods = MST_MIN(sum->pods + part->pods, MST_TRACE_PODS_MAX + 1U);
+    if (!mst_str_eq(sum->partition, part->partition))
+        sum->partition = MST_STR_NONE;
+    for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++)
+        sum->amounts[i] += part->amounts[i];
+}
+
 static void join(struct workload *w, struct attempt *attempt, const struct mst_part *part)
 {
     struct mst_part *sum = &attempt->sum;
@@ -368,16 +378,12 @@ static void join(struct workload *w, struct attempt *attempt, const struct mst_p
         *sum = *part;
         return;
     }
-    sum->pods = MST_MIN(sum->pods + part->pods, MST_TRACE_PODS_MAX + 1U);
+    add_size(sum, part);
     sum->created_s = MST_MAX(sum->created_s, part->created_s);
     sum->started_s = part->started_s;
     sum->ended_s = MST_MIN(sum->ended_s, part->ended_s);
     sum->end = MST_MAX(sum->end, part->end);
     sum->result = MST_MAX(sum->result, part->result);
-    if (!mst_str_eq(sum->partition, part->partition))
-        sum->partition = MST_STR_NONE;
-    for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++)
-        sum->amounts[i] += part->amounts[i];
 }
 
 /* ---- the workload ---- */
@@ -408,6 +414,7 @@ static void survey(struct workload *w, const struct mst_workload_part *first,
         if (part->kind != MST_PART_PODS && (!w->owner || part->created_s < w->owner->created_s))
             w->owner = part;
         w->has_admission |= part->kind == MST_PART_WORKLOAD;
+        w->has_executors |= part->driver_name.n > 0;
         if (part->past_s && part->started_s)
             w->readmitted = part;
     }
@@ -481,13 +488,73 @@ static void add_tasks(struct workload *w, const struct mst_workload_part *first,
     mst_vec_done(&pods);
 }
 
+/* ---- drivers and their executors ---- */
+
+/* Executors come and go, so the job is one attempt, of the most that ran together. */
+static void add_application(struct workload *w, const struct mst_workload_part *first,
+                            const struct mst_workload_part *end)
+{
+    MST_VEC(const struct mst_part *) running = { 0 };
+    struct attempt attempt = { 0 };
+    struct mst_part largest = { 0 };
+    const struct mst_part *earliest = NULL;
+    for (const struct mst_workload_part *m = first; m < end; m++) {
+        if (!take_part(w, m->part))
+            continue;
+        if (!earliest)
+            earliest = m->part;
+        join(w, &attempt, m->part);
+        w->stints.v[w->stints.n - 1].evicted = m->part->end == MST_END_EVICTED;
+        struct mst_part together = *m->part;
+        uint32_t kept = 0;
+        MST_EACH_ITEM (other, running) {
+            if ((*other)->ended_s <= m->part->started_s)
+                continue;
+            add_size(&together, *other);
+            running.v[kept++] = *other;
+        }
+        running.n = kept;
+        mst_vec_push(&running, m->part);
+        if (weight_of(&together) > weight_of(&largest))
+            largest = together;
+    }
+    mst_vec_done(&running);
+    if (!earliest)
+        return;
+    if (first->part->is_driver && first->part->ended_s) /* The driver outlives lost executors. */
+        attempt.sum.result = first->part->result;
+    w->job = (struct job){ .attempts = 1,
+                           .first_stint = attempt.first_stint,
+                           .first = *earliest,
+                           .largest = largest,
+                           .last = attempt,
+                           .work = attempt.work };
+    finish_job(w);
+}
+
+/* A driver that starts again under its name begins a new job. */
+static void add_applications(struct workload *w, const struct mst_workload_part *first,
+                             const struct mst_workload_part *end)
+{
+    for (const struct mst_workload_part *m = first + 1; m < end; m++) {
+        if (!m->part->is_driver)
+            continue;
+        add_application(w, first, m);
+        first = m;
+    }
+    add_application(w, first, end);
+}
+
 void mst_parts_add_jobs(struct mst_parts *all, const struct mst_workload_part *first,
                         const struct mst_workload_part *end)
 {
     struct workload w = { .all = all, .name = first->workload, .best = first->part };
     survey(&w, first, end);
-    w.has_tasks = w.best->kind == MST_PART_PODS && mst_parts_are_tasks(all, first, end);
-    if (w.has_tasks)
+    w.has_tasks =
+        !w.has_executors && w.best->kind == MST_PART_PODS && mst_parts_are_tasks(all, first, end);
+    if (w.has_executors)
+        add_applications(&w, first, end);
+    else if (w.has_tasks)
         add_tasks(&w, first, end);
     else
         add_gangs(&w, first, end);

@@ -43,6 +43,9 @@ struct mst_logged_job *mst_logged_job_new(const struct mst_engine *engine, uint3
 int64_t mst_job_pod_cards(const struct mst_engine *engine, uint32_t pod);
 /* The same for reports, which count no network port. */
 int64_t mst_job_pod_gpus(const struct mst_engine *engine, uint32_t pod);
+
+/* In the key launchedAs, this prefix precedes the name of the pod that owns the job's pod. */
+#define MST_LAUNCHED_BY_POD "Pod/"
 void mst_job_sum_add(const struct mst_engine *engine, struct mst_job_sum *sum, uint32_t pod);
 /* Returns "waitedSeconds" for pods that have no node, or have just got one. */
 struct mst_log_pair mst_job_waited(const struct mst_engine *engine, const struct mst_job_sum *sum);
