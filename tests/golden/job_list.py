@@ -161,7 +161,8 @@ class Untidy(unittest.TestCase):
         del driver["metadata"]["ownerReferences"]
         c = Cluster(nodes(1), [driver, owned_by("Pod", "driver-bbbbb", job("a/worker", MINUTE)[1])])
         for name in "driver-bbbbb", "worker-bbbbb":
-            assert c.run("explain", name) == c.run("explain", "pod/a/worker-bbbbb")
+            assert c.run("explain", name) == c.run("explain", f"pod/a/{name}")
+            assert c.run("explain", name).startswith("Pod a/worker-bbbbb: not enough")
 
     def test_the_job_of_a_cron_job_is_found_by_name(self):
         run = job("a/nightly-2", MINUTE)

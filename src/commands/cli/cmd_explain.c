@@ -83,7 +83,7 @@ static int answer(struct mst_explaining *x)
         mst_job_list_init(&x->jobs, &x->diagnosis);
     if (x->setup.live.confined)
         return mst_explaining_from_events(x);
-    if (x->target.bare && mst_explaining_resolve_name(x))
+    if (!x->target.any && mst_explaining_resolve_name(x))
         return MST_EXIT_BAD_INPUT;
     const char *hint = mst_job_argument_hint(&x->target, &x->jobs);
     if (!scores && !preempts)

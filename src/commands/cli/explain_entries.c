@@ -98,7 +98,8 @@ static void explain_running(struct mst_explaining *x)
     };
     e.state = e.cause = e.short_cause = MST_STR("scheduled");
     note_risk(x, pods, &x->arena, &e.situation);
-    if (e.situation.risk.text.n || e.situation.evicted.n)
+    const bool has_news = e.situation.risk.text.n || e.situation.evicted.n;
+    if (has_news || (x->json && pods.n)) /* JSON lacks the line that counts the pods. */
         mst_explaining_print(x, &e, &x->how);
 }
 
@@ -140,11 +141,18 @@ static bool has_pod_entries(struct mst_explaining *x, const struct mst_hold *hol
            MST_ROW_NONE;
 }
 
+static bool names_pod(const struct mst_explaining *x)
+{
+    if (x->target.workload)
+        return x->names_driver;
+    return !x->target.any && x->target.kind == MST_ENTITY_POD;
+}
+
 static void explain_holds(struct mst_explaining *x)
 {
     if (!x->target.any && (x->target.workload || !x->shown))
         explain_hold(x, hold_of_target(x));
-    if (!x->target.any && !x->target.workload && x->target.kind == MST_ENTITY_POD && !x->shown)
+    if (names_pod(x) && !x->shown)
         explain_ended(x);
     explain_hold(x, x->members.unstarted);
     for (uint32_t i = 0; x->target.any && i < x->diagnosis.holds.n; i++) {
@@ -195,7 +203,7 @@ int mst_explaining_from_events(struct mst_explaining *x)
     x->hold_shown = MST_NEW_N(&x->arena, bool, x->diagnosis.holds.n + 1);
     if (hold && hold->deliberate)
         explain_hold(x, hold);
-    else if (!x->target.any && !x->target.workload && x->target.kind == MST_ENTITY_POD)
+    else if (names_pod(x))
         explain_ended(x);
     if (x->shown)
         return mst_explaining_finish(x);

@@ -22,6 +22,7 @@ struct mst_explaining {
     bool running, json, wide, colours;
     struct mst_job_printing how;
     struct mst_explain_target target;
+    bool names_driver; /* The target is a pod that owns others, and stands for their job. */
     struct mst_workload_target members; /* of target.workload */
     struct mst_ns_scope scope;          /* without a target */
     struct mst_equal_pods equal;        /* empty if every pod is shown */
@@ -41,7 +42,7 @@ static inline bool mst_pod_lacks_node(const struct mst_pod_row *pod)
 
 /* ---- explain_selection.c ---- */
 
-/* A name without a kind stands for a job or a pod. Returns an exit code. */
+/* Finds the kind and the namespace that the argument leaves out. Returns an exit code. */
 int mst_explaining_resolve_name(struct mst_explaining *x);
 /* Gives a target that means a group the name which that has in the engine. */
 void mst_explaining_resolve_group(struct mst_explaining *x);

@@ -59,7 +59,8 @@ void mst_explaining_resolve_group(struct mst_explaining *x)
         resolve_part(x);
 }
 
-int mst_explaining_resolve_name(struct mst_explaining *x)
+/* A name without a kind stands for a job or a pod. Returns an exit code. */
+static int resolve_kind(struct mst_explaining *x)
 {
     const int code = mst_job_argument_select(x->args, &x->jobs, &x->scope);
     if (code)
@@ -68,6 +69,89 @@ int mst_explaining_resolve_name(struct mst_explaining *x)
     x->target = (struct mst_explain_target){ .ns = x->scope.ns };
     return mst_explain_target_parse(word.p, &x->target) ? MST_EXIT_OK
                                                         : mst_explain_target_invalid(x->args);
+}
+
+static void add_group_namespaces(struct mst_explaining *x, struct mst_map *namespaces)
+{
+    const struct mst_cluster *c = mst_engine_cluster(x->run.engine);
+    MST_EACH_ITEM (g, c->groups) {
+        if (!g->live)
+            continue;
+        const char *colon = strchr(g->name.p, ':'); /* A foreign gang has its system as a prefix. */
+        if (mst_str_eq(g->name, x->target.name) || (colon && mst_str_is(x->target.name, colon + 1)))
+            mst_map_set(namespaces, mst_sym_str(c->syms, g->ns), 0);
+    }
+}
+
+static void add_pod_namespaces(struct mst_explaining *x, struct mst_map *namespaces)
+{
+    MST_EACH_ITEM (served, x->run.server.served) {
+        const struct mst_meta *meta = &served->object.u.meta;
+        if (served->object.kind == MST_KIND_POD && mst_str_eq(meta->name, x->target.name))
+            mst_map_set(namespaces, mst_sym_str(x->setup.syms, meta->namespace_), 0);
+    }
+}
+
+/* Adds the namespaces in which the target is a job, or is a pod, a group or a workload. */
+static void find_namespaces(struct mst_explaining *x, struct mst_map *namespaces)
+{
+    const struct mst_explain_target *t = &x->target;
+    MST_EACH_ITEM (row, x->jobs.rows)
+        if (mst_job_argument_names(t, row->job))
+            mst_map_set(namespaces, row->ns, 0);
+    if (t->workload)
+        mst_workload_namespaces(&x->run.server,
+                                &(struct mst_workload_filter){
+                                    { .all = true }, t->workload, t->name },
+                                namespaces);
+    else if (t->kind == MST_ENTITY_POD)
+        add_pod_namespaces(x, namespaces);
+    else
+        add_group_namespaces(x, namespaces);
+}
+
+/* Files are searched in all namespaces, and first in `default`. Returns an exit code. */
+static int resolve_namespace(struct mst_explaining *x)
+{
+    MST_AUTO(mst_map) namespaces = { 0 };
+    const struct mst_map_entry *first, *second;
+    uint32_t at = 0;
+    find_namespaces(x, &namespaces);
+    if (mst_map_has(&namespaces, x->target.ns) || !mst_map_next(&namespaces, &at, &first))
+        return MST_EXIT_OK;
+    x->target.ns = mst_arena_str(&x->arena, (struct mst_str){ first->key, first->key_n });
+    if (!mst_map_next(&namespaces, &at, &second))
+        return MST_EXIT_OK;
+    const struct mst_str word = mst_str_of(x->args->words.v[0]);
+    return mst_usage_error(x->args->command, MST_AMBIGUOUS_JOB, word.p, MST_ARG(word),
+                           MST_ARG(x->target.ns), MST_ARG(word), (int)second->key_n, second->key);
+}
+
+/* `jobs` lists a pod and those that it owns, such as Spark's executors, as one job. */
+static void resolve_driver(struct mst_explaining *x)
+{
+    static const struct mst_workload_kind driver = { .name = "Pod", .api_version = "v1" };
+    MST_EACH_ITEM (row, x->jobs.rows) {
+        if (!mst_str_eq(row->ns, x->target.ns) || !mst_job_argument_names(&x->target, row->job))
+            continue;
+        MST_EACH_ITEM (pod, row->pods)
+            x->names_driver |=
+                !mst_str_eq(mst_job_list_pod(&x->jobs, *pod)->meta.name, x->target.name);
+    }
+    if (x->names_driver)
+        x->target.workload = &driver;
+}
+
+int mst_explaining_resolve_name(struct mst_explaining *x)
+{
+    int code = MST_EXIT_OK;
+    if (x->target.bare)
+        code = resolve_kind(x);
+    else if (x->scope.all && !x->target.qualified)
+        code = resolve_namespace(x);
+    if (!code && !x->target.workload && x->target.kind == MST_ENTITY_POD)
+        resolve_driver(x);
+    return code;
 }
 
 bool mst_explaining_selects(const struct mst_explaining *x, mst_entity_kind kind, mst_sym ns,

@@ -6,9 +6,7 @@
 #include "adapters/adapters.h"
 #include "manifest/job_names.h"
 
-#define AMBIGUOUS "\"%s\" is ambiguous: choose %.*s -n %.*s, or %.*s -n %.*s"
-
-static bool names_job(const struct mst_explain_target *t, struct mst_str job)
+bool mst_job_argument_names(const struct mst_explain_target *t, struct mst_str job)
 {
     MST_AUTO(mst_arena) arena = { 0 };
     const struct mst_str name = { t->name.p, strcspn(t->name.p, "+") };
@@ -47,7 +45,7 @@ const char *mst_job_argument_hint(const struct mst_explain_target *target,
 {
     MST_EACH_ITEM (row, list->rows)
         if (!mst_str_eq(row->ns, target->ns) &&
-            (names_job(target, row->job) || names_part(target, list, row)))
+            (mst_job_argument_names(target, row->job) || names_part(target, list, row)))
             return mst_arena_printf(&list->arena, "; did you mean -n %s?", row->ns.p).p;
     return "";
 }
@@ -60,7 +58,7 @@ static matches find(const struct mst_explain_target *target, struct mst_job_list
 {
     matches found = { MST_NEW_N(&list->arena, const struct mst_job_row *, list->rows.n + 1), 0 };
     MST_EACH_ITEM (row, list->rows)
-        if (mst_scope_has(scope, row->ns) && names_job(target, row->job))
+        if (mst_scope_has(scope, row->ns) && mst_job_argument_names(target, row->job))
             found.v[found.n++] = row;
     if (found.n)
         return found;
@@ -80,7 +78,7 @@ static const struct mst_hold *find_failed(const struct mst_explain_target *targe
         if (except && mst_str_eq(hold->ns, except->ns) && mst_str_eq(hold->job, except->job))
             continue;
         if (mst_hold_is_failure(hold) && mst_scope_has(scope, hold->ns) &&
-            names_job(target, hold->job))
+            mst_job_argument_names(target, hold->job))
             return hold;
     }
     return NULL;
@@ -117,8 +115,9 @@ int mst_job_argument_select(const struct mst_args *args, struct mst_job_list *li
             return report_unknown(args, &target, list, scope);
         const struct mst_hold *other = find_failed(&target, list, scope, failed);
         if (other)
-            return mst_usage_error(args->command, AMBIGUOUS, args->words.v[0], MST_ARG(failed->job),
-                                   MST_ARG(failed->ns), MST_ARG(other->job), MST_ARG(other->ns));
+            return mst_usage_error(args->command, MST_AMBIGUOUS_JOB, args->words.v[0],
+                                   MST_ARG(failed->job), MST_ARG(failed->ns), MST_ARG(other->job),
+                                   MST_ARG(other->ns));
         *scope = (struct mst_ns_scope){ .ns = mst_arena_str(&list->arena, failed->ns),
                                         .job = mst_arena_str(&list->arena, failed->job),
                                         .pods = pods };
@@ -126,8 +125,9 @@ int mst_job_argument_select(const struct mst_args *args, struct mst_job_list *li
     }
     const struct mst_job_row *row = found.v[0];
     if (found.n > 1)
-        return mst_usage_error(args->command, AMBIGUOUS, args->words.v[0], MST_ARG(row->job),
-                               MST_ARG(row->ns), MST_ARG(found.v[1]->job), MST_ARG(found.v[1]->ns));
+        return mst_usage_error(args->command, MST_AMBIGUOUS_JOB, args->words.v[0],
+                               MST_ARG(row->job), MST_ARG(row->ns), MST_ARG(found.v[1]->job),
+                               MST_ARG(found.v[1]->ns));
     MST_EACH_ITEM (index, row->pods)
         pods[*index] = true;
     *scope = (struct mst_ns_scope){ .ns = row->ns, .job = row->job, .pods = pods };
@@ -137,19 +137,16 @@ int mst_job_argument_select(const struct mst_args *args, struct mst_job_list *li
 struct mst_str mst_job_argument_part(struct mst_str name, struct mst_job_list *list,
                                      const struct mst_ns_scope *scope)
 {
-    const bool led_by_pod = mst_str_has_prefix(scope->job, "pod/");
-    const bool names_whole = mst_str_eq(mst_job_own_name(scope->job), name);
+    if (mst_str_eq(mst_job_own_name(scope->job), name))
+        return scope->job;
     for (uint32_t i = 0; i < list->diagnosis->server->served.n; i++) {
         const struct mst_pod *pod = scope->pods[i] ? mst_job_list_pod(list, i) : NULL;
         if (!pod)
             continue;
-        if (names_whole && led_by_pod && mst_facts_pending_pod(&list->diagnosis->facts, i))
-            return mst_arena_printf(&list->arena, "pod/%.*s", MST_ARG(pod->meta.name));
-        if (!names_whole && mst_str_eq(pod->meta.name, name))
+        if (mst_str_eq(pod->meta.name, name))
             return mst_arena_printf(&list->arena, "pod/%.*s", MST_ARG(name));
         const struct mst_owner *owner = mst_controlling_owner(&pod->meta);
-        if (!names_whole && owner && mst_str_eq(owner->name, name) &&
-            mst_str_is(owner->kind, "Job"))
+        if (owner && mst_str_eq(owner->name, name) && mst_str_is(owner->kind, "Job"))
             return mst_arena_printf(&list->arena, "job/%.*s", MST_ARG(name));
     }
     return scope->job;

@@ -7,6 +7,8 @@
 #include "cli/explain_target.h"
 #include "inspect/job_list.h"
 
+#define MST_AMBIGUOUS_JOB "\"%s\" is ambiguous: choose %.*s -n %.*s, or %.*s -n %.*s"
+
 /*
  * Narrows `scope` to the job that the argument names, if there is an argument. A pod or a group
  * stands for its job. The scope then borrows from the list.
@@ -15,13 +17,15 @@
  */
 int mst_job_argument_select(const struct mst_args *args, struct mst_job_list *list,
                             struct mst_ns_scope *scope);
+/* Returns whether the target is that job, or one of its groups, in whichever namespace. */
+bool mst_job_argument_names(const struct mst_explain_target *t, struct mst_str job);
 /* Returns "; did you mean -n NAMESPACE?" if another namespace has such a job, or an empty text. */
 const char *mst_job_argument_hint(const struct mst_explain_target *target,
                                   struct mst_job_list *list);
 
 /*
  * After that selection by a name without a kind: returns KIND/NAME of the pod or Job of that name,
- * of a waiting member of a job that a pod owns, or else of the whole job.
+ * or else of the whole job.
  */
 struct mst_str mst_job_argument_part(struct mst_str name, struct mst_job_list *list,
                                      const struct mst_ns_scope *scope);

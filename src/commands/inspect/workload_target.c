@@ -24,10 +24,28 @@ static bool belongs(const struct mst_apiserver *server, const struct mst_workloa
     if (pod->object.kind != MST_KIND_POD ||
         !mst_scope_has(&filter->scope, mst_sym_str(server->syms, meta->namespace_)))
         return false;
-    return mst_workload_owns(server->syms, filter->kind, filter->name, meta) ||
+    const bool is_driver = mst_str_has_prefix(job, "pod/") && mst_str_eq(meta->name, filter->name);
+    return is_driver || mst_workload_owns(server->syms, filter->kind, filter->name, meta) ||
            mst_str_eq(mst_job_of_pod(server->scenario, meta), job) ||
            (server->reconciler &&
             is_selected(server, filter, mst_reconciler_owner(server->reconciler, index)));
+}
+
+void mst_workload_namespaces(const struct mst_apiserver *server,
+                             const struct mst_workload_filter *filter, struct mst_map *namespaces)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_str job = mst_workload_argument(filter->kind, filter->name, &arena);
+    for (uint32_t i = 0; i < server->scenario->workload_count; i++) {
+        const struct mst_plan *plan = mst_reconciler_status(server->reconciler, i).plan;
+        if (mst_workload_selected(server->syms, filter, plan))
+            mst_map_set(namespaces, mst_sym_str(server->syms, plan->head.meta.namespace_), 0);
+    }
+    for (uint32_t i = 0; i < server->served.n; i++) {
+        const mst_sym ns = server->served.v[i].object.u.meta.namespace_;
+        if (belongs(server, filter, job, i))
+            mst_map_set(namespaces, mst_sym_str(server->syms, ns), 0);
+    }
 }
 
 void mst_workload_target_find(struct mst_workload_target *target, const struct mst_diagnosis *d,

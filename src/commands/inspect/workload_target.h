@@ -17,6 +17,9 @@ struct mst_workload_target {
     struct mst_hold *unstarted;        /* It is NULL unless one of its bound pods does not start. */
 };
 
+/* Adds the namespaces that have such a workload, or pods of one. */
+void mst_workload_namespaces(const struct mst_apiserver *server,
+                             const struct mst_workload_filter *filter, struct mst_map *namespaces);
 void mst_workload_target_find(struct mst_workload_target *target, const struct mst_diagnosis *d,
                               const struct mst_workload_filter *filter);
 /* Appends one line with the pod counts. */
