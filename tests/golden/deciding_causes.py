@@ -171,20 +171,22 @@ class Stuck(Case):
             assert not any("evicts pod/old" in text for _, text in got.remedies), got.remedies
             assert ("0 blockers" in got.ask("doctor", "-A")) == bool(start)
 
-    def test_only_an_array_starts_when_it_ends(self):
-        for completions, starts in (2, False), (4, True):
+    def test_only_an_array_surely_starts_when_it_ends(self):
+        for completions, sure in (2, False), (4, True):
             half = task("a/fit", 2, gpus=5, nodeSelector={"model": "N"})
             half["metadata"]["annotations"] = {}
             half["spec"]["completions"] = completions
             got = Answer(node("n0"), node("n1") | DOWN, node("m0"), half, gangEvidence=False)
-            assert ("expectedStart" in got.row, "0 blockers" in got.ask("doctor", "-A")) == (starts, starts), got.row
+            proviso = got.explained["start"]["text"].endswith("if its pods are independent")
+            assert (not proviso, "0 blockers" in got.ask("doctor", "-A")) == (sure, sure), got.explained
 
     def test_a_sweep_of_small_pods_or_a_job_behind_another_is_no_blocker(self):
         for size, gpus, others in (12, 1, []), (2, 8, [node("n1"), task("a/run", hours=6)]):
             half = task("a/fit", size, 9, gpus=gpus)
             del half["metadata"]["annotations"]["scheduling.muster/gang"]
             got = Answer(nodes(1), others, half, gangEvidence=False)
-            assert "0 blockers" in got.ask("doctor", "-A") and ("expectedStart" in got.row) == (gpus == 1), got.row
+            proviso = got.explained["start"]["text"].endswith("if its pods are independent")
+            assert "0 blockers" in got.ask("doctor", "-A") and proviso == (gpus == 8), got.explained
 
     def test_drivers_without_executors_block_each_other(self):
         pods = []
@@ -325,7 +327,7 @@ class OwnPods(Case):
             assert all(f["level"] != "blocker" for f in findings), findings
 
     def test_the_large_pods_of_a_job_may_need_each_other(self):
-        assert "they may be waiting for it" in self.ask("Job", "batch/v1", "forecast", "-o", "json")
+        assert "when one of its pods ends, if its pods are independent" in self.ask("Job", "batch/v1", "forecast")
 
 
 if __name__ == "__main__":

@@ -46,11 +46,12 @@ class Plan(unittest.TestCase):
                          [("job/a", ["n0"], None, 0, "evicted"), ("job/w", ["n0"], 0, 60, "declared")])
 
     def test_a_job_without_a_start_is_not_planned(self):
-        owner, first, second = job("lab/a", HOUR, on=[0, 0], deadline=2 * HOUR, total=2)
+        owner, first, second = job("lab/a", HOUR, on=[0, 0], total=2)
+        past = [o for i in range(5) for o in job(f"lab/old{i}", 9 * HOUR, on=[0], ran=2 * HOUR)]
         del second["spec"]["nodeName"]
         second["status"] = {"phase": "Pending"}
-        self.assertEqual(Cluster(nodes(1), [owner, first, second]).waits(), [("a", None)])
-        self.assertEqual(plan(nodes(1), [owner, first, second]), [("job/a", ["n0"], None, 60, "declared")])
+        self.assertEqual(Cluster(nodes(1), past, [owner, first, second]).waits(), [("a", None)])
+        self.assertEqual(plan(nodes(1), past, [owner, first, second]), [("job/a", ["n0"], None, 60, "assumed")])
 
     def test_the_plan_has_each_start_and_overbooks_no_node(self):
         for seed in range(10):

@@ -6,6 +6,7 @@
  */
 #include "cli/explain_internal.h"
 #include "cli/snapshot_run.h"
+#include "inspect/next_pods.h"
 #include "view/table.h"
 
 #define HINT "Add -o wide for the details.\n"
@@ -101,6 +102,8 @@ static int answer(struct mst_explaining *x)
     if (x->merges)
         x->equal = mst_equal_pods_among(mst_engine_cluster(x->run.engine), &x->setup.scenario,
                                         filter.kind ? &x->members.pods : NULL, &x->arena);
+    if (x->merges && !scores && !preempts)
+        mst_next_pods_lead(&x->diagnosis, &filter.scope, &x->equal);
     x->run.held_detail = x->wide || x->json || preempts ? MST_HELD_ALL : MST_HELD_BRIEF;
     x->run.limits_remedies = x->target.any && !mst_args_has(x->args, "all-remedies");
     if (scores)

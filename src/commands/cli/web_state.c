@@ -4,6 +4,7 @@
 #include "cli/web_state.h"
 
 #include "cli/snapshot_run.h"
+#include "inspect/next_pods.h"
 #include "inspect/web_explain.h"
 #include "inspect/web_model.h"
 
@@ -109,6 +110,8 @@ bool mst_web_state_explain(struct mst_web_state *state, struct mst_web_state *fo
     /* A member of a gang may be younger than the forecast. */
     if (covered && mst_web_subject_find(&forecast->diagnosis, q.kind, q.ns, q.name, &subject))
         d = &forecast->diagnosis;
+    if (!subject.hold && !mst_ref_is_group(subject.entity))
+        subject.entity.row = mst_next_pod_for(d, subject.entity.row);
     mst_web_explanation_json(d, subject, &(struct mst_json_writer){ .out = out });
     return true;
 }

@@ -184,6 +184,8 @@ struct mst_starts_options;
 /* Replaces that forecast by one with these options. */
 struct mst_starts *mst_diagnosis_forecast(struct mst_diagnosis *d,
                                           const struct mst_starts_options *options);
+/* Returns the hold that voids a start of the forecast, or NULL. Every command shows the others. */
+const struct mst_hold *mst_start_blocker(struct mst_diagnosis *d, const struct mst_start *start);
 /* Returns NULL unless the job waits for a team queue, nodes or a back-off, and has a forecast. */
 const struct mst_start *mst_diagnosis_start(struct mst_diagnosis *d, struct mst_ref entity);
 

@@ -96,6 +96,10 @@ mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *o
 void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, struct mst_arena *arena,
                     struct mst_explanation *e);
 
+/* Gives the start that `jobs` shows to a job whose cause, before placement, normally passes. */
+void mst_note_passing_start(struct mst_diagnosis *d, struct mst_ref entity, struct mst_arena *arena,
+                            struct mst_explanation *e);
+
 /* ---- order.c ---- */
 
 /* O(pods + nodes + the jobs that start earlier). */

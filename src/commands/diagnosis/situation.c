@@ -13,7 +13,7 @@
 #include "diagnosis/risk.h"
 #include "effects/setbacks.h"
 #include "effects/stored_text.h"
-#include "engine/adapt.h"
+#include "forecast/membership.h"
 #include "manifest/job_names.h"
 #include "plugins/volume_binding.h"
 #include "view/status_line.h"
@@ -35,24 +35,6 @@ struct mst_tally {
     struct mst_hold *hold;
     uint32_t unstarted; /* This is the index + 1 of a bound pod that does not start. */
 };
-
-/* A gated or removed pod is in no adapted gang of the engine, but counts for it. */
-static uint32_t group_of(const struct mst_diagnosis *d, const struct mst_pod *pod, uint32_t row)
-{
-    const struct mst_cluster *c = d->cluster;
-    struct mst_adapters *adapters = mst_engine_adapters(d->options.run->engine);
-    const struct mst_str root = adapters && (row == MST_ROW_NONE || pod->spec.scheduling_gates.n)
-                                    ? mst_adapters_root_of(adapters, &pod->meta)
-                                    : MST_STR_NONE;
-    const uint32_t adapted =
-        root.n ? mst_adapted_root_row(c, pod->meta.namespace_, root) : (uint32_t)MST_ROW_NONE;
-    if (adapted != MST_ROW_NONE)
-        return adapted;
-    if (row != MST_ROW_NONE)
-        return c->pods.v[row].group;
-    return pod->spec.group_name.n ? mst_cluster_group(c, pod->meta.namespace_, pod->spec.group_name)
-                                  : (uint32_t)MST_ROW_NONE;
-}
 
 static bool is_added_node(const struct mst_diagnosis *d, mst_sym name)
 {
@@ -110,7 +92,7 @@ static void count_groups(struct mst_diagnosis *d)
         if (object->kind != MST_KIND_POD)
             continue;
         const uint32_t row = mst_cluster_pod(c, object->u.meta.namespace_, object->u.meta.name);
-        uint32_t group = group_of(d, &object->u.pod, row);
+        uint32_t group = mst_group_in_fact(d->options.run->engine, &object->u.pod, row);
         const uint32_t root = group == MST_ROW_NONE ? group : mst_group_root(c, group);
         for (uint32_t depth = 0;
              group != MST_ROW_NONE && depth < DEPTH_MAX && d->tallies[group].last != i + 1;
@@ -211,7 +193,8 @@ static void add_victim(struct mst_diagnosis *d, uint32_t index, struct mst_arena
     const struct mst_str ns = mst_sym_str(c->syms, pod->meta.namespace_);
     const struct mst_str job = mst_job_of_pod(scenario, &pod->meta);
     const uint32_t group =
-        group_of(d, pod, mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name));
+        mst_group_in_fact(d->options.run->engine, pod,
+                          mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name));
     s->evicts.v[s->evicts.n++] =
         mst_arena_printf(arena, "%.*s/%.*s", MST_ARG(ns), MST_ARG(pod->meta.name));
     if (job.n)
@@ -557,6 +540,7 @@ void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struc
         mst_note_start(d, start, arena, out);
         mst_note_sooner(d, start, arena, out);
     }
+    mst_note_passing_start(d, entity, arena, out);
     mst_explain_unremedied(out);
 }
 

@@ -28,18 +28,34 @@ struct mst_starts *mst_diagnosis_starts(struct mst_diagnosis *d)
     return d->starts;
 }
 
+const struct mst_hold *mst_start_blocker(struct mst_diagnosis *d, const struct mst_start *start)
+{
+    const struct mst_ref entity = mst_start_entity(start, d->cluster);
+    const struct mst_hold *hold = entity.row == MST_ROW_NONE ? NULL : mst_hold_of_entity(d, entity);
+    if (!hold || hold->layer >= MST_LAYER_TEAM_QUEUE || mst_hold_only_throttles(hold, entity))
+        return NULL;
+    return hold->passes && start->at_ns != MST_NEVER ? NULL : hold;
+}
+
+/* Returns NULL unless the entity is pending, and has a forecast. */
+static const struct mst_start *start_of_entity(struct mst_diagnosis *d, struct mst_ref entity)
+{
+    if (!mst_diagnosis_is_pending(d, entity) || !mst_diagnosis_starts(d))
+        return NULL;
+    entity = mst_whole_of(d->cluster, entity);
+    const struct mst_entity_meta meta = mst_ref_meta(d->cluster, entity);
+    return mst_start_of(d->starts, entity.kind, SYM_STR(d, meta.ns), meta.name);
+}
+
 const struct mst_start *mst_diagnosis_start(struct mst_diagnosis *d, struct mst_ref entity)
 {
     const struct mst_hold *hold = mst_hold_of_entity(d, entity);
     const bool recreates = hold && hold->layer == MST_LAYER_CREATION && hold->passes;
     const bool blocked = hold && hold->layer != MST_LAYER_TEAM_QUEUE && !recreates &&
                          !mst_hold_only_throttles(hold, entity);
-    if (blocked || !mst_diagnosis_is_pending(d, entity) || !mst_diagnosis_starts(d))
+    if (blocked)
         return NULL;
-    entity = mst_whole_of(d->cluster, entity);
-    const struct mst_entity_meta meta = mst_ref_meta(d->cluster, entity);
-    const struct mst_start *start =
-        mst_start_of(d->starts, entity.kind, SYM_STR(d, meta.ns), meta.name);
+    const struct mst_start *start = start_of_entity(d, entity);
     return recreates && start && !start->timers.backoff_s ? NULL : start;
 }
 
@@ -104,12 +120,14 @@ static bool only_waits(const struct mst_fix *fix)
     return fix->kind >= MST_FIX_WAIT && fix->kind <= MST_FIX_WAIT_JOBS && fix->changes.n == 1;
 }
 
-static struct mst_str wait_advice(const struct mst_expected_start *said, struct mst_arena *arena)
+static struct mst_str wait_advice(const struct mst_start *start, int64_t seconds,
+                                  struct mst_arena *arena)
 {
-    return mst_arena_printf(arena, "wait about %s%s%s%s",
-                            mst_wait_text(MST_MAX(said->seconds, INT64_C(2)), arena).p,
-                            said->after.n ? " for " : "", mst_some_names(said->after, arena),
-                            said->after.n ? " to end" : "");
+    const struct mst_str wait = mst_wait_text(MST_MAX(seconds, INT64_C(2)), arena);
+    if (!start->after.n)
+        return mst_arena_printf(arena, "wait about %s", wait.p);
+    return mst_arena_printf(arena, "wait about %s for %s", wait.p,
+                            mst_start_wait_object(start, arena).p);
 }
 
 static void reword_fix(const struct mst_start *start, const struct mst_expected_start *said,
@@ -118,7 +136,7 @@ static void reword_fix(const struct mst_start *start, const struct mst_expected_
     struct mst_change *c = fix->changes.v;
     c->seconds = said->seconds;
     c->kind = fix->kind = MST_FIX_WAIT_JOBS;
-    c->text = fix->text = wait_advice(said, arena);
+    c->text = fix->text = wait_advice(start, said->seconds, arena);
     c->jobs = said->after;
     c->pods = (mst_strs){ MST_NEW_N(arena, struct mst_str, start->after.n + 1), 0 };
     c->nodes = (mst_strs){ MST_NEW_N(arena, struct mst_str, start->after.n + 1), 0 };
@@ -174,16 +192,17 @@ static void reword_advice(const struct mst_start *start, struct mst_arena *arena
 {
     if (s->layer == MST_LAYER_TEAM_QUEUE && mst_str_has_prefix(s->advice, MST_WAIT_IS_UNKNOWN)) {
         s->advice = mst_arena_printf(arena, "%s, or have the limit raised",
-                                     wait_advice(&s->start, arena).p);
+                                     wait_advice(start, s->start.seconds, arena).p);
         s->awaited = mst_start_awaited(start, MST_STR_NONE, arena);
         return;
     }
     const char *end = s->advice.n ? strstr(s->advice.p, MST_TO_END) : NULL;
     if (!end || !start->after.n || !mst_str_has_prefix(s->advice, MST_WAIT_FOR))
         return;
+    end += strlen(MST_TO_END);
     const char *rest = strstr(end, MST_THEN_NEEDS_NODES); /* The forecast has counted that. */
     s->advice =
-        mst_arena_printf(arena, MST_WAIT_FOR "%s%.*s", mst_some_names(s->start.after, arena),
+        mst_arena_printf(arena, MST_WAIT_FOR "%s%.*s", mst_start_wait_object(start, arena).p,
                          (int)(rest ? (size_t)(rest - end) : strlen(end)), end);
     s->awaited = mst_start_awaited(start, MST_STR_NONE, arena);
 }
@@ -196,6 +215,37 @@ static bool overlooks_obstacle(const struct mst_diagnosis *d, const struct mst_s
                           ? e->feasible && e->situation.forecast.checked /* The attempt bound it. */
                           : e->feasible || e->would_fit;
     return starts_at_once(d, start) && !start->after.n && !fits && !e->situation.evicts.n;
+}
+
+static struct mst_expected_start expected_start(const struct mst_diagnosis *d,
+                                                const struct mst_start *start,
+                                                struct mst_arena *arena)
+{
+    struct mst_expected_start out = { .time = mst_start_time(start, arena),
+                                      .seconds = mst_start_seconds(d->starts, start),
+                                      .before = start->before,
+                                      .basis = mst_basis_name(start->basis),
+                                      .after = mst_start_awaited(start, start->ns, arena) };
+    const struct mst_str occasion = mst_start_occasion(start, arena);
+    const struct mst_str wait = mst_wait_text(out.seconds, arena);
+    out.text =
+        mst_arena_printf(arena, "%s%s, at %s%s%s", mst_str_is(wait, "now") ? "" : "in about ",
+                         wait.p, out.time.p, occasion.n ? ", " : "", occasion.p);
+    return out;
+}
+
+void mst_note_passing_start(struct mst_diagnosis *d, struct mst_ref entity, struct mst_arena *arena,
+                            struct mst_explanation *e)
+{
+    const struct mst_hold *hold = mst_hold_of_entity(d, entity);
+    if (e->situation.start.text.n || (hold && !hold->passes))
+        return;
+    const struct mst_start *start = start_of_entity(d, entity);
+    if (!start || start->at_ns == MST_NEVER || mst_start_blocker(d, start))
+        return;
+    e->situation.start = expected_start(d, start, arena);
+    e->situation.start.implied = starts_at_once(d, start);
+    APPEND(arena, e->situation.start.text, ", %s", "unless this cause lasts");
 }
 
 void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, struct mst_arena *arena,
@@ -221,16 +271,7 @@ void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, stru
         return;
     }
     const struct mst_str basis = mst_basis_text(d->starts, start->basis, arena);
-    const struct mst_str occasion = mst_start_occasion(start, arena);
-    s->start = (struct mst_expected_start){ .time = mst_start_time(start, arena),
-                                            .seconds = mst_start_seconds(d->starts, start),
-                                            .before = start->before,
-                                            .basis = mst_basis_name(start->basis),
-                                            .after = mst_start_awaited(start, start->ns, arena) };
-    const struct mst_str wait = mst_wait_text(s->start.seconds, arena);
-    s->start.text =
-        mst_arena_printf(arena, "%s%s, at %s%s%s", mst_str_is(wait, "now") ? "" : "in about ",
-                         wait.p, s->start.time.p, occasion.n ? ", " : "", occasion.p);
+    s->start = expected_start(d, start, arena);
     s->start.terms =
         mst_arena_printf(arena, "%s%sif no other job arrives", basis.p, basis.n ? ", " : "");
     if (mst_starts_summary(d->starts).skips_extenders)

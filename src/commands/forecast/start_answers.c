@@ -50,7 +50,7 @@ mst_start_list mst_starts_by_job(struct mst_starts *s)
     MST_EACH_ITEM (item, s->all) {
         const struct mst_start *start = *item;
         struct mst_start **sum = mst_starts_slot(s, "sum", start->ns, start->job);
-        if (!*sum || start->kind != MST_ENTITY_POD) {
+        if (!*sum || (start->kind != MST_ENTITY_POD && (*sum)->kind != MST_ENTITY_POD)) {
             s->by_job.v[s->by_job.n++] = *sum = MST_NEW(&s->arena, struct mst_start);
             **sum = *start;
             continue;

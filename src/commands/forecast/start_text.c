@@ -54,24 +54,59 @@ mst_strs mst_start_awaited(const struct mst_start *start, struct mst_str ns,
     return jobs;
 }
 
+/* How the jobs of `after` make room. */
+struct room_words {
+    const char *one, *several, *awaited;
+};
+
+static struct room_words room_words_of(const struct mst_start *start)
+{
+    static const struct room_words words[] = {
+        [MST_LEFT_ENDED] = { "ends", "have ended", "to end" },
+        [MST_LEFT_EXPIRED] = { "is evicted at its time limit", "are evicted at their time limit",
+                               "to be evicted" },
+        [MST_LEFT_EVICTED] = { "is evicted", "are evicted", "to be evicted" },
+    };
+    const mst_leaving how = start->after.v[0]->how;
+    MST_EACH_ITEM (leaver, start->after)
+        if ((*leaver)->how != how)
+            return (struct room_words){ "ends or is evicted", "have ended or are evicted",
+                                        "to end or be evicted" };
+    return words[how];
+}
+
+/* The job itself does not have to end, if that is among those which make room. */
+static mst_strs room_makers(const struct mst_start *start, struct mst_arena *arena)
+{
+    const mst_strs jobs = mst_start_awaited(start, start->ns, arena);
+    MST_EACH_ITEM (job, jobs)
+        if (mst_str_eq(*job, start->job))
+            *job = MST_STR("one of its pods");
+    return jobs;
+}
+
+static const char *proviso_of(const struct mst_start *start)
+{
+    return start->follows_itself ? ", if its pods are independent" : "";
+}
+
 struct mst_str mst_start_occasion(const struct mst_start *start, struct mst_arena *arena)
 {
-    static const char *const endings[][2] = {
-        [MST_LEFT_ENDED] = { "ends", "have ended" },
-        [MST_LEFT_EXPIRED] = { "is evicted at its time limit", "are evicted at their time limit" },
-        [MST_LEFT_EVICTED] = { "is evicted", "are evicted" },
-    };
     if (!start->after.n && start->tried_node.n)
         return mst_arena_printf(arena, "if %s passes its next trial", start->tried_node.p);
     if (!start->after.n)
         return start->timers.backoff_s ? MST_STR("after its Job's back-off") : MST_STR("");
-    const mst_strs jobs = mst_start_awaited(start, start->ns, arena);
-    const mst_leaving how = start->after.v[0]->how;
-    const char *ending = endings[how][jobs.n > 1];
-    MST_EACH_ITEM (leaver, start->after)
-        if ((*leaver)->how != how)
-            ending = "have ended or are evicted";
-    return mst_arena_printf(arena, "when %s %s", mst_some_names(jobs, arena), ending);
+    const mst_strs jobs = room_makers(start, arena);
+    const struct room_words words = room_words_of(start);
+    return mst_arena_printf(arena, "when %s %s%s", mst_some_names(jobs, arena),
+                            jobs.n > 1 ? words.several : words.one, proviso_of(start));
+}
+
+struct mst_str mst_start_wait_object(const struct mst_start *start, struct mst_arena *arena)
+{
+    mst_assert(start->after.n);
+    return mst_arena_printf(arena, "%s %s%s", mst_some_names(room_makers(start, arena), arena),
+                            room_words_of(start).awaited, proviso_of(start));
 }
 
 struct mst_str mst_basis_text(const struct mst_starts *starts, mst_basis basis,

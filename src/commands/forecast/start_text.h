@@ -17,6 +17,8 @@ mst_strs mst_start_awaited(const struct mst_start *start, struct mst_str ns,
                            struct mst_arena *arena);
 /* Returns "when job/a ends" or the like, or an empty span. */
 struct mst_str mst_start_occasion(const struct mst_start *start, struct mst_arena *arena);
+/* Returns the same as "job/a to end" or "job/a to be evicted". `after` must not be empty. */
+struct mst_str mst_start_wait_object(const struct mst_start *start, struct mst_arena *arena);
 /* Returns a phrase such as "by declared run times", or an empty span. */
 struct mst_str mst_basis_text(const struct mst_starts *starts, mst_basis basis,
                               struct mst_arena *arena);

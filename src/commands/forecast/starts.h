@@ -23,6 +23,7 @@ struct mst_leaver {
     mst_leaving how;
     int64_t at_ns;
     uint32_t needed_by; /* the number of an ended pod's job, if that may need all its pods */
+    bool declared;      /* The pod has declared its run time. */
 };
 
 /* A standalone pod or a root group that has pods without a node. */
@@ -32,14 +33,15 @@ struct mst_start {
     struct mst_str job;   /* "job/train", else "podgroup/NAME" or "pod/NAME" */
     struct mst_str queue; /* absent without team queues */
     uint32_t pods;
-    int64_t cards; /* in units of MST_CARD */
+    int64_t cards; /* by mst_job_pod_gpus */
     int32_t priority;
     int64_t since_s;
     uint32_t place, of; /* by start, within its team or the cluster; 0: it cannot be tried yet */
     struct mst_start_rank rank;
-    uint32_t number;     /* of its job; see struct mst_pod_ending */
-    bool begun;          /* in the run */
-    bool follows_itself; /* The run has ended its own pods first, so it gets no time. */
+    uint32_t number; /* of its job; see struct mst_pod_ending */
+    bool begun;      /* in the run */
+    /* The run has ended pods first that may need this one. Only declared ends give it a time. */
+    bool follows_itself;
     bool begins_job, guaranteed;
     mst_sym node;    /* of its first pod */
     int64_t end_ns;  /* likewise */

@@ -129,6 +129,14 @@ static bool is_beyond_forecast(struct doctor *d, const struct subject *s,
            mst_waiting_suffices(e->fixes);
 }
 
+/* Such a job has a start only on the condition that its pods are independent. */
+static bool depends_on_own_pods(struct doctor *d, const struct subject *s,
+                                const struct mst_explanation *e)
+{
+    const struct mst_start *start = mst_diagnosis_start(&d->diagnosis, s->ref);
+    return start && start->follows_itself && !mst_waiting_suffices(e->fixes);
+}
+
 /* Returns whether the wait will end, although the forecast has no time for it. */
 static bool passes(struct doctor *d, const struct subject *s, const struct mst_explanation *e)
 {
@@ -176,7 +184,8 @@ static bool check_placement(struct doctor *d, struct subject *s)
     if (e.situation.layer == MST_LAYER_PLACEMENT && e.situation.advice.n)
         remedy = e.fixes.n || e.fixes_omitted ? TEXT(d, "%s; %s", e.situation.advice.p, remedy.p)
                                               : e.situation.advice;
-    if (e.situation.start.time.n)
+    const bool will_start = e.situation.start.time.n && !depends_on_own_pods(d, s, &e);
+    if (will_start)
         warning(d, s, "waiting",
                 TEXT(d, "%.*s; it starts %s", MST_ARG(e.cause), e.situation.start.text.p), remedy);
     else if (is_beyond_forecast(d, s, &e))
@@ -186,7 +195,7 @@ static bool check_placement(struct doctor *d, struct subject *s)
         warning(d, s, "waiting", e.cause, remedy);
     else
         blocker(d, s, "unschedulable", e.cause, remedy);
-    if (e.situation.start.time.n || is_beyond_forecast(d, s, &e))
+    if (will_start || is_beyond_forecast(d, s, &e))
         mst_doctor_note_turn(d, s->ref);
     if (s->blocked && d->options->on_unschedulable)
         d->options->on_unschedulable(d->out);

@@ -47,7 +47,7 @@ static bool waits_its_turn(struct doctor *d, const struct subject *s)
         !is_unplaced(d->cluster, s->ref) || mst_hold_of_entity(&d->diagnosis, s->ref))
         return false;
     const struct mst_start *start = mst_diagnosis_start(&d->diagnosis, s->ref);
-    return start && start->at_ns != MST_NEVER && start->after.n &&
+    return start && start->at_ns != MST_NEVER && start->after.n && !start->follows_itself &&
            start->shown_s > d->diagnosis.options.now_s + SOON_S;
 }
 

@@ -8,15 +8,6 @@
 #include "view/output.h"
 #include "view/table.h"
 
-const struct mst_hold *mst_start_blocker(struct mst_diagnosis *d, const struct mst_start *start)
-{
-    const struct mst_ref entity = mst_start_entity(start, d->cluster);
-    const struct mst_hold *hold = entity.row == MST_ROW_NONE ? NULL : mst_hold_of_entity(d, entity);
-    if (!hold || hold->layer >= MST_LAYER_TEAM_QUEUE || mst_hold_only_throttles(hold, entity))
-        return NULL;
-    return hold->passes && start->at_ns != MST_NEVER ? NULL : hold;
-}
-
 static void add_podless(struct mst_diagnosis *d, const bool *listed, struct mst_forecast_list *list)
 {
     for (uint32_t i = 0; i < d->holds.n; i++) {

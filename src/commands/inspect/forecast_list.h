@@ -24,8 +24,6 @@ struct mst_forecast_list {
     uint32_t timed;                       /* The first so many have a time. */
 };
 
-/* Returns what blocks the job before its team queue, or NULL. */
-const struct mst_hold *mst_start_blocker(struct mst_diagnosis *d, const struct mst_start *start);
 /* A job that a layer before the team queues blocks has no time. The result lives in `arena`. */
 struct mst_forecast_list mst_forecast_list(struct mst_diagnosis *d, struct mst_starts *starts,
                                            const struct mst_ns_scope *scope,

@@ -11,7 +11,9 @@
 #include "config/queue_args.h"
 #include "diagnosis/sums.h"
 #include "dra/cards.h"
+#include "dra/gpus.h"
 #include "effects/job_log.h"
+#include "forecast/membership.h"
 #include "inspect/gangs.h"
 #include "manifest/job_names.h"
 #include "share/users.h"
@@ -54,7 +56,7 @@ static struct mst_str job_of(struct gathering *g, const struct mst_pod *pod, uin
         return job;
     if (pod_row == MST_ROW_NONE)
         return mst_arena_printf(&g->list->arena, "pod/%.*s", MST_ARG(pod->meta.name));
-    const struct mst_ref entity = mst_pod_entity(g->d->cluster, pod_row);
+    const struct mst_ref entity = mst_entity_in_fact(g->engine, pod, pod_row);
     const struct mst_str name = mst_ref_meta(g->d->cluster, entity).name;
     return mst_arena_printf(&g->list->arena, "%s/%.*s",
                             mst_entity_label(mst_shown_kind(g->d->cluster, entity)), MST_ARG(name));
@@ -119,6 +121,13 @@ static void add_pod(struct gathering *g, uint32_t index, const struct mst_pod *p
 
 /* ---- jobs without pods ---- */
 
+/* Without a pod, a MIG partition counts as it does on the usual card. */
+static int64_t unit_cards(struct mst_str resource)
+{
+    const int64_t part = mst_gpu_of_resource(resource);
+    return part ? MST_CARD * part / MST_GPU : MST_CARD;
+}
+
 static int64_t container_cards(const struct mst_value *container)
 {
     const struct mst_value *limits = mst_value_at(container, "resources.limits");
@@ -134,7 +143,7 @@ static int64_t container_cards(const struct mst_value *container)
         const int64_t amount = mst_sums_amount(name, key + 1);
         const bool counts = mst_counts_as_gpu(name, amount, has_gpus);
         if (amount > 0 && mst_str_contains(name, "/") && counts)
-            cards += amount * MST_CARD;
+            cards += amount * unit_cards(name);
     }
     return cards;
 }

@@ -7,7 +7,7 @@
 #include "diagnosis/risk.h"
 #include "effects/effects.h"
 #include "effects/stored_text.h"
-#include "inspect/forecast_list.h"
+#include "forecast/start_text.h"
 #include "inspect/job_list.h"
 #include "manifest/job_names.h"
 #include "view/job_words.h"

@@ -616,7 +616,7 @@ static void collect_starts(struct mst_status_list *list, const struct mst_ns_sco
         const struct mst_start *start =
             mst_start_of(starts, is_tree ? MST_ENTITY_COMPOSITE : MST_ENTITY_GROUP, group->ns,
                          group->name);
-        if (start && (!group->blocker || group->blocker->layer == MST_LAYER_TEAM_QUEUE))
+        if (start && !mst_start_blocker(list->diagnosis, start))
             group->expected_start = mst_start_time(start, &list->arena);
         if (group->estimated_start.n && group->expected_start.n)
             group->estimated_start = group->expected_start;

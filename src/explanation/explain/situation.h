@@ -52,6 +52,7 @@ struct mst_expected_start {
     uint32_t before;
     const char *basis;
     mst_strs after;
+    bool implied; /* The time only repeats that the job fits once its cause has passed. */
 };
 
 /* The first eviction of a running job in the forecast. Without `pods`, there is none. */

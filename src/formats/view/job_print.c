@@ -92,6 +92,8 @@ static void shorten(struct mst_explanation *e, struct mst_arena *arena)
 {
     enum { REMEDIES_MAX = 3 };
     struct mst_situation *s = &e->situation;
+    if (s->start.implied)
+        s->start = (struct mst_expected_start){ 0 };
     const mst_fixes all = e->fixes;
     const bool corrects = mst_fixes_correct_mistake(all); /* A mistake needs no one else. */
     const bool hides_wait = s->start.time.n && !mst_fixes_need_wait(all);
