@@ -106,6 +106,10 @@ void mst_note_passing_start(struct mst_diagnosis *d, struct mst_ref entity, stru
 struct mst_wait_outlook mst_outlook_for(struct mst_diagnosis *d, const struct mst_start *start,
                                         struct mst_arena *arena);
 
+/* Lists the victims of the attempt that do not terminate in the input. */
+void mst_outlook_add_evicted(const struct mst_diagnosis *d, struct mst_arena *arena,
+                             struct mst_wait_outlook *outlook);
+
 /* Adds to the cause of a job at its team's limit by which rule teammates get the room first. */
 void mst_note_order_at_limit(struct mst_diagnosis *d, const struct mst_start *start,
                              struct mst_arena *arena, struct mst_explanation *e);
@@ -125,6 +129,11 @@ void mst_note_rules(struct mst_diagnosis *d, struct mst_ref entity, const struct
 /* Returns whether reclaim: Never, reclaimable: false or a minRuntime protects some borrower. */
 bool mst_borrowers_are_protected(struct mst_diagnosis *d, struct mst_ref job,
                                  const struct mst_share_verdict *v);
+/* The short cause of a job that protectCovered keeps from reclaiming. */
+#define MST_CAUSE_COVERED "covered jobs are protected"
+/* Names the covered jobs that the job may not evict, or returns an absent span. */
+struct mst_str mst_shielded_text(struct mst_diagnosis *d, struct mst_ref job,
+                                 const struct mst_start *start, struct mst_arena *arena);
 /* Returns mst_share_overpromise_text if guaranteed usage leaves the job too little, or absent. */
 struct mst_str mst_overpromise_for(struct mst_diagnosis *d, struct mst_ref job,
                                    const struct mst_share_verdict *v, struct mst_arena *arena);

@@ -173,7 +173,7 @@ static struct mst_named_cause name_policy(struct mst_diagnosis *d, struct mst_re
 }
 
 static struct mst_named_cause name_guarantee(struct mst_diagnosis *d, struct mst_ref job,
-                                             struct mst_arena *arena)
+                                             const struct mst_start *start, struct mst_arena *arena)
 {
     struct mst_engine *engine = d->options.run->engine;
     if (!mst_share_is_on(engine) || !mst_share_is_guaranteed(engine, job))
@@ -185,6 +185,9 @@ static struct mst_named_cause name_guarantee(struct mst_diagnosis *d, struct mst
     if (mst_overpromise_for(d, job, &v, arena).n)
         return (struct mst_named_cause){ "guarantees exceed the cluster",
                                          MST_STR("the guarantees exceed the cluster") };
+    const struct mst_str shielded = mst_shielded_text(d, job, start, arena);
+    if (shielded.n && fits_without_borrowers(d, job, &v, arena))
+        return (struct mst_named_cause){ MST_CAUSE_COVERED, shielded };
     return (struct mst_named_cause){ 0 };
 }
 
@@ -261,6 +264,21 @@ struct mst_wait_outlook mst_outlook_for(struct mst_diagnosis *d, const struct ms
         out.order = name_order(d, start, p, false, arena);
     if (p->never_preempts)
         out.policy = name_policy(d, job, arena);
-    out.guarantee = name_guarantee(d, job, arena);
+    out.guarantee = name_guarantee(d, job, start, arena);
     return out;
+}
+
+void mst_outlook_add_evicted(const struct mst_diagnosis *d, struct mst_arena *arena,
+                             struct mst_wait_outlook *outlook)
+{
+    outlook->evicted.v = MST_NEW_N(arena, uint32_t, d->evictions->list.n);
+    MST_EACH_ITEM (eviction, d->evictions->list) {
+        const struct mst_object *given = mst_facts_object(&d->facts, eviction->victim);
+        if (!given || given->u.meta.deleted.set)
+            continue;
+        const uint32_t row =
+            mst_cluster_pod(d->cluster, given->u.meta.namespace_, given->u.meta.name);
+        if (row != MST_ROW_NONE)
+            outlook->evicted.v[outlook->evicted.n++] = row;
+    }
 }

@@ -506,6 +506,7 @@ static const struct mst_start *try_with_forecast(struct mst_diagnosis *d, struct
         run->ahead = mst_find_ahead(d, start, arena);
         run->outlook = mst_outlook_for(d, start, arena);
     }
+    mst_outlook_add_evicted(d, arena, &run->outlook);
     if (start && remedies)
         run->proposing = mst_proposing_for(d, start);
     if (remedies)

@@ -10,6 +10,7 @@
 #include "forecast/obstacles.h"
 #include "forecast/start_text.h"
 #include "manifest/workloads.h"
+#include "teams/tree.h"
 
 enum { WORK_PER_RUN = 2000000, WORK_PER_OBJECT = 1000, WORK_PER_PAIR = 64 };
 
@@ -155,6 +156,22 @@ static const struct mst_value *with_fields(const struct editing *x,
     return copy;
 }
 
+static bool drops_class(const struct mst_fix *fix)
+{
+    return mst_str_is(fix->changes.v->key, MST_FIELD_CLASS);
+}
+
+static const struct mst_value *template_in_own_queue(const struct editing *x,
+                                                     const struct mst_value *pod)
+{
+    struct mst_doc *doc = mst_doc_of(x->arena, pod);
+    if (mst_value_at(pod, "metadata.labels"))
+        mst_doc_remove(mst_doc_get(mst_doc_get(doc, "metadata"), "labels"), MST_LABEL_QUEUE);
+    if (drops_class(x->fix))
+        mst_doc_remove(mst_doc_get(doc, "spec"), MST_FIELD_CLASS);
+    return mst_doc_tape(doc, x->arena);
+}
+
 static void edit_plan(const struct editing *x, struct mst_plan *plan, const struct mst_served *pod)
 {
     const struct mst_change *change = x->fix->changes.v;
@@ -169,6 +186,8 @@ static void edit_plan(const struct editing *x, struct mst_plan *plan, const stru
             mst_doc_set_int(x->arena, mst_doc_get(doc, "spec"), "activeDeadlineSeconds",
                             change->amount);
             set->pod = mst_doc_tape(doc, x->arena);
+        } else if (x->fix->kind == MST_FIX_OWN_QUEUE) {
+            set->pod = template_in_own_queue(x, set->pod);
         } else if (mst_str_eq(set->key, own->key)) {
             set->total = set->parallelism =
                 mst_set_size(set) - MST_MIN(mst_set_size(set), change->pods.n);
@@ -234,6 +253,34 @@ static void name_user(const struct editing *x, mst_labels *labels)
     *labels = all;
 }
 
+/* Admission gives a pod without a class the global default, which is the lowest of several. */
+static void take_default_class(const struct editing *x, struct mst_pod_spec *spec)
+{
+    const struct mst_priority_class *class = NULL;
+    MST_EACH_ITEM (doc, x->scenario->docs) {
+        const struct mst_priority_class *other = &doc->object.u.priority_class;
+        if (doc->object.kind != MST_KIND_PRIORITY_CLASS || !other->global_default)
+            continue;
+        if (!class || other->value < class->value)
+            class = other;
+    }
+    spec->priority_class_name = class ? class->meta.name : MST_STR_NONE;
+    spec->priority = (struct mst_opt_int){ .value = class ? class->value : 0, .set = true };
+    spec->preemption_policy = class ? class->preemption_policy : (mst_sym)MST_SYM_NONE;
+}
+
+static void use_own_queue(const struct editing *x, struct mst_pod *pod)
+{
+    const mst_sym key = mst_sym_of_text(x->server->syms, MST_LABEL_QUEUE);
+    mst_labels kept = { MST_NEW_N(x->arena, struct mst_label, pod->meta.labels.n), 0 };
+    MST_EACH_ITEM (label, pod->meta.labels)
+        if (label->key != key)
+            kept.v[kept.n++] = *label;
+    pod->meta.labels = kept;
+    if (drops_class(x->fix))
+        take_default_class(x, &pod->spec);
+}
+
 static void resubmit(const struct editing *x, const struct mst_cluster *c, struct mst_ref job)
 {
     const struct mst_served *changed = NULL;
@@ -250,6 +297,8 @@ static void resubmit(const struct editing *x, const struct mst_cluster *c, struc
         }
         if (x->fix->kind == MST_FIX_REQUEST)
             lower_request(x, &doc->object.u.pod.spec);
+        if (x->fix->kind == MST_FIX_OWN_QUEUE)
+            use_own_queue(x, &doc->object.u.pod);
         renew(x, doc);
         doc->object.u.pod.status =
             (struct mst_pod_status){ .phase = doc->object.u.pod.status.phase };

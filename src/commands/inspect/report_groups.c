@@ -333,15 +333,6 @@ static struct mst_standing standing_of(struct mst_reporting *r, const struct mst
     return (struct mst_standing){ "Waiting", MST_STYLE_BAD, pod_reason };
 }
 
-/* The report's table of resources shows by how much a job exceeds the cluster. */
-static struct mst_str cause_in_column(const struct mst_explanation *e)
-{
-    static const char excess[] = "; " MST_CAUSE_EXCEEDS;
-    const char *cut = e->cause.n ? memmem(e->cause.p, e->cause.n, excess, strlen(excess)) : NULL;
-    const struct mst_str cause = { e->cause.p, cut ? (size_t)(cut - e->cause.p) : e->cause.n };
-    return cause.n <= MST_REASON_COLUMNS ? cause : e->short_cause;
-}
-
 /* Each cause costs a trial placement, so a long table falls back to the conditions. */
 static void add_cause(struct mst_reporting *r, const struct mst_pod_group *group,
                       const struct mst_standing *standing, struct mst_table *table)
@@ -360,7 +351,7 @@ static void add_cause(struct mst_reporting *r, const struct mst_pod_group *group
         mst_explain_cause_only(r->run->engine, mst_group_ref(c, row), r->run->clock.now_ns, &arena,
                                &e, &calls) &&
         !e.feasible)
-        text = cause_in_column(&e);
+        text = e.cause.n <= MST_REASON_COLUMNS ? e.cause : e.short_cause;
     mst_table_add(table, MST_STYLE_PLAIN, mst_report_words(r, &group->meta, text));
 }
 

@@ -118,6 +118,7 @@ struct mst_explanation {
     uint32_t queued;      /* waiting */
     uint32_t would_fit;   /* of the queued ones, tried in order */
     bool feasible;        /* an attempt now would succeed */
+    bool never_fits;      /* An attempt would fail even if the job's nodes were empty. */
     struct mst_str state; /* "scheduled", "waiting for ...", "unschedulable", "in backoff for 3s" */
     struct mst_str cause, short_cause; /* one sentence, and a few words; `state` if none is known */
     struct mst_str message;            /* what the condition says or would say */
@@ -171,7 +172,7 @@ bool mst_explain_with(struct mst_engine *engine, const struct mst_question *ques
 bool mst_explain_cause(struct mst_engine *engine, const struct mst_question *q,
                        struct mst_arena *arena, struct mst_explanation *out,
                        struct mst_effects *calls);
-/* The same cause, but the findings about devices may leave nodes out. */
+/* The same for a table: an excess has no size, and findings about devices may lack nodes. */
 bool mst_explain_cause_only(struct mst_engine *engine, struct mst_ref entity, int64_t now_ns,
                             struct mst_arena *arena, struct mst_explanation *out,
                             struct mst_effects *calls);

@@ -26,6 +26,7 @@ static void find_remedies(const struct mst_trial *t, struct mst_preview *preview
                                           .catalog = t->catalog,
                                           .remedies = t->remedies,
                                           .brief = t->brief,
+                                          .omits_excess = t->cause_only,
                                           .arena = t->arena };
     struct mst_advice advice;
     for (uint32_t i = 0; i < out->classes.n && !request.finding; i++)
@@ -35,6 +36,7 @@ static void find_remedies(const struct mst_trial *t, struct mst_preview *preview
     mst_advise(&request, &advice);
     out->fixes = advice.fixes;
     out->fixes_omitted = advice.omitted;
+    out->never_fits = advice.never_fits;
     out->fix_steps = advice.steps;
     out->cause = advice.cause;
     out->short_cause = advice.short_cause;

@@ -19,12 +19,14 @@ struct mst_advice_request {
     bool remedies;                            /* false: only the cause */
     bool proposes;                            /* The fixes are untried, for a forecast to judge. */
     bool brief;                               /* See struct mst_question. */
-    struct mst_arena *arena;                  /* of the result */
+    bool omits_excess;       /* The cause need not say by how much the job exceeds its nodes. */
+    struct mst_arena *arena; /* of the result */
 };
 
 struct mst_advice {
     struct mst_str cause, short_cause; /* empty if none is known */
     mst_fixes fixes;                   /* with space for MST_FIXES_MAX */
+    bool never_fits;                   /* The job would not fit even if its nodes were empty. */
     bool omitted;                      /* A brief request has left out a search. */
     int64_t steps;                     /* The trials took this many. */
 };

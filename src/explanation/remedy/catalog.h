@@ -52,6 +52,8 @@ struct mst_wait_outlook {
     bool known, starts;
     /* Pods that end well before the start, or that only a trial has placed. */
     MST_LIST(uint32_t) leaving;
+    /* Pods that only a trial has evicted. The list is valid even without `known`. */
+    MST_LIST(uint32_t) evicted;
     struct mst_named_cause order;     /* the rule by which other jobs start first */
     struct mst_named_cause policy;    /* why the subject does not reclaim its guarantee */
     struct mst_named_cause guarantee; /* why the queues do not give the subject its guarantee */

@@ -4,6 +4,7 @@
 #include "base/time_text.h"
 #include "cluster/closing.h"
 #include "remedy/remedy_internal.h"
+#include "teams/tree.h"
 
 #define UNKNOWN "it is unknown what rejects it"
 
@@ -186,14 +187,19 @@ static const char *progress(struct mst_advisor *a, const struct mst_shortfall *s
     return MST_PHRASE(a, "%u of %u required pods fit%s: ", s->placed, needed, within);
 }
 
+const char *mst_level_word(const struct mst_advisor *a, mst_sym level)
+{
+    const char *key = mst_advisor_text(a, level), *slash = strrchr(key, '/');
+    return slash ? slash + 1 : key;
+}
+
 /* Returns a phrase such as " in one rack", or an empty one. */
 static const char *domain_label(struct mst_advisor *a, const struct mst_shortfall *s)
 {
     const mst_sym level = mst_shortfall_level(s);
     if (level == MST_SYM_NONE)
         return "";
-    const char *key = mst_advisor_text(a, level), *slash = strrchr(key, '/');
-    return MST_PHRASE(a, " in one %s", slash ? slash + 1 : key);
+    return MST_PHRASE(a, " in one %s", mst_level_word(a, level));
 }
 
 static void capacity_cause(struct mst_advisor *a, const struct mst_shortfall *s)
@@ -296,31 +302,6 @@ static void obstacle_cause(struct mst_advisor *a, const struct mst_shortfall *s)
     MST_CAUSE(a, label, "%s%s", s->everywhere ? "" : progress(a, s), text);
 }
 
-/* Returns the cause if the required pods need more of a resource than all nodes have, or NULL. */
-static const char *excess_of(struct mst_advisor *a, const struct mst_shortfall *s)
-{
-    const uint32_t needed = s->placed + s->missing;
-    for (uint32_t k = s->usage.amounts.n; needed > 1 && needed <= a->pods.n && k-- > 0;) {
-        const uint32_t r = s->usage.amounts.v[k].resource;
-        __int128 least = 0, total = 0;
-        int64_t largest = 0;
-        for (uint32_t i = 0; i < a->pods.n; i++) {
-            least += mst_advisor_request(a, a->pods.v[i], r);
-            largest = MST_MAX(largest, mst_advisor_request(a, a->pods.v[i], r));
-        }
-        least -= (__int128)largest * (a->pods.n - needed);
-        for (uint32_t row = 0; row < a->node_count; row++)
-            total += MST_MAX(a->nodes->allocatable[r][row], mst_advisor_capacity(a, r, row));
-        const mst_sym name = a->nodes->resource_name[r];
-        if (total && least > total && least <= INT64_MAX)
-            return MST_PHRASE(a, MST_CAUSE_EXCEEDS ": it needs %s %s, and all nodes have %s",
-                              mst_advisor_amount(a, name, (int64_t)least),
-                              mst_advisor_text(a, name),
-                              mst_advisor_amount(a, name, (int64_t)total));
-    }
-    return NULL;
-}
-
 static void unoffered_cause(struct mst_advisor *a, const struct mst_edit *e)
 {
     const char *device = mst_advisor_text(a, e->key);
@@ -328,11 +309,32 @@ static void unoffered_cause(struct mst_advisor *a, const struct mst_edit *e)
               mst_advisor_node_names(a, e->nodes), verb(e->nodes, "offers", "offer"), device);
 }
 
+static void pool_cause(struct mst_advisor *a, mst_sym pool)
+{
+    const char *nodes = pool == MST_SYM_EMPTY ? "nodes without a pool"
+                                              : MST_PHRASE(a, "pool %s", mst_advisor_text(a, pool));
+    MST_CAUSE(a, MST_PHRASE(a, "queue may not use %s", nodes),
+              "queue %s may not use %s, where it would fit", mst_advisor_text(a, a->team->name),
+              nodes);
+}
+
 /* The next cause that is added becomes the short one. */
 static void prefer_next(struct mst_advisor *a, bool decides)
 {
     if (decides)
         a->short_cause = MST_STR_NONE;
+}
+
+static void excess_cause(struct mst_advisor *a, const struct mst_excess *excess, bool decides)
+{
+    const bool has_cause = a->cause.n > 0;
+    a->never_fits = true;
+    if (decides)
+        a->short_cause = mst_str_of(excess->label);
+    if (excess->selector)
+        MST_CAUSE(a, excess->label, "the selector %s excludes other nodes", excess->selector);
+    if (!a->omits_excess || !has_cause)
+        mst_advisor_cause(a, excess->label, mst_str_of(excess->text));
 }
 
 /* With `open`, one of the causes that decide replaces the short cause. */
@@ -343,6 +345,11 @@ static void decisive_causes(struct mst_advisor *a, const struct mst_shortfall *s
         prefer_next(a, open && !d->reservation);
         MST_CAUSE(a, "selected nodes are busy", "the selector %s excludes free nodes", d->selector);
     }
+    const bool excludes = d->selector || d->pool != MST_SYM_NONE;
+    if (d->pool != MST_SYM_NONE) {
+        prefer_next(a, open && !d->reservation);
+        pool_cause(a, d->pool);
+    }
     if (!d->faults_are_harmless) {
         prefer_next(a, open && d->faults && !d->reservation);
         fault_causes(a, s);
@@ -351,7 +358,7 @@ static void decisive_causes(struct mst_advisor *a, const struct mst_shortfall *s
         prefer_next(a, open && !d->reservation);
         mst_advisor_cause(a, "behind a stuck pod", mst_hung_text(a, d->hung.v[0]));
     }
-    bool undecided = open && !d->reservation && !d->selector && !d->faults && !d->hung.n;
+    bool undecided = open && !d->reservation && !excludes && !d->faults && !d->hung.n;
     if (d->unoffered.nodes.n) {
         prefer_next(a, undecided);
         unoffered_cause(a, &d->unoffered);
@@ -381,22 +388,20 @@ static void room_causes(struct mst_advisor *a, const struct mst_draft *base,
                         struct mst_shortfall *s)
 {
     const bool first = !a->cause.n;
+    const struct mst_excess excess = mst_excess_find(a, base, s);
     const struct mst_decisive decisive = mst_decisive_find(a, base, s);
     if (s->generation != mst_advisor_generation(a))
         mst_draft_diagnose(a, base, s);
     const bool known = exclusive_cause(a, s) || volume_cause(a, s);
-    const char *excess = known ? NULL : excess_of(a, s);
+    const bool exceeds = excess.label && !known;
     const bool obstacle = s->reserved ? decisive.reservation : s->reason.n > 0;
-    if (!known && !excess && (obstacle || s->resource == MST_RES_NONE))
+    if (!known && !exceeds && (obstacle || s->resource == MST_RES_NONE))
         obstacle_cause(a, s);
     else if (!known && s->resource != MST_RES_NONE)
         capacity_cause(a, s);
-    if (excess) {
-        a->exceeds_cluster = true;
-        prefer_next(a, first);
-        mst_advisor_cause(a, "larger than the cluster", mst_str_of(excess));
-    }
-    decisive_causes(a, s, &decisive, first && !known && !excess && (!s->obstacle || s->reserved));
+    if (exceeds)
+        excess_cause(a, &excess, first);
+    decisive_causes(a, s, &decisive, first && !known && !exceeds && (!s->obstacle || s->reserved));
 }
 
 void mst_remedy_cause(struct mst_advisor *a, const struct mst_draft *base, struct mst_shortfall *s)

@@ -107,6 +107,15 @@ static uint32_t find_unselecting(struct mst_advisor *a, const struct mst_draft *
     return kept;
 }
 
+const char *mst_excluding_selector(struct mst_advisor *a, const struct mst_draft *base,
+                                   const struct mst_shortfall *s)
+{
+    struct mst_draft unselecting[UNBLOCKS_MAX];
+    if (!find_unselecting(a, base, s, unselecting))
+        return NULL;
+    return mst_edit_pair(a, &unselecting->v[base->n]);
+}
+
 struct mst_decisive mst_decisive_find(struct mst_advisor *a, const struct mst_draft *base,
                                       const struct mst_shortfall *s)
 {
@@ -129,6 +138,7 @@ struct mst_decisive mst_decisive_find(struct mst_advisor *a, const struct mst_dr
     for (uint32_t i = 0; i < count && !out.selector; i++)
         if (mst_draft_fits(a, &unselecting[i]))
             out.selector = mst_edit_pair(a, &unselecting[i].v[base->n]);
+    out.pool = mst_forbidden_pool(a, base, s);
     if (o->starts) /* Otherwise mst_stuck_find names them. */
         out.hung = find_hung(a, base, s);
     if (offered.v->nodes.n && repairs_help(a, base, &offered))

@@ -171,6 +171,12 @@ static void soften_spread(struct mst_advisor *a, const struct mst_edit *e, struc
     k->needs &= ~(uint32_t)MST_NEEDS_SPREAD;
 }
 
+static void use_pool(struct mst_advisor *a, const struct mst_edit *e, struct mst_class *k)
+{
+    k->pools = (mst_sym_list){ MST_NEW(&a->arena, mst_sym), 1 };
+    k->pools.v[0] = e->value;
+}
+
 static void drop_affinity(struct mst_advisor *a, const struct mst_edit *e, struct mst_class *k)
 {
     (void)a;
@@ -446,6 +452,7 @@ static void apply(struct mst_advisor *a, const struct mst_edit *e)
     case MST_FIX_TOLERATE: edit_classes(a, e, tolerate); break;
     case MST_FIX_DROP_SPREAD: edit_classes(a, e, soften_spread); break;
     case MST_FIX_DROP_AFFINITY: edit_classes(a, e, drop_affinity); break;
+    case MST_FIX_QUEUE: edit_classes(a, e, use_pool); break;
     case MST_FIX_PORTS: edit_classes(a, e, edit_ports); break;
     case MST_FIX_DROP_FIELD: edit_classes(a, e, drop_field); break;
     case MST_FIX_UNCORDON: clear_taints(a, e, MST_BLOCK_CORDON); break;
@@ -476,7 +483,7 @@ static void apply(struct mst_advisor *a, const struct mst_edit *e)
     case MST_FIX_OBJECT:
     case MST_FIX_REFERENCE:
     case MST_FIX_TREE:
-    case MST_FIX_QUEUE:
+    case MST_FIX_OWN_QUEUE:
     case MST_FIX_USER:
     case MST_FIX_NOTHING_NEEDED: break;
     }

@@ -4,6 +4,7 @@
  * A trial sees neither, so the driver judges these by a forecast, and takes the first of each kind
  * that works.
  */
+#include "cluster/job_queue.h"
 #include "config/queue_args.h"
 #include "context/context.h"
 #include "remedy/remedy_internal.h"
@@ -116,6 +117,34 @@ static int64_t usage_of_user(const struct mst_advisor *a, struct excess x)
     return usage;
 }
 
+/* A copied manifest may name the queue and the class of fillers, and so forgo its guarantee. */
+static void propose_own_queue(struct mst_advisor *a, const struct mst_team_tree *tree)
+{
+    const struct mst_pod_row *p = &a->cluster->pods.v[a->pending.v[0]];
+    const struct mst_object *pod = mst_advisor_pod(a, a->pending.v[0]).object;
+    const struct mst_team_choice choice =
+        mst_team_choose(tree, mst_queue_request_of(a->cluster, p->ns, MST_SYM_EMPTY));
+    const struct mst_team *own = &tree->teams.v[choice.leaf];
+    if (!pod || choice.hold != MST_TEAM_ADMITTED || own->implicit || own == a->team)
+        return;
+    const mst_sym key = mst_sym_of_text(a->syms, MST_LABEL_QUEUE);
+    const struct mst_edit unlabel = { MST_FIX_OWN_QUEUE, .key = key,
+                                      .value = mst_labels_get(pod->u.meta.labels, key),
+                                      .new_value = own->name };
+    if (unlabel.value == MST_SYM_NONE)
+        return;
+    propose(a, unlabel);
+    const struct mst_str class = pod->u.pod.spec.priority_class_name;
+    const bool yields = p->priority < 0 || p->never_preempts;
+    if (!class.n || !yields)
+        return;
+    const struct mst_edit unclass = { MST_FIX_DROP_FIELD,
+                                      .key = mst_sym_of_text(a->syms, MST_FIELD_CLASS),
+                                      .value = mst_sym_of(a->syms, class) };
+    mst_assert(a->offer_count < MST_OFFERS_MAX); /* These proposals are the first. */
+    a->offers[a->offer_count++] = (struct mst_draft){ { unclass, unlabel }, 2 };
+}
+
 static void propose_for_team(struct mst_advisor *a, const struct mst_ledger *l)
 {
     const struct mst_ledger_job job = mst_ledger_job(a->preview->engine, a->subject);
@@ -125,6 +154,8 @@ static void propose_for_team(struct mst_advisor *a, const struct mst_ledger *l)
     if (mst_ref_is_group(a->subject))
         MST_EACH_TREE_POD (pod, a->cluster, a->subject.row)
             started |= a->cluster->pods.v[pod].assigned;
+    if (!started)
+        propose_own_queue(a, l->tree);
     const int64_t minutes = mst_minutes_within(a->catalog->proposing.window_s);
     if (minutes > 0 && !started)
         propose(a, (struct mst_edit){ MST_FIX_RUNTIME, .amount = minutes * 60, .enforced = true });

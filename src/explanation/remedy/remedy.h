@@ -29,7 +29,8 @@ typedef enum {
     MST_FIX_SELECTOR,      /* select `new_key`=`new_value` instead of `key`=`value` */
     MST_FIX_RESOURCE_NAME, /* request `new_key` instead of `key` */
     MST_FIX_PORTS,         /* use other host ports than `value` */
-    MST_FIX_QUEUE,         /* have the namespace listed in a team queue */
+    MST_FIX_QUEUE,     /* have the namespace listed in a team queue; in a trial, use pool `value` */
+    MST_FIX_OWN_QUEUE, /* drop the label `key`=`value`, to be in the queue `new_value` */
     /* Wait. */
     MST_FIX_WAIT,         /* for the terminating `pods` */
     MST_FIX_WAIT_RESTART, /* for the stand-ins `pods` of restarting gangs */
@@ -163,8 +164,9 @@ static inline bool mst_waiting_suffices(mst_fixes fixes)
 #define MST_CAUSE_REPLICAS "replicas block each other"
 /* The short cause of a gang whose minimum counts pods that are created only after it runs. */
 #define MST_CAUSE_STAGES "minimum counts later pods"
-/* A part of the cause of a job that needs more than all nodes have. */
-#define MST_CAUSE_EXCEEDS "the job exceeds the cluster"
+
+/* The key of the MST_FIX_DROP_FIELD that may accompany MST_FIX_OWN_QUEUE. */
+#define MST_FIELD_CLASS "priorityClassName"
 
 /* These are short causes for which there is advice, but no remedy to try. */
 #define MST_CAUSE_CONTROL_PLANE "the control plane's taint"

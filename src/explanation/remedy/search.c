@@ -8,6 +8,8 @@
 #include "cluster/nominees.h"
 #include "remedy/remedy_internal.h"
 #include "remedy/survey.h"
+#include "share/ledger.h"
+#include "share/report.h"
 
 enum { STEPS_MAX = 2000000, ROUNDS_MAX = 4, UNBLOCKS_MAX = 4, PRUNED_MAX = 16 };
 
@@ -177,6 +179,18 @@ static void try_without_holds(struct mst_advisor *a, const struct mst_draft *bas
         (void)MST_TRY(a, base, MST_FIX_WAIT_RESTART, .pods = held);
 }
 
+/* Offers that wait, unless the jobs ahead would take the room. */
+static bool awaits_terminating(struct mst_advisor *a, const struct mst_draft *base)
+{
+    const uint32_t ahead = a->catalog ? a->catalog->ahead.n : 0;
+    if (!a->terminating.n || ahead > MST_AHEAD_MAX)
+        return false;
+    a->behind = ahead > 0;
+    const bool fits = MST_TRY(a, base, MST_FIX_WAIT, .pods = a->terminating);
+    a->behind = false;
+    return fits;
+}
+
 static void advise(struct mst_advisor *a, const struct mst_draft *base, bool causes, bool remedies)
 {
     const struct mst_str refusal = mst_advisor_refusal(a);
@@ -195,7 +209,7 @@ static void advise(struct mst_advisor *a, const struct mst_draft *base, bool cau
             mst_advisor_offer(a, base);
         return;
     }
-    if (a->terminating.n && MST_TRY(a, base, MST_FIX_WAIT, .pods = a->terminating)) {
+    if (awaits_terminating(a, base)) {
         if (causes)
             MST_CAUSE(a, "waiting for terminating pods",
                       "terminating pods still hold the capacity it needs");
@@ -238,6 +252,21 @@ static void advise_on_all_bases(struct mst_advisor *a, bool remedies)
 
 /* ---- setting up ---- */
 
+/* The victims of an attempt in memory still run, so no answer may call them terminating. */
+static mst_row_list terminating_in_fact(struct mst_advisor *a, const struct mst_node_survey *s)
+{
+    if (!a->catalog || !a->catalog->outlook.evicted.n)
+        return (mst_row_list){ s->terminating.v, s->terminating.n };
+    bool *evicted = MST_NEW_N(&a->arena, bool, a->cluster->pods.n);
+    mst_row_list pods = mst_advisor_rows(a, s->terminating.n);
+    MST_EACH_ITEM (pod, a->catalog->outlook.evicted)
+        evicted[*pod] = true;
+    MST_EACH_ITEM (pod, s->terminating)
+        if (!evicted[*pod])
+            pods.v[pods.n++] = *pod;
+    return pods;
+}
+
 static void take_survey(struct mst_advisor *a)
 {
     const struct mst_node_survey *s = a->catalog ? a->catalog->survey : NULL;
@@ -245,7 +274,7 @@ static void take_survey(struct mst_advisor *a)
         s = mst_node_survey_of(a->cluster, a->catalog, &a->arena);
     a->daemons = s->daemons;
     a->capacity = s->capacity;
-    a->terminating = (mst_row_list){ s->terminating.v, s->terminating.n };
+    a->terminating = terminating_in_fact(a, s);
 }
 
 /* In the queue's order, then those that it does not hold. */
@@ -269,6 +298,14 @@ static void collect_pending(struct mst_advisor *a)
     }
 }
 
+static const struct mst_team *team_of(const struct mst_advisor *a)
+{
+    struct mst_engine *engine = a->preview->engine;
+    const struct mst_ledger *ledger = mst_ledger_of(engine);
+    const uint32_t leaf = ledger ? mst_share_leaf_of(engine, a->subject) : MST_TEAM_NONE;
+    return leaf == MST_TEAM_NONE ? NULL : &ledger->tree->teams.v[leaf];
+}
+
 static void run_advisor(struct mst_advisor *a, const struct mst_advice_request *r)
 {
     /* Extenders know nothing of the edits, and a batch's signatures are those of the real pods. */
@@ -277,6 +314,7 @@ static void run_advisor(struct mst_advisor *a, const struct mst_advice_request *
     a->extenders = asks != NULL;
     a->placer.evals->asks = NULL;
     a->placer.batch.batch = NULL;
+    a->team = team_of(a);
     take_survey(a);
     mst_advisor_find_templates(a);
     if (r->proposes)
@@ -301,6 +339,7 @@ void mst_advise(const struct mst_advice_request *r, struct mst_advice *out)
                              .subject = r->subject,
                              .steps = STEPS_MAX,
                              .brief = r->brief,
+                             .omits_excess = r->omits_excess,
                              .node_count = c->nodes.count,
                              .whatif.cluster = c };
     out->fixes = (mst_fixes){ MST_NEW_N(r->arena, struct mst_fix, MST_FIXES_MAX), 0 };
@@ -316,6 +355,7 @@ void mst_advise(const struct mst_advice_request *r, struct mst_advice *out)
     if (!r->proposes)
         mst_fixes_sort(out->fixes, false);
     out->omitted = a.omitted;
+    out->never_fits = a.never_fits;
     out->steps = STEPS_MAX - a.steps;
     out->cause = mst_arena_str(r->arena, mst_buf_span(&a.cause));
     out->short_cause = mst_arena_str(r->arena, a.short_cause);

@@ -215,6 +215,7 @@ static const struct {
     [MST_FIX_NO_GANG] = { "declineGang", mst_write_no_gang, true },
     [MST_FIX_USER] = { "nameUser", mst_write_user, false },
     [MST_FIX_QUEUE] = { "joinQueue", NULL, false },
+    [MST_FIX_OWN_QUEUE] = { "useOwnQueue", mst_write_own_queue, false },
     [MST_FIX_SHRINK] = { "shrinkJob", mst_write_shrink, true },
     [MST_FIX_SPLIT] = { "splitPods", mst_write_split, false },
     [MST_FIX_REQUEST] = { "lowerRequest", mst_write_request, false },

@@ -62,7 +62,7 @@ typedef void mst_change_writer(struct mst_writing *w, struct mst_change *c);
 /* text_job.c */
 mst_change_writer mst_write_group_name, mst_write_create_group, mst_write_gates, mst_write_agree;
 mst_change_writer mst_write_claim_name, mst_write_claim, mst_write_template;
-mst_change_writer mst_write_selector, mst_write_runtime, mst_write_user;
+mst_change_writer mst_write_selector, mst_write_runtime, mst_write_user, mst_write_own_queue;
 mst_change_writer mst_write_tolerate, mst_write_topology, mst_write_drop, mst_write_min_count;
 mst_change_writer mst_write_shrink, mst_write_edit_claim, mst_write_move_volume;
 mst_change_writer mst_write_drop_field, mst_write_no_gang, mst_write_ports;

@@ -311,6 +311,11 @@ void mst_write_drop_field(struct mst_writing *w, struct mst_change *c)
                   mst_write_port_fields(w) ? "hostNetwork and " : "", c->value.p);
         return;
     }
+    if (mst_str_is(c->key, MST_FIELD_CLASS)) {
+        MST_WRITE(w, "do without the class %s", c->value.p);
+        spec_fields(w, "spec." MST_FIELD_CLASS, 0);
+        return;
+    }
     if (mst_str_is(c->key, MST_FIELD_FEATURES)) {
         MST_WRITE(w, "do without %s, unless the kubelets get that feature", c->value.p);
         spec_fields(w, "spec", 0);
@@ -336,6 +341,12 @@ void mst_write_user(struct mst_writing *w, struct mst_change *c)
               "give its pods the label %s with your name, if the other jobs of the namespace are "
               "not yours",
               c->key.p);
+}
+
+void mst_write_own_queue(struct mst_writing *w, struct mst_change *c)
+{
+    MST_WRITE(w, "remove the label %s to use your team's queue %s", c->key.p, c->new_value.p);
+    spec_fields(w, "metadata.labels", 0);
 }
 
 void mst_write_runtime(struct mst_writing *w, struct mst_change *c)

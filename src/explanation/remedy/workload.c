@@ -342,7 +342,7 @@ void mst_remedy_no_gang(struct mst_advisor *a, const struct mst_draft *base,
     struct mst_draft d = mst_draft_with(base, wait);
     mst_remedy_repairs(a, s, &d);
     const bool held = a->stuck.n || a->cluster->reservations_applied || a->cluster->restart_holds;
-    if ((held && !a->exceeds_cluster) || mst_draft_fits(a, &d) || mst_advisor_try(a, base, decline))
+    if ((held && !a->never_fits) || mst_draft_fits(a, &d) || mst_advisor_try(a, base, decline))
         return;
     d = mst_draft_with(base, decline);
     mst_draft_add(&d, wait);

@@ -107,6 +107,8 @@ static void shorten(struct mst_explanation *e, struct mst_arena *arena)
         if ((hides_wait && mst_fix_only_awaits_jobs(&all.v[i])) ||
             (crowds && !has_others && !corrects))
             continue;
+        if (corrects && all.v->wait_s.set && all.v[i].harms_others) /* A forecast has shown it. */
+            break;
         struct mst_fix *fix = &e->fixes.v[e->fixes.n++];
         *fix = all.v[i];
         has_others |= mst_fix_actor(fix) != MST_ACTOR_USER;

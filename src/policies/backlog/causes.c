@@ -51,10 +51,7 @@ struct mst_str mst_excess_text(struct mst_engine *engine, const struct mst_waite
     struct mst_domain_tally *tally = &engine->backlog->tally;
     if (!need->count || !mst_need_allowed_count(need))
         return MST_STR_NONE;
-    mst_domain_tally_reset(tally, &engine->cluster.nodes, need->domain_key);
-    for (uint32_t row = 0; row < engine->cluster.nodes.count && tally->max < need->count; row++)
-        mst_domain_tally_add(tally, row, mst_need_capacity(need, &engine->cluster, row));
-    if (tally->max >= need->count)
+    if (mst_need_best_capacity(need, &engine->cluster, tally) >= need->count)
         return MST_STR_NONE;
     return mst_arena_printf(
         arena,

@@ -1,0 +1,39 @@
+/*
+ * pools.c - the node pools that the subject's team queue may not use.
+ */
+#include "remedy/remedy_internal.h"
+#include "teams/tree.h"
+
+static mst_sym pool_of(const struct mst_advisor *a, uint32_t pod, uint32_t row)
+{
+    const mst_sym pool = mst_nodes_label_of(a->nodes, row, mst_advisor_class(a, pod)->pool_key);
+    return pool == MST_SYM_NONE ? (mst_sym)MST_SYM_EMPTY : pool;
+}
+
+bool mst_queue_has_pool_of(const struct mst_advisor *a, uint32_t pod, uint32_t row)
+{
+    if (mst_advisor_class(a, pod)->pool_key == MST_SYM_NONE)
+        return true;
+    return !a->team || !a->team->lists_pools ||
+           mst_pool_position(a->team->pools, pool_of(a, pod, row)) < a->team->pools.n;
+}
+
+mst_sym mst_forbidden_pool(struct mst_advisor *a, const struct mst_draft *base,
+                           const struct mst_shortfall *s)
+{
+    MST_AUTO(mst_map) tried = { 0 };
+    const uint32_t pod = a->pending.v[0];
+    for (uint32_t row = 0; row < a->node_count; row++) {
+        if (mst_queue_has_pool_of(a, pod, row) ||
+            !mst_fit_count(a->nodes, &s->usage, row, MST_FIT_ALL))
+            continue;
+        const mst_sym pool = pool_of(a, pod, row);
+        if (!mst_map_set(&tried, MST_KEY(pool), 0))
+            continue;
+        const struct mst_draft d =
+            mst_draft_with(base, (struct mst_edit){ MST_FIX_QUEUE, .value = pool });
+        if (mst_draft_fits(a, &d))
+            return pool;
+    }
+    return MST_SYM_NONE;
+}
