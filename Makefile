@@ -110,7 +110,7 @@ device-brute-force: release deps-tests ## compare preemption for devices with br
 queue-brute-force: release deps-tests ## check the guarantees of team queues by brute force (CLUSTERS=2000)
 	@tests/golden/guarantees_brute_force.py $(BUILD)/release/muster --count $(or $(CLUSTERS),2000)
 
-agreement: release deps-tests ## compare status, explain, doctor and the web view on seeded dumps (DUMPS=500)
+agreement: release deps-tests ## compare the read-only commands and the web view on seeded dumps (DUMPS=500)
 	@MUSTER=$(BUILD_PATH)/release/muster python3 tests/golden/agreement.py --count $(or $(DUMPS),500)
 
 .PHONY: snapshots equivalence

@@ -1,4 +1,4 @@
-"""status, explain, doctor and the web view agree with each other and with the dump they read.
+"""jobs, forecast, explain, status, doctor, top and the web view agree with each other and with the dump they read.
 
 Each seed makes a dump of stored objects, and knows how many pods of each group are bound and pending.
 """
@@ -17,6 +17,9 @@ from collections import Counter
 GANG = "pod-group.scheduling.sigs.k8s.io/"
 KUEUE = "kueue.x-k8s.io/"
 NATIVE = "scheduling.k8s.io/v1beta1"
+GPU, MIG = "nvidia.com/gpu", "nvidia.com/mig-3g.40gb"
+PARTS = {GPU: 1, MIG: 0.5}  # of a card
+NOW = "2026-06-01T00:00:00Z"
 
 
 class Dump:
@@ -26,25 +29,34 @@ class Dump:
         self.roots = {}  # name of a root group or standalone pod -> Counter of its pods' states
         self.leaves = {}
         self.queued = set()  # suspended Jobs in a queue of Kueue
-        self.free = {f"n{i}": 8 for i in range(rng.randint(1, 6))}
-        for name in self.free:
-            self.add("v1", "Node", name, status={"allocatable": {"pods": "99", "nvidia.com/gpu": "8"}})
+        self.drivers = set()
+        self.gpus = {}  # "g3" -> the GPUs of each of its pods, apart from a driver
+        self.ns = rng.choice(["default", "lab"])
+        self.free = {f"n{i}": {GPU: 8, MIG: 8} for i in range(rng.randint(1, 6))}
+        ready = {"type": "Ready", "status": "True", "lastHeartbeatTime": NOW}
+        for name, amounts in self.free.items():
+            self.add("v1", "Node", name, status={"allocatable": {"pods": "99", **amounts}, "conditions": [ready]})
         makers = [self.native, self.tree, self.labels, self.volcano, self.coscheduling, self.kueue,
-                  self.pytorch, self.job, self.suspended, self.standalone]
+                  self.pytorch, self.job, self.suspended, self.standalone, self.sweep, self.sweep, self.spark]
         for i in range(rng.randint(3, 7)):
             self.priority = rng.choice([0, 0, 10])
             self.scheduler = rng.choice(["default-scheduler"] * 4 + ["muster", "mustre"])
             self.mood = rng.choice(["bound", "bound", "pending", "pending", "mixed", "mixed", "gated"])
+            self.resource = rng.choice([GPU, GPU, GPU, MIG])
+            self.deadline = rng.choice([0, 5, 6, 9]) * 3600
+            self.gpus[f"g{i}"] = 4 * PARTS[self.resource]
             rng.choice(makers)(f"g{i}")
 
     def add(self, version, kind, name, meta=None, **fields):
         meta = {"name": name, "uid": f"u-{name}", "resourceVersion": "1",
                 "creationTimestamp": "2026-05-31T20:00:00Z", **(meta or {})}
+        if kind != "Node":
+            meta["namespace"] = self.ns
         self.items.append({"apiVersion": version, "kind": kind, "metadata": meta, **fields})
 
     def spec(self):
-        limits = {"nvidia.com/gpu": "4"}
-        return {"containers": [{"name": "c", "image": "i", "resources": {"limits": limits}}],
+        limit = {"activeDeadlineSeconds": self.deadline} if self.deadline else {}
+        return {"containers": [{"name": "c", "image": "i", "resources": {"limits": {self.resource: "4"}}}], **limit,
                 "schedulerName": self.scheduler, "restartPolicy": "Never"}
 
     def pod(self, name, root, leaf=None, meta=None, spec=None):
@@ -53,7 +65,7 @@ class Dump:
             state = self.rng.choice(["bound"] * 3 + ["pending"] * 3 + ["gated", "terminating", "Failed"])
         meta, status = dict(meta or {}), {"phase": "Pending"}
         spec = {**self.spec(), "priority": self.priority, **(spec or {})}
-        node = next((n for n, free in self.free.items() if free), None)
+        node = next((n for n, free in self.free.items() if free[self.resource]), None)
         if "schedulingGates" in spec:
             state = "gated"
         elif state in ("bound", "terminating", "Failed") and not node:
@@ -61,9 +73,10 @@ class Dump:
         if state == "gated":
             spec.setdefault("schedulingGates", [{"name": "example.com/hold"}])
         elif state != "pending":
-            self.free[node] -= 0 if state == "Failed" else 4
+            self.free[node][self.resource] -= 0 if state == "Failed" else 4
             spec["nodeName"] = node
             status["phase"] = "Failed" if state == "Failed" else "Running"
+            status["startTime"] = f"2026-05-31T2{self.rng.randint(0, 3)}:00:00Z"
         elif self.scheduler != "mustre" and self.rng.random() < 0.6:
             status["conditions"] = [{"type": "PodScheduled", "status": "False",
                                      "reason": "Unschedulable", "message": "said the cluster"}]
@@ -148,14 +161,35 @@ class Dump:
     def standalone(self, name):
         self.pod(name, name)
 
+    def ungrouped(self, name, count, owner):
+        """Some of the pods run. The others wait, in an order that is not that of the input."""
+        running = self.rng.randint(0, count)
+        for i in range(count):
+            self.mood = "bound" if i < running else "pending"
+            meta = {"ownerReferences": [owner | {"controller": True}],
+                    "creationTimestamp": f"2026-05-31T20:00:{self.rng.randrange(60):02}Z"}
+            self.pod(f"{name}-{i}", f"{name}-{i}", meta=meta)
+
+    def sweep(self, name):
+        count = self.rng.randint(3, 9)
+        self.add("batch/v1", "Job", name, status={"active": count},
+                 spec={"parallelism": count, "completions": count, "template": {"spec": self.spec()}})
+        self.ungrouped(name, count, {"apiVersion": "batch/v1", "kind": "Job", "name": name, "uid": f"u-{name}"})
+
+    def spark(self, name):
+        spec = self.spec() | {"nodeName": "n0", "containers": [{"name": "c", "image": "i"}]}
+        self.add("v1", "Pod", name, spec=spec, status={"phase": "Running", "startTime": "2026-05-31T20:00:00Z"})
+        self.drivers.add(name)
+        self.ungrouped(name, self.size(), {"apiVersion": "v1", "kind": "Pod", "name": name, "uid": f"u-{name}"})
+
 
 def require(holds, *context):
     if not holds:
         raise AssertionError(" ".join(str(item) for item in context))
 
 
-def run(muster, path, *args):
-    done = subprocess.run([muster, *args, "-f", path, "-o", "json"], capture_output=True, text=True, check=False)
+def run(muster, path, *args, output="json"):
+    done = subprocess.run([muster, *args, "-f", path, "-o", output], capture_output=True, text=True, check=False)
     require(done.returncode in (0, 3), args, done.returncode, done.stderr)
     return done.returncode, done.stdout
 
@@ -197,7 +231,7 @@ def check_doctor(dump, findings, groups):
         if truth["pending"] + truth["bound"]:
             require(members.get(name) == [truth["pending"], truth["bound"]], "doctor", name, members, truth)
     for name in [name for name, truth in dump.roots.items() if truth["pending"]] + sorted(dump.queued):
-        job = re.search(r"g\d+", name)[0]
+        job = owner_of(name)
         require(any(f["level"] in ("blocker", "warning") and job in f["object"] for f in findings),
                 "doctor is silent about", name)
     broken = {f["object"].split("/")[1] for f in findings if f["check"] == "broken-gang"}
@@ -205,7 +239,76 @@ def check_doctor(dump, findings, groups):
     require(broken == degraded, "broken gangs differ", broken, degraded)
 
 
-def check_web(muster, path, status, entries):
+def owner_of(name):
+    """Returns "g3" for each name that a command gives to that job or to a part of it."""
+    return re.search(r"g\d+", name)[0]
+
+
+def next_start(items):
+    return min((item["expectedStart"] for item in items if "expectedStart" in item), default=None)
+
+
+def check_explained_job(muster, path, row):
+    """`explain` gets the name exactly as `jobs` prints it."""
+    code, text = run(muster, path, "explain", row["job"])
+    entries = [json.loads(line) for line in text.splitlines()]
+    require(entries, "explain is silent about", row)
+    for entry in entries:
+        same = entry["namespace"] == row["namespace"] and owner_of(entry["name"]) == owner_of(row["job"])
+        require(same, "explain describes another job", row, entry)
+    gangs = [entry for entry in entries if entry["kind"] != "Pod"]  # A gated member has an entry of its own too.
+    waiting = sum(entry["facts"]["pending"] for entry in gangs or entries)
+    require(waiting == row["waitingPods"] and (code == 3 or not waiting), "explain's waiting pods", row, entries)
+    require(next_start(entries) == row.get("expectedStart"), "explain's start", row, entries)
+    if len(entries) > 1:  # The text has one entry for equal pods.
+        text = run(muster, path, "explain", row["job"], output="text")[1]
+        times = re.findall(r"(?m)^  start .*?, at (\S+Z)", text)
+        if row.get("expectedStart") == NOW and re.search("it fits|would fit", text):  # That replaces the line.
+            times.append(NOW)
+        require(min(times, default=None) == row.get("expectedStart"), "explain's start in text", row, text)
+
+
+def check_jobs(muster, dump, path, status, seen):
+    """Returns the rows of `jobs`."""
+    rows = json.loads(run(muster, path, "jobs")[1])["items"]
+    forecast = json.loads(run(muster, path, "forecast")[1])["items"]
+    if status["pending"]:
+        require(status["forecast"]["items"] == forecast, "the forecast of status", status["forecast"], forecast)
+    for row in rows:
+        owner, start = owner_of(row["job"]), row.get("expectedStart")
+        check_explained_job(muster, path, row)
+        if row["pods"]:
+            size = (row["pods"] - (owner in dump.drivers)) * dump.gpus[owner]
+            require(row["gpus"] == max(size, row["gpusInUse"]), "the GPUs of jobs", row, dump.gpus)
+        seen["starts"] += bool(start)
+        seen["partitions that wait"] += dump.gpus[owner] < 4 and bool(row["waitingPods"])
+        seen["partly started applications"] += owner in dump.drivers and row["state"] == "Partial"
+    for owner, gpus in dump.gpus.items():
+        own = [row for row in rows if owner_of(row["job"]) == owner]
+        items = [item for item in forecast if owner_of(item["job"]) == owner]
+        groups = [group for group in groups_of(status).values() if owner_of(group["name"]) == owner]
+        require(sum(item.get("pods", 0) for item in items) <= sum(row["waitingPods"] for row in own), own, items)
+        require(next_start(items) == next_start(own), "the start of forecast", own, items)
+        require(not groups or next_start(groups) == next_start(own), "the start of status", own, groups)
+        require(all(item.get("gpus", 0) == item.get("pods", 0) * gpus for item in items), "forecast's GPUs", items)
+    spaces = json.loads(run(muster, path, "top", "namespaces")[1])["namespaces"]
+    bound = sum(part * space["resources"][name]["bound"] for space in spaces for name, part in PARTS.items())
+    require(bound == sum(row["gpusInUse"] for row in rows), "the GPUs of top", spaces, rows)
+    return rows
+
+
+def check_web_jobs(model, rows, explain):
+    def facts(items):
+        return {row["job"]: (row["gpus"], row["gpusInUse"]) for row in items}
+
+    require(facts(model["jobList"]["items"]) == facts(rows), "the web view's list", model["jobList"], rows)
+    for row in rows:
+        panels = [explain(entry["kind"], entry["name"]) for entry in model["ungrouped"] if entry["label"] == row["job"]]
+        require(not panels or next_start(panels) == row.get("expectedStart"), "the web view's start", row, panels)
+
+
+def check_web(muster, path, dump, answers):
+    status, entries, rows = answers
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     with subprocess.Popen([muster, "ui", "-f", path], stdout=subprocess.PIPE,
                           stderr=subprocess.DEVNULL, text=True) as server:
@@ -215,13 +318,18 @@ def check_web(muster, path, status, entries):
             def get(route, **query):
                 with opener.open(f"{base}{route}?{urllib.parse.urlencode(query)}&{token}") as response:
                     return json.load(response)
-            shown = get("state", version="")["model"]["status"]
+
+            def explain(kind, name):
+                return get("explain", kind=kind, namespace=dump.ns, name=name)["data"]
+            model = get("state", version="")["model"]
+            shown = model["status"]
+            check_web_jobs(model, rows, explain)
             require(groups_of(shown) == groups_of(status), "the web view's groups", shown, status)
             require(shown.get("blocked") == status.get("blocked"), "the web view's jobs", shown, status)
             for name, entry in entries.items():
                 if name in groups_of(status):
-                    data = get("explain", kind=entry["kind"], namespace="default", name=name)["data"]
-                    for key in ("state", "layer", "facts", "scheduled", "queued", "cause", "forecast"):
+                    data = explain(entry["kind"], name)
+                    for key in ("state", "layer", "facts", "scheduled", "queued", "cause", "forecast", "expectedStart"):
                         require(data.get(key) == entry.get(key), "the web view's", key, data, entry)
         finally:
             server.terminate()
@@ -252,7 +360,7 @@ def check(muster, dump, path, seen):
         entry = json.loads(run(muster, path, "explain", f"{kind}/{name}")[1])
         check_entry(entry, dump.roots[name], groups.get(name))
     check_doctor(dump, json.loads(run(muster, path, "doctor")[1])["findings"], groups)
-    check_web(muster, path, status, entries)
+    check_web(muster, path, dump, (status, entries, check_jobs(muster, dump, path, status, seen)))
 
 
 def main():
@@ -276,7 +384,7 @@ def main():
             except AssertionError as error:
                 failed += 1
                 print(f"seed {seed}: {error}")
-    print(f"{args.count - failed} of {args.count} dumps agree; pending by layer: {dict(seen)}")
+    print(f"{args.count - failed} of {args.count} dumps agree; pending by layer, and kinds: {dict(seen)}")
     return 1 if failed else 0
 
 
