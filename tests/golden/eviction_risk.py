@@ -5,7 +5,7 @@ import json
 from builders import make
 from elastic_jobs import nodes
 from ray_heads import ray
-from timeline import HOUR, Case, Run, job, main, members, pod, team
+from timeline import HOUR, Case, Run, job, main, members, node, pod, team
 from timeline_dumps import BEGIN, ask, dump, exact, whole_dump
 
 TEAMS = [team("a", 16), team("b", 16)]
@@ -257,6 +257,18 @@ class Past(Case):
 
         assert "; it was covered, but shared its node with pod a/extra, which borrowed;" in notes(run_with("n0"))[0]
         assert "; it was covered, but its team borrowed;" in notes(run_with("n2"))[0]
+
+    def test_a_lost_node_is_the_cause_and_not_the_rank_that_failed_next(self):
+        train = job("a/train", 2, **LONG)
+        run = Run(node("n0"), node("n1", delete=HOUR), train)
+        state = json.loads(dump(run, HOUR + 120))
+        [survivor] = [o for o in state["items"] if o["kind"] == "Pod" and o["spec"].get("nodeName") == "n0"]
+        ended = {"terminated": {"exitCode": 1, "reason": "Error", "finishedAt": "2026-06-01T01:00:30Z"}}
+        survivor["status"] |= {"phase": "Failed", "containerStatuses": [{"name": "c", "state": ended}]}
+        answer = explain(json.dumps(state), "job/train")
+        assert "it lost a node, and restarts since 2026-06-01T01:00:00Z" in answer and "exit code" not in answer, answer
+        assert "lost a node; " in ask(json.dumps(state), "jobs", "-n", "a")
+        assert "lost a node" not in explain(dump(Run(nodes(1), train), HOUR), "job/train")
 
     def test_the_event_at_a_time_limit_names_the_job(self):
         jobs = job("a/train", 2), job("a/next", 2, at=3 * HOUR, run=60)

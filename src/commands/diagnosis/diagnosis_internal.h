@@ -73,6 +73,12 @@ const struct mst_marker_finding *mst_ignored_queue_label(struct mst_diagnosis *d
 void mst_note_broken(const struct mst_diagnosis *d, uint32_t root, struct mst_arena *arena,
                      struct mst_explanation *e);
 
+/* Returns since when a gang restarts that still lacks a drained or failed node, or 0. */
+int64_t mst_node_lost_s(const struct mst_diagnosis *d, struct mst_ref entity);
+/* Puts that before the causes. It comes last, because other notes go by the short cause. */
+void mst_note_lost_node(const struct mst_diagnosis *d, struct mst_ref entity,
+                        struct mst_arena *arena, struct mst_explanation *e);
+
 /* Each adds to the explanation of pods that do not fit. `index` is that of a stored pending pod. */
 void mst_note_dedicated(const struct mst_diagnosis *d, mst_sym scheduler, struct mst_arena *arena,
                         struct mst_explanation *e); /* dedicated_nodes.c */

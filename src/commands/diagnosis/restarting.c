@@ -2,12 +2,14 @@
  * restarting.c - gangs and services whose nodes are held until their lost pods are replaced.
  */
 #include "api/conditions.h"
+#include "base/time_text.h"
 #include "cluster/movable.h"
 #include "cluster/split.h"
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "effects/stored_text.h"
 #include "manifest/job_names.h"
+#include "restart/restart.h"
 #include "view/held_print.h"
 
 const struct mst_holding *mst_restart_of(const struct mst_diagnosis *d, struct mst_str ns,
@@ -118,4 +120,28 @@ void mst_note_broken(const struct mst_diagnosis *d, uint32_t root, struct mst_ar
     }
     if (why.n)
         APPEND(arena, e->cause, "; the gang ran and is Broken: %.*s", MST_ARG(why));
+}
+
+int64_t mst_node_lost_s(const struct mst_diagnosis *d, struct mst_ref entity)
+{
+    struct mst_engine *engine = d->options.run->engine;
+    if (!mst_ref_is_group(entity) || !engine->restarts)
+        return 0;
+    const struct mst_group_row *root =
+        &d->cluster->groups.v[mst_group_root(d->cluster, entity.row)];
+    const struct mst_restart_gang *gang = mst_restart_gang_find(engine, root->ns, root->name);
+    return gang && mst_restart_lost_nodes(gang) ? gang->first_left_ns / MST_NS_PER_S : 0;
+}
+
+void mst_note_lost_node(const struct mst_diagnosis *d, struct mst_ref entity,
+                        struct mst_arena *arena, struct mst_explanation *e)
+{
+    const int64_t lost_s = e->feasible ? 0 : mst_node_lost_s(d, entity);
+    if (!lost_s)
+        return;
+    MST_AUTO(mst_buf) at = { 0 };
+    mst_time_print(lost_s, 0, &at);
+    e->cause = mst_arena_printf(arena, "it lost a node, and restarts since %.*s; %.*s", MST_ARG(at),
+                                MST_ARG(e->cause));
+    e->short_cause = mst_arena_printf(arena, "lost a node; %.*s", MST_ARG(e->short_cause));
 }

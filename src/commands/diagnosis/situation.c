@@ -488,7 +488,11 @@ static void apply_with_evidence(struct mst_diagnosis *d, struct mst_ref entity,
     mst_note_path(d, hold, pod, arena, e);
     const struct mst_job_failure *failure =
         t.last ? mst_recent_failure(d, &d->server->served.v[t.last - 1].object.u.meta) : NULL;
-    if (failure && !mst_str_contains(e->cause, mst_arena_str(arena, failure->pod->u.meta.name).p))
+    const int64_t lost_s = mst_node_lost_s(d, entity);
+    if (!failure ||
+        (lost_s && failure->end.at_s > lost_s)) /* The loss makes the other ranks fail. */
+        return;
+    if (!mst_str_contains(e->cause, mst_arena_str(arena, failure->pod->u.meta.name).p))
         mst_add_evidence(e, failure->text, arena);
 }
 
@@ -543,6 +547,7 @@ void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struc
     }
     mst_note_passing_start(d, entity, arena, out);
     mst_explain_unremedied(out);
+    mst_note_lost_node(d, entity, arena, out);
 }
 
 void mst_diagnosis_explain_cause(struct mst_diagnosis *d, struct mst_ref entity,
@@ -553,6 +558,7 @@ void mst_diagnosis_explain_cause(struct mst_diagnosis *d, struct mst_ref entity,
     apply_with_evidence(d, entity, mst_hold_of_entity(d, entity), arena, out);
     if (start)
         mst_note_order_at_limit(d, start, arena, out);
+    mst_note_lost_node(d, entity, arena, out);
 }
 
 void mst_diagnosis_explain_hold(struct mst_diagnosis *d, struct mst_hold *hold,
