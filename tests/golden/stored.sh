@@ -1,6 +1,7 @@
 #!/bin/sh
 # stored.sh - files written by the releases ade1a56, ebe6682 (v3), ac255a2 (v4), 0fbdecaa (0.3.0), c5d3d8c5 (0.4.0),
-# 0d8e9b4f (0.5.0), a299657f (0.6.0), 97bda02e (0.7.0) and 28653233 (0.8.0) still open. Never regenerate them.
+# 0d8e9b4f (0.5.0), a299657f (0.6.0), 97bda02e (0.7.0), 28653233 (0.8.0) and a6f65d49 (0.9.0) still open.
+# Never regenerate them.
 set -eu
 stored=$PWD/tests/golden/stored
 . tests/support/expect.sh
@@ -80,4 +81,12 @@ check "the gang keeps two members" grep -Eq 'labels:grow .* 16 +Running' out
 # A second leader finds that gang, and does not know its evicted pod. The gang has 24 GPUs for 10 minutes, and 16 for 50.
 expect 0 '5 jobs, 24.10 GPU hours' history -f "$stored/0.8.0-decisions.log" --until 2026-06-01T01:00:00Z
 check "the found job keeps its past" grep -Eq 'labels:grow .* 17.33 +1 +Unfinished' out
+
+# Here a reclaim has taken two of a gang's four members, and a job has reserved all nodes.
+expect 3 'reserved n0, n1, n2, n3 for this gang' explain -f "$stored/0.9.0-shrunk.yaml" -n b job/big
+expect 0 '3 jobs, 69.33 GPU hours' history -f "$stored/0.9.0-decisions.log"
+
+# The line of its end alone tells that the gang had 16 GPUs for its last two hours.
+grep 'Job ended.*resizedTo' "$stored/0.9.0-decisions.log" >end.log
+expect 0 '1 job, 32.00 GPU hours' history -f end.log --since 2026-06-01T01:00:00Z
 finish
