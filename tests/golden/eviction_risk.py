@@ -112,8 +112,17 @@ class Teammates(Case):
         assert risks(self.run_with(60))["mine"]["summary"] == "team may borrow"
         assert risks(self.run_with(60, protects=True))["mine"]["safeFromOtherTeams"]
 
-    def test_a_teammate_that_the_limit_stops_is_no_threat(self):
-        assert risks(self.run_with(10, limit=16))["mine"]["safeFromOtherTeams"]
+    def test_a_teammate_that_the_queue_stops_is_no_threat(self):
+        for cap in {"limit": 16}, {"limit": 20}, {"maxRunningJobs": 1}:
+            assert risks(self.run_with(60, **cap))["mine"]["safeFromOtherTeams"], cap
+
+    def test_a_gated_teammate_counts(self):
+        run = Run(nodes(4), pod("a/next", schedulingGates=[{"name": "later"}]), job("a/mine", 2, at=60), teams=TEAMS)
+        assert "pod/a/next waits, and would take its cover" in risks(run)["mine"]["text"]
+
+    def test_a_job_is_not_its_own_teammate(self):
+        run = Run(nodes(2), members("a/wide", 2, range(3)), teams=[team("a", 16), team("b")])
+        assert "but its other pods wait, and would make its team borrow" in risks(run)["wide"]["text"]
 
     def test_a_teammate_that_fits_the_guarantee_is_no_threat(self):
         run = Run(nodes(2), job("a/mine"), pod("a/next", on="elsewhere"), teams=[team("a", 16), team("b")])
@@ -143,9 +152,21 @@ class OtherHazards(Case):
             "guarantee; a teammate's job of a priority above 0 can evict it, such as one of class high")
 
     def test_priorities_that_evict_nothing(self):
-        assert text_of(Run(nodes(1), job("a/train", rank="high"))) == "no class that preempts is above its priority of 10"
+        assert text_of(Run(nodes(1), job("a/train", rank="high"))).endswith("since no class outranks its 10")
         off = {"postFilter": {"disabled": [{"name": "*"}]}, "podGroupPostFilter": {"disabled": [{"name": "*"}]}}
         assert risks(Run(nodes(1), job("a/train"), plugins=off)) == {"train": None}
+
+    def test_an_input_without_classes_gives_no_reassurance(self):
+        state = json.loads(dump(Run(nodes(1), job("a/train")), HOUR))
+        state["items"] = [o for o in state["items"] if o["kind"] != "PriorityClass"]
+        assert "risk" not in explain(json.dumps(state), "job/train")
+
+    def test_only_the_independent_pods_of_one_node_go_together(self):
+        for gpus, ends in (8, False), (1, True):
+            sweep = job("a/train", 8, gpus=gpus)
+            sweep["spec"]["backoffLimit"] = 6
+            del sweep["metadata"]["annotations"]["scheduling.muster/gang"]
+            assert changed(Run(nodes(8), sweep), "Job", lambda o: None)["mayNotReturn"] == ends
 
     def test_a_filler_yields_to_jobs_without_a_class(self):
         low = make("PriorityClass", "low", "scheduling.k8s.io/v1", value=-5)

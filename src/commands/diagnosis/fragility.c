@@ -44,7 +44,7 @@ struct job {
     const struct mst_plan *plan;
     const struct mst_pod_set *set;
     struct mst_index_failures worst;
-    bool gang;
+    struct mst_pod_loss loss;
     struct mst_arena *arena;
 };
 
@@ -84,8 +84,8 @@ static long long counted_pods(const struct job *job)
     const long long size = MST_MIN(set->parallelism, set->total);
     if (action_on(set, EXIT_SIGTERM, true) == MST_FAILURE_COUNT &&
         action_on(set, EXIT_SIGKILL, true) == MST_FAILURE_COUNT)
-        return size;
-    if (!job->gang || action_on(set, EXIT_ERROR, false) == MST_FAILURE_IGNORE)
+        return job->loss.gang ? size : MST_MIN(size, (long long)job->loss.most);
+    if (!job->loss.gang || action_on(set, EXIT_ERROR, false) == MST_FAILURE_IGNORE)
         return 0;
     return job->plan->sets.n > 1 ? size : size - 1; /* The evicted pod may be another Job's. */
 }
@@ -154,8 +154,8 @@ static bool asks_to_end(const struct job *job, struct risk by_policy)
     return rule.fatal || (!rule.uncounted && !job->plan->restarts_max);
 }
 
-struct mst_fragility mst_fragility_of(const struct mst_reconciler *r, uint32_t workload, bool gang,
-                                      struct mst_arena *arena)
+struct mst_fragility mst_fragility_of(const struct mst_reconciler *r, uint32_t workload,
+                                      struct mst_pod_loss loss, struct mst_arena *arena)
 {
     const struct mst_plan *plan = mst_reconciler_status(r, workload).plan;
     struct mst_fragility found = { 0 };
@@ -163,7 +163,7 @@ struct mst_fragility mst_fragility_of(const struct mst_reconciler *r, uint32_t w
         return found;
     for (uint32_t i = 0; i < plan->sets.n; i++) {
         const struct job job = { plan, &plan->sets.v[i], mst_reconciler_worst_index(r, workload, i),
-                                 gang, arena };
+                                 loss, arena };
         const struct risk by_policy = risk_of_policy(&job);
         if (asks_to_end(&job, by_policy)) {
             found = (struct mst_fragility){ "its podFailurePolicy says so", .wanted = true };

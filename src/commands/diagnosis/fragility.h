@@ -15,9 +15,12 @@ struct mst_fragility {
     bool wanted;     /* Its author has asked for that. */
 };
 
-/* `gang` is mst_pod_has_peers of one of its pods. */
-struct mst_fragility mst_fragility_of(const struct mst_reconciler *r, uint32_t workload, bool gang,
-                                      struct mst_arena *arena);
+struct mst_pod_loss {
+    bool gang;     /* mst_pod_has_peers of one of its pods */
+    uint32_t most; /* Outside a gang, the eviction takes no more pods than this. */
+};
+struct mst_fragility mst_fragility_of(const struct mst_reconciler *r, uint32_t workload,
+                                      struct mst_pod_loss loss, struct mst_arena *arena);
 /* Returns whether other pods fail when this one is lost. */
 bool mst_pod_has_peers(const struct mst_cluster *c, uint32_t pod);
 bool mst_plan_is_job_set(const struct mst_plan *plan);

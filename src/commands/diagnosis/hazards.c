@@ -17,7 +17,7 @@ struct rank {
 
 /* What holds for all pods of a workload. */
 struct workload_hazards {
-    bool known;
+    uint32_t most_on_node; /* of the pods so far */
     int64_t deadline_s;
     struct mst_str fragile;
 };
@@ -26,9 +26,10 @@ struct mst_hazard_survey {
     struct mst_diagnosis *d;
     struct mst_arena arena;
     const struct mst_exposure *exposures; /* by row */
-    bool preempts;
+    bool preempts, knows_classes;
     MST_VEC(struct rank) ranks; /* those with which users can preempt, in rising order */
     struct workload_hazards *workloads;
+    struct mst_map on_node;    /* the number of pods so far, by workload and node */
     struct mst_str *job_names; /* by mst_entity_slot */
 };
 
@@ -61,6 +62,7 @@ static void find_ranks(struct mst_hazard_survey *s)
         if (served->live && o->kind == MST_KIND_PRIORITY_CLASS) {
             rank = (struct rank){ o->u.priority_class.value, o->u.meta.name };
             policy = o->u.priority_class.preemption_policy;
+            s->knows_classes = true;
             has_default |= o->u.priority_class.global_default;
         } else if (served->live && o->kind == MST_KIND_POD) {
             rank = (struct rank){ o->u.pod.spec.priority.value, o->u.pod.spec.priority_class_name };
@@ -83,7 +85,10 @@ static struct mst_outranking outranking_of(const struct mst_hazard_survey *s, ui
     struct mst_outranking o = { .priority = mst_pod_victim_priority(c, row) };
     if (!s->preempts)
         return o;
-    o.by = mst_pod_is_protected(&c->pods.v[row]) ? MST_OUTRANKED_NEVER : MST_OUTRANKED_BY_NONE;
+    if (s->knows_classes) /* Each cluster has some, so an input without any has left them out. */
+        o.by = MST_OUTRANKED_BY_NONE;
+    if (mst_pod_is_protected(&c->pods.v[row]))
+        o.by = MST_OUTRANKED_NEVER;
     MST_EACH_ITEM (rank, s->ranks) {
         if (rank->priority <= o.priority)
             continue;
@@ -133,12 +138,17 @@ static struct workload_hazards workload_hazards_of(struct mst_hazard_survey *s, 
     }
     struct workload_hazards *w = &s->workloads[workload];
     const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, workload).plan;
-    if (w->known || !plan)
+    const uint32_t key[] = { workload, d->cluster->pods.v[row].node };
+    uint64_t count = 0;
+    (void)mst_map_get(&s->on_node, MST_KEY(key), &count);
+    mst_map_set(&s->on_node, MST_KEY(key), ++count);
+    if (count <= w->most_on_node || !plan)
         return *w;
+    w->most_on_node = (uint32_t)count;
+    /* One drain, or one claim for a node, takes only the independent pods that share a node. */
+    const struct mst_pod_loss loss = { mst_pod_has_peers(d->cluster, row), w->most_on_node };
     const struct mst_fragility fragility =
-        mst_fragility_of(d->server->reconciler, workload, mst_pod_has_peers(d->cluster, row),
-                         &d->running_arena);
-    w->known = true;
+        mst_fragility_of(d->server->reconciler, workload, loss, &d->running_arena);
     w->deadline_s = mst_job_deadline_s(plan, d->options.now_s);
     w->fragile = fragility.why ? mst_str_of(fragility.why) : MST_STR_NONE;
     return *w;
@@ -160,6 +170,14 @@ static struct mst_str job_name_of(struct mst_hazard_survey *s, struct mst_ref en
     return *name;
 }
 
+static struct mst_str other_job_name(struct mst_hazard_survey *s, struct mst_ref other,
+                                     uint32_t row)
+{
+    const struct mst_str name = job_name_of(s, other);
+    const struct mst_str own = job_name_of(s, mst_pod_entity(s->d->cluster, row));
+    return mst_str_eq(name, own) ? MST_STR_NONE : name;
+}
+
 /* ---- the survey ---- */
 
 struct mst_hazard_survey *mst_hazard_survey_new(struct mst_diagnosis *d)
@@ -179,6 +197,7 @@ struct mst_hazard_survey *mst_hazard_survey_new(struct mst_diagnosis *d)
 void mst_hazard_survey_free(struct mst_hazard_survey *survey)
 {
     mst_vec_done(&survey->ranks);
+    mst_map_done(&survey->on_node);
     mst_arena_done(&survey->arena);
     mst_free(survey);
 }
@@ -197,7 +216,7 @@ struct mst_hazards mst_hazards_of_pod(struct mst_hazard_survey *survey, uint32_t
     if (h.exposure.kind == MST_EXPOSED_UNSHARED)
         h.pod = mst_arena_str(&d->running_arena, p->name);
     if (h.exposure.teammates.count)
-        h.teammate = job_name_of(survey, h.exposure.teammates.first);
+        h.teammate = other_job_name(survey, h.exposure.teammates.first, row);
     if (p->runtime.deadline_s > 0)
         h.deadline_s = start_ns / MST_NS_PER_S + p->runtime.deadline_s;
     const int64_t end_s = mst_earlier_time(h.deadline_s, h.job_deadline_s);

@@ -10,7 +10,7 @@
 #include "share/exposure.h"
 
 typedef enum {
-    MST_OUTRANKED_UNKNOWN, /* The scheduler does not preempt. */
+    MST_OUTRANKED_UNKNOWN, /* The scheduler does not preempt, or the input has no classes. */
     MST_OUTRANKED_NEVER,   /* The pod is not preemptible. */
     MST_OUTRANKED_BY_NONE,
     MST_OUTRANKED_BY_TEAMMATES,
@@ -43,7 +43,7 @@ struct mst_closure {
 struct mst_hazards {
     struct mst_exposure exposure;
     struct mst_str pod;      /* its name, if no guarantee covers its requests */
-    struct mst_str teammate; /* exposure.teammates.first, as "job/NAMESPACE/NAME" */
+    struct mst_str teammate; /* exposure.teammates.first, as "job/NS/NAME"; absent: its own job */
     struct mst_outranking outranking;
     struct mst_closure closure;
     int64_t passed_limit_ns;            /* the length of a time limit that has passed, or 0 */

@@ -193,10 +193,11 @@ static bool add_dated(struct wording *w, struct clause deadline)
 static struct mst_str teammates_text(const struct wording *w)
 {
     const struct mst_hazards *h = w->hazards;
-    const uint32_t count = h->exposure.teammates.count;
-    if (count <= 1)
-        return SAY(w, "%.*s waits", MST_ARG(h->teammate));
-    return SAY(w, "%.*s and %u more of its team's jobs wait", MST_ARG(h->teammate), count - 1);
+    if (!h->teammate.n)
+        return MST_STR("its other pods wait");
+    if (h->exposure.teammates.count > 1)
+        return SAY(w, "%.*s and other pods of its team wait", MST_ARG(h->teammate));
+    return SAY(w, "%.*s waits", MST_ARG(h->teammate));
 }
 
 static struct clause exposure_clause(const struct wording *w)
@@ -231,7 +232,8 @@ static struct clause priority_clause(const struct wording *w)
     if (o->by == MST_OUTRANKED_NEVER && reassures)
         c.text = MST_STR("it is not preemptible, so no higher priority can evict it");
     if (o->by == MST_OUTRANKED_BY_NONE && reassures)
-        c.text = SAY(w, "no class that preempts is above its priority of %d", o->priority);
+        c.text =
+            SAY(w, "no job can evict it by priority, since no class outranks its %d", o->priority);
     if (o->by >= MST_OUTRANKED_BY_TEAMMATES)
         c.text = SAY(w, "%s of a priority above %d can evict it, such as one %s",
                      o->by == MST_OUTRANKED_BY_ANY ? "any job" : "a teammate's job", o->priority,

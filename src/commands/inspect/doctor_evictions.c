@@ -159,8 +159,9 @@ void mst_doctor_check_evictions(struct doctor *d)
             continue;
         judged[owner - 1] = true;
         const struct mst_plan *plan = mst_reconciler_status(server->reconciler, owner - 1).plan;
+        const struct mst_pod_loss loss = { gang, .most = UINT32_MAX };
         const struct mst_fragility risk =
-            mst_fragility_of(server->reconciler, owner - 1, gang, &d->out->arena);
+            mst_fragility_of(server->reconciler, owner - 1, loss, &d->out->arena);
         if (risk.why && !risk.wanted)
             jobs[count++] =
                 (struct fragile_job){ subject_of(d, pod),

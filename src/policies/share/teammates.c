@@ -71,16 +71,44 @@ static int64_t limit_of(const struct mst_unit_source *s, uint32_t k)
     return s->ledger->accounts[s->leaf].of[s->shared[k]].limit;
 }
 
-/* A pending pod counts in each pool that it may use, so those limits do not show that. */
-static bool can_ever_start(const struct mst_unit_source *s, const int64_t *amounts)
+static bool has_any(const struct mst_unit_source *s, const int64_t *amounts)
 {
-    bool any = false;
+    for (uint32_t k = 0; k < s->shared_count; k++)
+        if (amounts[k])
+            return true;
+    return false;
+}
+
+/* A pending pod counts in each pool that it may use, so the limits of pools tell nothing. */
+static bool exceeds_limit(const struct mst_unit_source *s, const int64_t *amounts, bool may_evict)
+{
     for (uint32_t k = 0; k < s->shared_count; k++) {
-        if (!s->ledger->counters.v[s->shared[k]].pool && amounts[k] > limit_of(s, k))
-            return false;
-        any |= amounts[k] > 0;
+        const int64_t used = may_evict ? 0 : s->ledger->accounts[s->leaf].of[s->shared[k]].usage;
+        if (!s->ledger->counters.v[s->shared[k]].pool && amounts[k] > limit_of(s, k) - used)
+            return true;
     }
-    return any;
+    return false;
+}
+
+/* Returns the lowest priority with which a teammate may evict some unit of the leaf. */
+static int64_t evicting_priority(const struct mst_teammate_trial *t)
+{
+    if (t->source->ledger->tree->teams.v[t->source->leaf].max_runtime_ns)
+        return INT64_MIN;
+    int64_t lowest = INT32_MAX;
+    MST_EACH_ITEM (unit, t->leaf->units)
+        lowest = MST_MIN(lowest, (int64_t)unit->priority);
+    return lowest + 1;
+}
+
+static bool lacks_slot(const struct mst_unit_source *s, const struct mst_unit_list *job)
+{
+    const struct mst_team *team = &s->ledger->tree->teams.v[s->leaf];
+    MST_EACH_ITEM (member, job->members)
+        if (mst_ledger_charge(s->ledger, member->pod).state != MST_CHARGE_PENDING)
+            return false;
+    return team->max_running_jobs.set &&
+           s->ledger->accounts[s->leaf].running_jobs >= team->max_running_jobs.value;
 }
 
 static int by_order(const void *a, const void *b, void *ctx)
@@ -95,11 +123,16 @@ static newcomers list_newcomers(const struct mst_teammate_trial *t, struct mst_a
     struct mst_unit_source s = *t->source;
     MST_AUTO(mst_unit_list) job = { 0 };
     newcomers all = { 0 };
+    const int64_t evicting = evicting_priority(t);
     MST_EACH_ITEM (entity, *t->waiting) {
-        mst_units_of_job(&s, *entity, &job);
+        mst_units_of_ungated_job(&s, *entity, &job);
+        const bool no_slot = lacks_slot(&s, &job);
         for (uint32_t i = 0; i < job.units.n; i++) {
             struct newcomer n = { job.units.v[i], pending_amounts(&s, &job, i, arena) };
-            if (!can_ever_start(&s, n.amounts))
+            const bool may_evict = n.unit.priority >= evicting;
+            /* A job that its queue stops starts only after a teammate has ended. */
+            const bool stopped = exceeds_limit(&s, n.amounts, may_evict) || (no_slot && !may_evict);
+            if (stopped || !has_any(&s, n.amounts))
                 continue;
             mst_unit_start_at(s.cluster, &n.unit, t->now_ns);
             mst_vec_push(&all, n);

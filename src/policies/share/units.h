@@ -115,6 +115,9 @@ void mst_units_of_leaf(const struct mst_unit_source *source, struct mst_unit_lis
 /* Likewise by those of one job, as if its pending pods had started. */
 void mst_units_of_job(const struct mst_unit_source *source, struct mst_ref job,
                       struct mst_unit_list *out);
+/* The same, as if its gated pods had started too. */
+void mst_units_of_ungated_job(const struct mst_unit_source *source, struct mst_ref job,
+                              struct mst_unit_list *out);
 
 /* What is true of all units of a leaf, whatever their order. The arrays are by shared counter. */
 struct mst_unit_totals {
