@@ -51,7 +51,10 @@ static void effect(struct sim *s, const struct mst_effect *e)
     if (e->kind == MST_EFFECT_WRITE && e->write.op == MST_WRITE_SELECT_NODE &&
         e->write.pvc.order.n) {
         const int node = sim_index(mst_str_of(strchr(e->write.pvc.order.p, ' ')));
-        s->world.shared_claims[sim_index(e->name)].asked_nodes |= 1u << node;
+        struct sim_shared_claim *claim = &s->world.shared_claims[sim_index(e->name)];
+        if (!claim->asked_nodes)
+            claim->asked_step = s->steps;
+        claim->asked_nodes |= 1u << node;
         s->counts[SIM_COUNT_VOLUME_ORDER]++;
     }
     if (e->kind != MST_EFFECT_BIND)
@@ -82,7 +85,9 @@ static void step(struct sim *s)
     for (int i = 0; i < SIM_GROUPS; i++)
         for (int node = 0; node < SIM_NODES; node++) {
             const struct sim_node *n = &w->nodes[node];
-            const bool out = !n->live || n->unschedulable || n->tainted;
+            /* A node that has been resized or relabelled may be closed to the gang too. */
+            const bool changed = s->node_changed[node] > w->shared_claims[i].asked_step;
+            const bool out = !n->live || n->unschedulable || n->tainted || changed;
             s->world.shared_claims[i].lost_node |=
                 w->shared_claims[i].asked_nodes >> node & 1 && out;
         }

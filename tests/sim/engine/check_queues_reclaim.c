@@ -7,6 +7,7 @@
  * Not here: that no gang is left below its minimum (check_units.c), that evictions end (run.c),
  * and that an entitled job starts (check_progress.c).
  */
+#include "holds.h"
 #include "queues.h"
 
 static struct sim_preemption *find_preemption(const struct sim *s, uint32_t cycle)
@@ -123,6 +124,8 @@ static const char *protection_of(const struct sim *s, const struct sim_books *b,
 static void note_protection(struct sim *s, uint32_t cycle)
 {
     const struct sim_world *w = &s->world;
+    if (!s->holds.n) /* A new leader restores its holds in the step of its first attempt. */
+        sim_holds_read(s, &s->holds);
     const struct sim_plan plan = sim_plan_of(s, false);
     const struct sim_books b = sim_books_of(s, &plan, SIM_NONE);
     const int own = sim_leaf_of(&w->pods[s->attempted]);

@@ -85,6 +85,7 @@ struct sim_shared_claim {
     bool bound, dirty, volume_dirty;
     bool stalled;         /* The provisioner ignores it until the faults stop. */
     unsigned asked_nodes; /* Gangs have sent orders for these, which may have failed. */
+    uint64_t asked_step;  /* of the first of those orders */
     bool lost_node;       /* One of those has been out, so the order may be made anew. */
     int node;             /* selected, or SIM_NONE */
     int zone;             /* of its volume; SIM_NONE: all nodes reach that */
