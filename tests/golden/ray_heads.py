@@ -223,6 +223,14 @@ class Evictions(Case):
             found = [o for o in run.snapshot(at) if o["kind"] != "PriorityClass"]
             assert steps(Run(found, node("m", at=100))) == {(100, "bind", "worker"): 2}
 
+    def test_a_new_leader_keeps_the_workers_of_an_evident_gang_together(self):
+        cluster = ray()
+        del cluster["metadata"]["annotations"]["scheduling.muster/gang"]
+        for at in HOUR + 10, HOUR + 600:
+            run = Run(nodes(2), cluster, pod("urgent", at=HOUR, rank="high"))
+            found = [o for o in run.snapshot(at) if o["kind"] != "PriorityClass"]
+            assert steps(Run(found, node("m", at=100))) == {(100, "bind", "worker"): 2}
+
 
 class Starts(Case):
     @each(*FORMS)

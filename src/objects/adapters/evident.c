@@ -16,7 +16,7 @@ bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *
     if (gang->judged_run == run && !gang->started_in_part)
         return false;
     int64_t bound = 0, pending = 0, succeeded = 0, leaving = 0;
-    bool was_gang = false;
+    bool was_gang = false, works = false;
     for (uint32_t i = 0; i < l->member_count; i++) {
         const struct mst_gang_member *m = l->members[i];
         if (m->owner != l->newest->owner)
@@ -25,14 +25,18 @@ bool mst_gang_started_in_part(struct mst_foreign_gang *gang, struct mst_layout *
         was_gang |=
             m->had_hold || m->carried[MST_CARRIED_PLACEHOLDERS] || m->carried[MST_CARRIED_HEALTHY];
         leaving += m->deleting && m->bound;
+        works |= m->succeeded || (m->bound && !m->deleting && (m->works || !m->ray_head));
         if (!m->deleting)
             *(m->succeeded ? &succeeded : m->bound ? &bound : &pending) += 1;
     }
     if (bound && !pending) /* The job ran whole until a drain began. */
         bound += leaving;
-    /* A condition shows that an earlier scheduler treated it as a gang. */
+    /*
+     * A condition shows that an earlier scheduler treated it as a gang. A Ray head alone is no part
+     * of a run, since it outlives its evicted workers (ray_heads.c).
+     */
     if (gang->judged_run != run)
-        gang->started_in_part = (bound || succeeded) && !mst_carrier_get(gang, MST_CARRIED_HEALTHY);
+        gang->started_in_part = works && !mst_carrier_get(gang, MST_CARRIED_HEALTHY);
     gang->judged_run = run;
     if ((was_gang && !grouped) || !(bound || succeeded) ||
         (of_jobs ? !pending : bound + l->parts.v[0].finished >= l->parts.v[0].min + late))
