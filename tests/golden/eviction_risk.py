@@ -1,6 +1,7 @@
 """A running job learns what can evict it, and what has."""
 
 import json
+import re
 
 from builders import make
 from elastic_jobs import nodes
@@ -90,7 +91,7 @@ class Exposure(Case):
             text = dump(run, HOUR)
             worker = next(o["metadata"]["name"] for o in json.loads(text)["items"] if "worker" in o["metadata"]["name"])
             for target in "rayjob/tasks", f"pod/{worker}":
-                assert "no guarantee covers such requests (its pod tasks-" in explain(text, target), target
+                assert re.search(r"risk +pod tasks-\w{5} requests nothing that a guarantee", explain(text, target)), target
 
 
 class Teammates(Case):
@@ -118,7 +119,7 @@ class Teammates(Case):
 
     def test_a_gated_teammate_counts(self):
         run = Run(nodes(4), pod("a/next", schedulingGates=[{"name": "later"}]), job("a/mine", 2, at=60), teams=TEAMS)
-        assert "pod/a/next waits, and would take its cover" in risks(run)["mine"]["text"]
+        assert "pod/a/next waits, and would make its team borrow" in text_of(run, "mine")
 
     def test_a_job_is_not_its_own_teammate(self):
         run = Run(nodes(2), members("a/wide", 2, range(3)), teams=[team("a", 16), team("b")])

@@ -31,7 +31,7 @@ static const struct {
     [MST_EXPOSED_OVERPROMISED] = { "guarantee not backed",
                                    "the guarantees add up to more than there is" },
     [MST_EXPOSED_TEAM_BORROWS] = { "team borrows", COVERED "its team borrows" },
-    [MST_EXPOSED_UNSHARED] = { "no guarantee", "no guarantee covers such requests" },
+    [MST_EXPOSED_UNSHARED] = { "no guarantee", "it requests nothing that a guarantee covers" },
     [MST_EXPOSED_INHERITED] = { "borrows",
                                 "it borrows from the guarantee of a parent queue, which other "
                                 "teams can use up" },
@@ -208,8 +208,9 @@ static struct clause exposure_clause(const struct wording *w)
     struct mst_str text = mst_str_of(WORDS[e->kind].text);
     if (is_later)
         text = SAY(w, COVERED "%s, and would %s", teammates_text(w).p, text.p);
-    if (part == 1 && w->facts->pods > 1 && w->hazards->pod.n)
-        APPEND(w->arena, text, " (its pod %.*s)", MST_ARG(w->hazards->pod));
+    if (part == 1 && w->hazards->pod.n) /* That is often a head or a submitter. */
+        text =
+            SAY(w, "pod %.*s requests nothing that a guarantee covers", MST_ARG(w->hazards->pod));
     else if (part < w->facts->pods)
         APPEND(w->arena, text, " (%s)", part_text(w, part));
     if (!w->facts->eviction.pods || w->risk.protected_s)
