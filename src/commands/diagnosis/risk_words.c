@@ -208,7 +208,7 @@ static struct clause exposure_clause(const struct wording *w)
     struct mst_str text = mst_str_of(WORDS[e->kind].text);
     if (is_later)
         text = SAY(w, COVERED "%s, and would %s", teammates_text(w).p, text.p);
-    if (part == 1 && w->hazards->pod.n) /* That is often a head or a submitter. */
+    if (part == 1 && w->hazards->pod.n) /* often a head or a submitter */
         text =
             SAY(w, "pod %.*s requests nothing that a guarantee covers", MST_ARG(w->hazards->pod));
     else if (part < w->facts->pods)

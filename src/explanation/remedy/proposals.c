@@ -141,7 +141,7 @@ static void propose_own_queue(struct mst_advisor *a, const struct mst_team_tree 
     const struct mst_edit unclass = { MST_FIX_DROP_FIELD,
                                       .key = mst_sym_of_text(a->syms, MST_FIELD_CLASS),
                                       .value = mst_sym_of(a->syms, class) };
-    mst_assert(a->offer_count < MST_OFFERS_MAX); /* These proposals are the first. */
+    mst_assert(a->offer_count < MST_OFFERS_MAX); /* No other proposal comes earlier. */
     a->offers[a->offer_count++] = (struct mst_draft){ { unclass, unlabel }, 2 };
 }
 

@@ -17,7 +17,7 @@ typedef enum {
     MST_SAFE_SHIELDED, /* by protectCovered */
     MST_SAFE_NON_PREEMPTIBLE,
     MST_SAFE_UNRECLAIMABLE,
-    MST_EXPOSED_TEAM_MAY_BORROW, /* These two begin when waiting teammates start. */
+    MST_EXPOSED_TEAM_MAY_BORROW, /* Two kinds begin when waiting teammates start. */
     MST_EXPOSED_COVER_MAY_GO,
     MST_EXPOSED_OVERPROMISED, /* The guarantee covers the pod, but may not be met. */
     MST_EXPOSED_TEAM_BORROWS,
