@@ -47,6 +47,13 @@ static bool has_only_grown(const struct sim *s, int group)
     return before && before == live_set(s, group);
 }
 
+/* Each evicted member gets the gang's Event too, perhaps after a new pod has taken its name. */
+static bool is_about_victim(const struct sim *s, const struct mst_effect *e)
+{
+    const int pod = sim_index(e->name);
+    return s->attempts[pod].victim || s->world.pods[pod].uid != (uint32_t)sim_index(e->uid);
+}
+
 static void effect(struct sim *s, const struct mst_effect *e)
 {
     const struct sim_world *w = &s->world;
@@ -59,8 +66,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
         s->counts[SIM_COUNT_GROWN]++;
     if (e->kind != MST_EFFECT_EVENT || !mst_str_is(e->reason, "GangReleased"))
         return;
-    if (e->object_kind == MST_KIND_POD && s->attempts[sim_index(e->name)].victim)
-        return; /* each evicted member gets this Event too */
+    if (e->object_kind == MST_KIND_POD && is_about_victim(s, e))
+        return;
     s->counts[SIM_COUNT_RELEASE]++;
     if (!w->release_after_s || s->forbidden)
         sim_fail(s, "%.*s is released although %s", MST_ARG(e->name),
