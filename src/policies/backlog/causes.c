@@ -61,6 +61,12 @@ struct mst_str mst_excess_text(struct mst_engine *engine, const struct mst_waite
         tally->values ? mst_sym_str(engine->syms, need->domain_key).p : "");
 }
 
+bool mst_backlog_exceeds(const struct mst_engine *engine, struct mst_ref entity)
+{
+    const struct mst_waiter *w = engine->backlog ? mst_waiter_find(engine, entity) : NULL;
+    return w && w->notice.exceeds;
+}
+
 bool mst_text_names_hold(struct mst_str text)
 {
     bool any = false;

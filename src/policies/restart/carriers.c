@@ -226,8 +226,10 @@ static void retry_parked(struct mst_engine *engine)
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (p->assigned || !p->scheduled.message.n)
             continue;
+        /* With reports, an excess replaces the hold in the message. No retry may depend on that. */
         const bool held =
-            mst_str_contains(p->scheduled.message, mst_nominee_texts[MST_NOMINEE_RESTART].reason);
+            mst_str_contains(p->scheduled.message, mst_nominee_texts[MST_NOMINEE_RESTART].reason) &&
+            !mst_backlog_exceeds(engine, mst_pod_entity(c, pod));
         /* A larger gang lacks more than is held, and each of its pods would cost a write. */
         const bool small =
             p->group == MST_ROW_NONE || c->groups.v[p->group].min_count <= c->restart_holds;
