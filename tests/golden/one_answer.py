@@ -13,6 +13,7 @@ from timeline import HOUR, main, team
 
 MIG = "nvidia.com/mig-3g.40gb"
 QUEUE = "scheduling.muster/queue"
+USER = "scheduling.muster/user"
 
 
 def rows(cluster, *flags):
@@ -136,6 +137,14 @@ class Names(unittest.TestCase):
             assert json.loads(c.run("explain", "pod/etl-driver", "-o", "json"))["risk"]["borrows"]
 
 
+def finished(name, at, hours, gpus, labels=None, owner=None):
+    """Returns a pod that started `at` hours after date(-20 * HOUR)."""
+    pod = job(f"a/{name}", (20 - at) * HOUR, on=[0], gpus=gpus, ran=hours * HOUR)[1]
+    owners = [{"apiVersion": "v1", "kind": "Pod", "name": owner, "uid": owner, "controller": True}] if owner else []
+    pod["metadata"] |= {"name": name, "uid": name, "labels": labels or {}, "ownerReferences": owners}
+    return pod
+
+
 class History(unittest.TestCase):
     SPANS = (0, 4), (0, 1), (2, 2), (2, 2)  # Two executors run at first. One goes, and two more join the other.
 
@@ -164,6 +173,36 @@ class History(unittest.TestCase):
         driver["metadata"]["ownerReferences"] = [{"apiVersion": "sparkoperator.k8s.io/v1beta2", "name": "etl",
                                                   "kind": "SparkApplication", "uid": "s", "controller": True}]
         assert self.listed(Cluster([driver, *pods]).text) == [("sparkapplication/etl", 6, 18)]
+
+    def columns(self, objects, keys, *words):
+        Path("source").write_text(Cluster(objects).text)
+        jobs = json.loads(self.muster("history", "-A", "-f", "source", "-o", "json", *words).stdout)["jobs"]
+        return [tuple(item[key] for key in keys.split()) for item in jobs]
+
+    def test_the_pods_of_a_hub_keep_their_users_and_queues(self):
+        for label, key in (USER, "user"), (QUEUE, "team"):
+            pods = [finished("x", 1, 2, 4, {label: "alice"}, "hub"), finished("y", 10, 2, 1, {label: "bob"}, "hub")]
+            want = [("pod/x", "alice", 8), ("pod/y", "bob", 2)]
+            assert self.columns(pods, f"job {key} gpuHours") == want
+            assert self.columns([finished("hub", 0, 12, 0), *pods], f"job {key} gpuHours") == [
+                ("pod/hub", "a", 0), *want]
+
+    def test_a_driver_keeps_its_own_gpu_hours(self):
+        for label, key in (USER, "user"), (QUEUE, "team"):
+            for gpus, want in (1, [("pod/d", "alice", 10), ("pod/x", "bob", 8)]), (0, [("pod/d", "bob", 8)]):
+                pods = [finished("d", 0, 10, gpus, {label: "alice"}), finished("x", 4, 1, 8, {label: "bob"}, "d")]
+                assert self.columns(pods, f"job {key} gpuHours") == want
+
+    def test_the_drivers_of_a_hub_keep_their_executors(self):
+        pods = [finished("d", 0, 9, 0, owner="hub"), finished("e", 1, 9, 0, owner="hub"),
+                finished("x", 2, 2, 4, {USER: "alice"}, "d"), finished("y", 3, 2, 1, {USER: "bob"}, "e")]
+        assert self.columns(pods, "job user gpuHours") == [("pod/d", "alice", 8), ("pod/e", "bob", 2)]
+
+    def test_executors_keep_their_queue_beside_that_of_a_job(self):
+        owner, driver = job("a/etl", 20 * HOUR, on=[0], gpus=0, ran=10 * HOUR)
+        owner["metadata"]["labels"] = {QUEUE: "cpu"}
+        executor = finished("x", 4, 1, 8, {QUEUE: "gpu"}, driver["metadata"]["name"])
+        assert self.columns([owner, driver, executor], "job team gpuHours") == [("job/etl", "gpu", 8)]
 
 
 class NeverFits(unittest.TestCase):

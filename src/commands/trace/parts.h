@@ -34,7 +34,7 @@ struct mst_part {
     struct mst_str ns, name, owner_kind, owner, group, queue, user, model, priority;
     struct mst_str cluster, partition;
     struct mst_str launched_as;            /* a launcher's job, as in "SkyPilot/NAME" */
-    struct mst_str driver_name;            /* the pod that owns this one */
+    struct mst_str driver_name;            /* of an executor: the pod that owns it */
     const struct mst_part *driver;         /* a part of that name; may be NULL */
     uint64_t owner_uid;                    /* a hash; 0: unknown */
     int64_t created_s, started_s, ended_s; /* Unix times; 0: unknown */
@@ -56,7 +56,7 @@ struct mst_part {
     struct mst_sightings seen;
     bool created_is_first_seen, ended_unseen, never_preempts, other_devices;
     bool has_launcher; /* The times include pods without GPUs, which may have run for longer. */
-    bool is_driver;    /* The pod owns other pods. */
+    bool is_driver;    /* The pod owns executors. */
     bool is_array;     /* a Job with more completions than pods at once, and no gang */
 };
 

@@ -232,6 +232,15 @@ static void complete_record(const struct workload *w, int64_t past_s)
             mst_arena_str(&trace->arena, mst_trace_text(w->all->rows, job->last.sum.name));
 }
 
+/* Executors are no pods of their driver's Job, and may name another queue. */
+static struct mst_str queue_of(const struct workload *w)
+{
+    const struct mst_str own = w->job.largest.queue;
+    if (w->has_executors && own.n)
+        return own;
+    return w->owner && w->owner->queue.n ? w->owner->queue : own;
+}
+
 static void finish_job(struct workload *w)
 {
     struct mst_parts *all = w->all;
@@ -240,7 +249,7 @@ static void finish_job(struct workload *w)
     const struct mst_part *size = &job->largest;
     const struct times t = times_of(w);
     const double gpus = size->amounts[MST_TRACE_GPUS];
-    const struct mst_str queue = w->owner && w->owner->queue.n ? w->owner->queue : size->queue;
+    const struct mst_str queue = queue_of(w);
     const struct mst_str cells[] = {
         w->name,
         size->ns,
