@@ -204,6 +204,19 @@ class History(unittest.TestCase):
         executor = finished("x", 4, 1, 8, {QUEUE: "gpu"}, driver["metadata"]["name"])
         assert self.columns([owner, driver, executor], "job team gpuHours") == [("job/etl", "gpu", 8)]
 
+    def test_an_application_runs_while_any_of_its_pods_does(self):
+        for gpus in 1, 0:
+            pods = [finished("d", 0, 10, gpus), finished("x", 4, 1, 8, owner="d")]
+            assert self.columns(pods, "submit start end") == [(date(-20 * HOUR), date(-20 * HOUR), date(-10 * HOUR))]
+            for since, until, hours, executor_hours in (0, 20, 10, 1), (0, 4, 4, 0), (3, 6, 3, 1), (4.5, 20, 5.5, 0.5):
+                period = "--since", date(int((since - 20) * HOUR)), "--until", date((until - 20) * HOUR)
+                assert self.columns(pods, "runSeconds gpuHours", *period) == [
+                    (hours * HOUR, gpus * hours + 8 * executor_hours)], (gpus, period)
+
+    def test_a_gap_between_executors_is_no_run_time(self):
+        pods = [finished(f"x{at}", at, 2, 2, owner="d") for at in (0, 1, 6)]
+        assert self.columns(pods, "runSeconds gpuHours") == [(5 * HOUR, 12)]
+
 
 class NeverFits(unittest.TestCase):
     def check(self, machines, gang, short, *facts):

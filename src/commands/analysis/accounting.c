@@ -18,6 +18,22 @@ bool mst_trace_has_dates(const struct mst_trace *trace)
 
 /* ---- one job ---- */
 
+/* Returns the time in the period that any of the stints covers, which are in order. */
+static double covered_s(const struct mst_trace_stint *first, uint32_t count,
+                        struct mst_accounting_period period)
+{
+    int64_t covered_ms = 0, reached_ms = period.from_ms;
+    for (const struct mst_trace_stint *s = first; s < first + count; s++) {
+        const int64_t from_ms = MST_MAX(s->from_ms, reached_ms);
+        const int64_t to_ms = MST_MIN(s->to_ms, period.until_ms);
+        if (from_ms >= to_ms)
+            continue;
+        covered_ms += to_ms - from_ms;
+        reached_ms = to_ms;
+    }
+    return (double)covered_ms / 1000;
+}
+
 static struct mst_accounted_use use_in(const struct mst_trace *trace,
                                        const struct mst_accounted_job *row,
                                        struct mst_accounting_period period)
@@ -39,6 +55,8 @@ static struct mst_accounted_use use_in(const struct mst_trace *trace,
     if (work > 0)
         use.run_s = (double)row->job->duration_ms / 1000 * (work_inside / work);
     use.gpu_seconds = use.run_s * row->record->gpus;
+    if (row->record->is_application) /* The duration is only what its largest size would take. */
+        use.run_s = covered_s(first, row->record->stint_count, period);
     return use;
 }
 

@@ -7,6 +7,7 @@
  */
 #include <math.h>
 
+#include "base/sort.h"
 #include "trace/parts.h"
 
 #define TITLES                                                                                     \
@@ -210,6 +211,13 @@ static void add_details(const struct job *job, struct mst_trace *trace, struct m
     out->partitions_per_pod = size->partitions_per_pod;
 }
 
+static int by_beginning(const void *a, const void *b, void *ctx)
+{
+    const struct mst_trace_stint *x = a, *y = b;
+    (void)ctx;
+    return (x->from_ms > y->from_ms) - (x->from_ms < y->from_ms);
+}
+
 /* Replaces the one stint that the row has got by those of the pods. */
 static void complete_record(const struct workload *w, int64_t past_s)
 {
@@ -227,6 +235,10 @@ static void complete_record(const struct workload *w, int64_t past_s)
         mst_vec_push(&trace->stints, w->stints.v[i]);
     record->stint_count = trace->stints.n - record->first_stint;
     record->result = result_of(w);
+    record->is_application = w->has_executors;
+    if (record->is_application)
+        mst_sort(&trace->stints.v[record->first_stint], record->stint_count,
+                 sizeof(*trace->stints.v), by_beginning, NULL);
     if (w->has_tasks)
         record->pod =
             mst_arena_str(&trace->arena, mst_trace_text(w->all->rows, job->last.sum.name));
@@ -499,6 +511,13 @@ static void add_tasks(struct workload *w, const struct mst_workload_part *first,
 
 /* ---- drivers and their executors ---- */
 
+/* A pod without GPUs, as most drivers are, adds run time but neither size nor GPU hours. */
+static bool adds_only_time(const struct workload *w, const struct mst_part *part)
+{
+    return part->kind == MST_PART_PODS && !why_unusable(part) && !has_gpus(part) &&
+           has_gpus(w->best);
+}
+
 /* Executors come and go, so the job is one attempt, of the most that ran together. */
 static void add_application(struct workload *w, const struct mst_workload_part *first,
                             const struct mst_workload_part *end)
@@ -507,13 +526,20 @@ static void add_application(struct workload *w, const struct mst_workload_part *
     struct attempt attempt = { 0 };
     struct mst_part largest = { 0 };
     const struct mst_part *earliest = NULL;
+    const uint32_t first_stint = w->stints.n;
     for (const struct mst_workload_part *m = first; m < end; m++) {
-        if (!take_part(w, m->part))
+        const bool only_time = adds_only_time(w, m->part);
+        if (!only_time && !take_part(w, m->part))
             continue;
         if (!earliest)
             earliest = m->part;
-        join(w, &attempt, m->part);
+        if (only_time)
+            add_stint(w, m->part->started_s, (double)(m->part->ended_s - m->part->started_s), 0);
+        else
+            join(w, &attempt, m->part);
         w->stints.v[w->stints.n - 1].evicted = m->part->end == MST_END_EVICTED;
+        if (only_time)
+            continue;
         struct mst_part together = *m->part;
         uint32_t kept = 0;
         MST_EACH_ITEM (other, running) {
@@ -530,6 +556,10 @@ static void add_application(struct workload *w, const struct mst_workload_part *
     mst_vec_done(&running);
     if (!earliest)
         return;
+    if (!largest.pods) /* This run of the driver has had no executor with GPUs. */
+        largest = attempt.sum = *earliest;
+    attempt.first_stint = first_stint;
+    attempt.stint_count = w->stints.n - first_stint;
     if (first->part->is_driver && first->part->ended_s) /* The driver outlives lost executors. */
         attempt.sum.result = first->part->result;
     w->job = (struct job){ .attempts = 1,
