@@ -217,6 +217,15 @@ class History(unittest.TestCase):
         pods = [finished(f"x{at}", at, 2, 2, owner="d") for at in (0, 1, 6)]
         assert self.columns(pods, "runSeconds gpuHours") == [(5 * HOUR, 12)]
 
+    def test_the_name_of_a_pod_selects_its_application(self):
+        pods = [finished("d", 0, 10, 0), finished("x", 4, 1, 8, owner="d"), finished("y", 5, 1, 2, owner="d"),
+                finished("other", 0, 1, 1)]
+        pods[0]["metadata"]["ownerReferences"] = [{"apiVersion": "sparkoperator.k8s.io/v1beta2", "name": "etl",
+                                                   "kind": "SparkApplication", "uid": "s", "controller": True}]
+        for name in "etl", "d", "x", "pod/y":
+            assert self.columns(pods, "job gpuHours", name) == [("sparkapplication/etl", 10)], name
+        assert self.columns(pods, "job", "job/x") == []
+
 
 class NeverFits(unittest.TestCase):
     def check(self, machines, gang, short, *facts):

@@ -105,13 +105,21 @@ static bool is_listed(struct mst_str name, const char *list)
 }
 
 /* "train" finds "job/train", and "12" finds Slurm's "12_3" and "12+0". */
-static bool is_named(const struct mst_accounted_job *row, const char *wanted)
+static bool name_matches(const char *name, const char *wanted)
 {
-    const char *name = row->name.p, *slash = strchr(name, '/');
+    const char *slash = strchr(name, '/');
     if (strcasecmp(name, wanted) == 0 || (slash && strcasecmp(slash + 1, wanted) == 0))
         return true;
     const struct mst_str number = { name, strspn(name, "0123456789") };
     return (name[number.n] == '_' || name[number.n] == '+') && mst_str_is(number, wanted);
+}
+
+static bool is_named(const struct mst_accounted_job *row, const char *wanted)
+{
+    for (uint32_t i = 0; i < row->record->member_count; i++)
+        if (name_matches(row->record->members[i].p, wanted))
+            return true;
+    return name_matches(row->name.p, wanted);
 }
 
 static bool is_wanted(const struct mst_accounted_job *row, const struct mst_accounting_query *query)

@@ -37,7 +37,8 @@ struct job {
     struct mst_part first, largest;
     struct attempt last;
     double work;
-    int64_t later_waits_s; /* of the attempts after the first */
+    int64_t later_waits_s;                                 /* of the attempts after the first */
+    const struct mst_workload_part *members, *members_end; /* only of an application */
     bool still_runs;
     bool completed; /* Deleted pods were added. */
 };
@@ -218,6 +219,21 @@ static int by_beginning(const void *a, const void *b, void *ctx)
     return (x->from_ms > y->from_ms) - (x->from_ms < y->from_ms);
 }
 
+static void name_members(const struct workload *w, struct mst_trace_record *record)
+{
+    const struct job *job = &w->job;
+    struct mst_trace_reader *r = w->all->rows;
+    const size_t count = (size_t)(job->members_end - job->members);
+    record->members = MST_NEW_N(&r->trace->arena, struct mst_str, count);
+    for (const struct mst_workload_part *m = job->members; m < job->members_end; m++) {
+        if (m->part->kind != MST_PART_PODS)
+            continue;
+        const struct mst_str name = mst_trace_text(r, m->part->name);
+        record->members[record->member_count++] =
+            mst_arena_printf(&r->trace->arena, "pod/%.*s", MST_ARG(name));
+    }
+}
+
 /* Replaces the one stint that the row has got by those of the pods. */
 static void complete_record(const struct workload *w, int64_t past_s)
 {
@@ -236,9 +252,11 @@ static void complete_record(const struct workload *w, int64_t past_s)
     record->stint_count = trace->stints.n - record->first_stint;
     record->result = result_of(w);
     record->is_application = w->has_executors;
-    if (record->is_application)
+    if (record->is_application) {
         mst_sort(&trace->stints.v[record->first_stint], record->stint_count,
                  sizeof(*trace->stints.v), by_beginning, NULL);
+        name_members(w, record);
+    }
     if (w->has_tasks)
         record->pod =
             mst_arena_str(&trace->arena, mst_trace_text(w->all->rows, job->last.sum.name));
@@ -567,7 +585,9 @@ static void add_application(struct workload *w, const struct mst_workload_part *
                            .first = *earliest,
                            .largest = largest,
                            .last = attempt,
-                           .work = attempt.work };
+                           .work = attempt.work,
+                           .members = first,
+                           .members_end = end };
     finish_job(w);
 }
 

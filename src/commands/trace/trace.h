@@ -68,9 +68,11 @@ struct mst_trace_record {
     double gpus; /* not rounded */
     uint32_t first_stint, stint_count;
     mst_trace_result result;
-    bool lacks_run_time; /* The job still runs, and its row has only a start. */
-    bool is_application; /* The size varies, and the stints are in the order of their starts. */
-    struct mst_str pod;  /* of a job that is one independent pod of its workload; else absent */
+    bool lacks_run_time;     /* The job still runs, and its row has only a start. */
+    bool is_application;     /* The size varies, and the stints are in the order of their starts. */
+    struct mst_str pod;      /* of a job that is one independent pod of its workload; else absent */
+    struct mst_str *members; /* an application's pods, as "pod/NAME" */
+    uint32_t member_count;
 };
 
 /* A text, and where it first occurs. */
