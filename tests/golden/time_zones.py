@@ -50,6 +50,16 @@ class People(unittest.TestCase):
             assert {time[19:] for time in TIME.findall(local)} == {"+05:30"}, (line, local)
             assert instants(local) == instants(utc), line
 
+    def test_a_time_within_a_word_is_text(self):
+        pod = job("a/crash", 2 * HOUR, on=[0], ran=HOUR)[1]
+        pod["metadata"] |= {"name": "crash", "ownerReferences": []}
+        pod["status"]["phase"] = "Failed"
+        for form in "/ckpt/run-{}/model.pt", "/ckpt/{}", "{}/model.pt", "{}.pt", "{}_1", "run:{}", "--at={}", "'{}'":
+            message = f"cannot open {form.format(date())}"
+            pod["status"]["containerStatuses"][0]["state"]["terminated"] |= {"exitCode": 1, "message": message}
+            text = ask(INDIA, Cluster(nodes(1), [pod]), "explain", "pod/crash").stdout
+            assert message in text and "at 2027-03-09T16:30:00+05:30: container" in text, text
+
     def test_columns_stay_aligned(self):
         head, *rows = ask(INDIA, Cluster(busy()), "jobs", "-o", "wide").stdout.splitlines()
         assert len(rows) == 4 and {row[head.index("NODES"):].split()[0] for row in rows} == {"n0,n1", "n2,n3", "-"}

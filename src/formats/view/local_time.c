@@ -93,17 +93,31 @@ static int offset_minutes(int64_t unix_s)
 
 /* ---- the text ---- */
 
+/* Control characters count, because a colour may end directly after a time. */
+static bool is_gap(char c)
+{
+    return (unsigned char)c <= ' ';
+}
+
+/* A time within a path, a name or a value to copy is text. */
+static bool stands_free(struct mst_str text, size_t from, size_t to)
+{
+    if (from && text.p[from - 1] == '(')
+        from--;
+    while (to < text.n && text.p[to] && strchr(")],;:.", text.p[to]))
+        to++;
+    return (!from || is_gap(text.p[from - 1])) && (to == text.n || is_gap(text.p[to]));
+}
+
 /* Returns the length of the time in UTC that begins at text.p[at], or 0. */
 static size_t time_at(struct mst_str text, size_t at, struct mst_time *out)
 {
     size_t end = at + strlen("2026-11-30T12:00:00");
     if (end >= text.n || text.p[at + strlen("2026-11-30")] != 'T')
         return 0;
-    if (at && strchr("\"'=0123456789", text.p[at - 1]))
-        return 0;
     while (end < text.n && (text.p[end] == '.' || isdigit((unsigned char)text.p[end])))
         end++;
-    if (end == text.n || text.p[end] != 'Z')
+    if (end == text.n || text.p[end] != 'Z' || !stands_free(text, at, end + 1))
         return 0;
     const struct mst_str time = { text.p + at, end + 1 - at };
     return mst_time_parse(time, out) ? time.n : 0;

@@ -17,9 +17,9 @@ void mst_local_time_enable(bool for_people);
 /* False if mst_local_times would change nothing. */
 bool mst_local_time_is_on(void);
 /*
- * Appends the text, with "2026-11-30T12:00:00Z" as "2026-11-30T13:00:00+01:00". A time directly
- * after a quote or "=" is a value to copy, and stays. With an unknown zone all times stay, and the
- * first one causes a warning on standard error.
+ * Appends the text, with "2026-11-30T12:00:00Z" as "2026-11-30T13:00:00+01:00". Only a time that is
+ * a word of its own changes, so one in a path or directly after a quote or "=" stays. With an
+ * unknown zone all times stay, and the first one causes a warning on standard error.
  */
 void mst_local_times(struct mst_str text, struct mst_buf *out);
 
