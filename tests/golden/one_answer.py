@@ -64,6 +64,16 @@ class Starts(unittest.TestCase):
         assert c.waits() == [("fit", None)] and "expectedStart" not in rows(c)["job/fit"]
         assert "they may be waiting for it" in c.explain("a/fit")
 
+    def test_a_task_without_a_start_does_not_hide_that_of_the_next(self):
+        """The first waiting task follows one of its own job, and the second follows job/long."""
+        owner, *pods = job("a/fit", HOUR, size=3, total=3)
+        pods[0]["spec"]["nodeName"], pods[0]["status"] = "n0", {"phase": "Running", "startTime": date(-HOUR)}
+        c = Cluster(nodes(2), job("a/old", 9 * HOUR, on=[0], ran=3 * HOUR),
+                    job("b/long", HOUR, on=[1], deadline=4 * HOUR), [owner, *pods])
+        assert c.waits() == [("fit", 180)] and rows(c)["job/fit"]["expectedStart"] == date(3 * HOUR), c.waits()
+        text = c.explain("a/fit")
+        assert f"at {date(3 * HOUR)}, when job/b/long ends" in text and "no estimate" not in text, text
+
     def test_a_job_that_fits_starts_now_in_every_command(self):
         c = Cluster(nodes(1), job("a/fit", MINUTE))
         assert c.answer("a/fit")["expectedStart"] == rows(c)["job/fit"]["expectedStart"] == date()

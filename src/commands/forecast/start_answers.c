@@ -56,7 +56,7 @@ mst_start_list mst_starts_by_job(struct mst_starts *s)
             continue;
         }
         const struct mst_start old = **sum;
-        **sum = start->at_ns < old.at_ns ? *start : old;
+        **sum = mst_start_precedes(start, &old) ? *start : old;
         (*sum)->place =
             old.place && start->place ? MST_MIN(old.place, start->place) : old.place + start->place;
         (*sum)->pods = old.pods + start->pods;

@@ -39,6 +39,7 @@ struct mst_start {
     uint32_t place, of; /* by start, within its team or the cluster; 0: it cannot be tried yet */
     struct mst_start_rank rank;
     uint32_t number; /* of its job; see struct mst_pod_ending */
+    uint32_t turn;   /* once begun: the index in mst_starts_so_far */
     bool begun;      /* in the run */
     /* The run has ended pods first that may need this one. Only declared ends give it a time. */
     bool follows_itself;
@@ -53,6 +54,12 @@ struct mst_start {
     mst_basis basis;                          /* the worst of the pods that have ended by then */
     MST_VEC(const struct mst_leaver *) after; /* The pods whose leaving made room. */
 };
+
+/* Of the pods and groups of one job, the one that precedes all others gives its start and cause. */
+static inline bool mst_start_precedes(const struct mst_start *a, const struct mst_start *b)
+{
+    return a->at_ns != MST_NEVER && (b->at_ns == MST_NEVER || a->turn < b->turn);
+}
 
 /* Returns it in any run of the scenario. The row is MST_ROW_NONE if it is gone. */
 struct mst_ref mst_start_entity(const struct mst_start *start, const struct mst_cluster *c);

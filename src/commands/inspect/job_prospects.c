@@ -39,7 +39,7 @@ static void add_start(struct mst_job_list *list, struct mst_starts *starts, stru
         const struct mst_start *start = start_of_pod(list, starts, *index);
         if (!start || mst_start_blocker(list->diagnosis, start))
             continue;
-        if (!first || start->at_ns < first->at_ns)
+        if (!first || mst_start_precedes(start, first))
             first = start;
         if (start->place && (!p->place || start->place < p->place)) {
             p->place = start->place;

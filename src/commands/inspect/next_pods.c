@@ -14,6 +14,20 @@ static void move_to_front(struct mst_equal_pods *equal, uint32_t first, uint32_t
     equal->count[first] = 0;
 }
 
+/*
+ * Runs the forecast until a pod of the entry has a time, and returns false if none gets one. A pod
+ * that follows its own job may have begun without a time, although a later one gets a time.
+ */
+static bool find_a_time(struct mst_diagnosis *d, const struct mst_equal_pods *equal, uint32_t first)
+{
+    for (uint32_t pod = first; pod != MST_ROW_NONE; pod = equal->next[pod]) {
+        const struct mst_start *start = mst_diagnosis_start(d, mst_pod_ref(pod));
+        if (start && start->at_ns != MST_NEVER)
+            return true;
+    }
+    return false;
+}
+
 void mst_next_pods_lead(struct mst_diagnosis *d, const struct mst_ns_scope *scope,
                         struct mst_equal_pods *equal)
 {
@@ -24,14 +38,14 @@ void mst_next_pods_lead(struct mst_diagnosis *d, const struct mst_ns_scope *scop
     for (uint32_t first = 0; first < c->pods.n; first++) {
         if (equal->count[first] < 2 ||
             !mst_scope_has(scope, mst_sym_str(c->syms, c->pods.v[first].ns)) ||
-            !mst_diagnosis_start(d, mst_pod_ref(first)))
+            !find_a_time(d, equal, first))
             continue;
         for (uint32_t pod = first; pod != MST_ROW_NONE; pod = equal->next[pod])
             entry_of[pod] = first + 1;
     }
     if (!d->starts)
         return;
-    const mst_start_list started = mst_starts_so_far(d->starts);
+    const mst_start_list started = mst_starts_so_far(d->starts); /* as by mst_start_precedes */
     MST_EACH_ITEM (start, started) {
         if ((*start)->kind != MST_ENTITY_POD || (*start)->at_ns == MST_NEVER)
             continue;

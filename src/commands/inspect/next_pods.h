@@ -9,7 +9,7 @@
 #include "inspect/scope.h"
 #include "view/equal_pods.h"
 
-/* Runs the forecast only as far as the explanations of the entries in `scope` would. O(pods). */
+/* Runs the forecast until each entry in `scope` has a pod with a time. O(pods). */
 void mst_next_pods_lead(struct mst_diagnosis *d, const struct mst_ns_scope *scope,
                         struct mst_equal_pods *equal);
 /* Returns the pod that would then stand for the entry of this one, if this one is its first. */
