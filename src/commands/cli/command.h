@@ -46,7 +46,7 @@ struct mst_command {
     const char *file_after;  /* the one of them that a path follows, for completion; NULL: none */
     const char *examples;    /* lines */
     bool plugin;             /* of use to kubectl's users: shown in the help of kubectl-muster */
-    bool local_times; /* Its tables and texts follow TZ. Other values of --output never do. */
+    bool local_times;        /* Tables and texts follow TZ. Other values of --output never do. */
     int (*run)(const struct mst_args *args);
 };
 

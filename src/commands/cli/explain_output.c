@@ -115,5 +115,7 @@ void mst_explaining_say_nothing(struct mst_explaining *x)
 int mst_explaining_finish(struct mst_explaining *x)
 {
     flush(x);
-    return x->write_code ? x->write_code : x->pending ? MST_EXIT_PENDING : MST_EXIT_OK;
+    if (x->write_code)
+        return x->write_code;
+    return x->pending ? MST_EXIT_PENDING : MST_EXIT_OK;
 }

@@ -12,7 +12,7 @@
 struct mst_fragility {
     const char *why; /* NULL: the workload returns, or is of another kind */
     bool worn;       /* The cause is retries that have been used. */
-    bool wanted;     /* Its author has asked for that. */
+    bool wanted;     /* The workload's author has asked for that. */
 };
 
 struct mst_pod_loss {

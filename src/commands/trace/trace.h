@@ -123,7 +123,7 @@ struct mst_trace {
     mst_trace_format format;
     int64_t origin_ms;               /* the first submit time as the file gives it */
     bool lacks_eligible, lacks_gres; /* what an export from Slurm cannot tell */
-    bool lacks_zones;                /* Its dates are those of an unknown place. */
+    bool lacks_zones;                /* The dates are those of an unknown place. */
     bool has_kueue;                  /* Jobs have a Workload or a queue of Kueue. */
     const char *file; /* the one of several files that new remarks are about; else NULL */
     struct mst_buf ids;
