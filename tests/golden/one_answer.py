@@ -259,6 +259,13 @@ class NeverFits(unittest.TestCase):
             machine["spec"] = {"taints": [{"key": "team", "value": "b", "effect": "NoSchedule"}]}
         self.check(machines, job("a/fit", MINUTE, size=3), "untainted nodes are too few", "2 nodes are tainted")
 
+    def test_a_rack_beside_a_node_that_lacks_the_label(self):
+        machines = nodes(5)
+        labelled(machines[:4], "rack", "xxyy")
+        gang = job("a/fit", MINUTE, size=4)
+        gang[0]["metadata"]["annotations"]["scheduling.muster/topology-key"] = "rack"
+        self.check(machines, gang, "larger than any rack", "n4 lacks the label rack")
+
     def test_a_cordon_stays_the_cause(self):
         machines = nodes(3)
         machines[2]["spec"] = {"unschedulable": True}

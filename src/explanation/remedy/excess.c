@@ -78,7 +78,7 @@ static bool falls_short(struct mst_advisor *a, const struct mst_shortfall *s, st
 
 /* A repair may give a node more devices, or a label that it lacks. */
 static bool falls_short_when_repaired(struct mst_advisor *a, const struct mst_draft *base,
-                                      const struct mst_shortfall *s, struct capacity *out)
+                                      struct mst_shortfall *s, struct capacity *out)
 {
     if (!falls_short(a, s, out))
         return false;
@@ -89,7 +89,7 @@ static bool falls_short_when_repaired(struct mst_advisor *a, const struct mst_dr
     struct mst_shortfall then;
     mst_draft_diagnose(a, &repaired, &then);
     const bool still = falls_short(a, &then, out);
-    mst_draft_load(a, base);
+    mst_draft_diagnose(a, base, s); /* A repaired label has freed the node sets of `s`. */
     return still;
 }
 
@@ -114,7 +114,7 @@ static struct mst_excess excess_of_rules(struct mst_advisor *a, const struct mst
 }
 
 struct mst_excess mst_excess_find(struct mst_advisor *a, const struct mst_draft *base,
-                                  const struct mst_shortfall *s)
+                                  struct mst_shortfall *s)
 {
     const char *amounts = sum_text(a, s);
     if (amounts)

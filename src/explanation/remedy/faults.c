@@ -207,6 +207,7 @@ static void find_labels(struct survey *x)
     const struct mst_node_set *set = x->s->member->nodes;
     const mst_labels selector = mst_advisor_class(a, x->s->member->pod)->node_selector;
     uint32_t model = MST_ROW_NONE;
+    mst_assert_slow(!set || x->s->generation == mst_advisor_generation(a));
     for (uint32_t i = mst_node_set_size(set, a->nodes); i-- > 0;) {
         const uint32_t row = mst_node_set_row(set, i);
         model = row < a->node_count && !x->s->blocks[row] ? row : model;
