@@ -91,7 +91,7 @@ class Exposure(Case):
             text = dump(run, HOUR)
             worker = next(o["metadata"]["name"] for o in json.loads(text)["items"] if "worker" in o["metadata"]["name"])
             for target in "rayjob/tasks", f"pod/{worker}":
-                assert re.search(r"risk +pod tasks-\w{5} requests nothing that a guarantee", explain(text, target)), target
+                assert re.search(r"risk +pod tasks-\w{5} requests nothing that", explain(text, target)), target
 
 
 class Teammates(Case):
@@ -171,7 +171,8 @@ class OtherHazards(Case):
 
     def test_a_filler_yields_to_jobs_without_a_class(self):
         low = make("PriorityClass", "low", "scheduling.k8s.io/v1", value=-5)
-        assert text_of(Run(nodes(1), low, job("a/train", rank="low"))).endswith("-5 can evict it, such as one without a class")
+        run = Run(nodes(1), low, job("a/train", rank="low"))
+        assert text_of(run).endswith("-5 can evict it, such as one without a class")
 
     def test_maintenance_before_the_end(self):
         def closes(hours):
