@@ -84,7 +84,7 @@ static void add_given(struct mst_args *args, const struct mst_flag *flag, const 
                       struct mst_buf *errors)
 {
     const bool valid =
-        flag->list ? check_list(flag, value, errors) : check_value(flag, value, errors);
+        value && flag->list ? check_list(flag, value, errors) : check_value(flag, value, errors);
     if (!valid)
         return;
     if (!flag->repeats && mst_args_has(args, flag->name)) {

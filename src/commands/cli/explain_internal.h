@@ -28,7 +28,7 @@ struct mst_explaining {
     struct mst_equal_pods equal;        /* empty if every pod is shown */
     bool merges;                        /* one entry stands for gangs that block each other */
     struct mst_map deadlocks;           /* those shown, by namespace and cause */
-    struct mst_map answers; /* from answer_key to the name of the first such entry */
+    struct mst_map answers;             /* from answer_key to the name of the first such entry */
     struct mst_arena arena;
     struct mst_buf out;
     uint32_t shown, pending, omitted;

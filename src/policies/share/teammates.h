@@ -41,6 +41,7 @@ struct mst_teammate_trial {
 struct mst_teammate_threats mst_teammate_threats(const struct mst_teammate_trial *trial,
                                                  struct mst_arena *arena);
 
+/* Returns whether the amounts, by shared counter, include a device. */
 bool mst_has_devices(const struct mst_unit_source *source, const int64_t *amounts);
 
 #endif

@@ -160,7 +160,7 @@ bool mst_request_fenced(const struct mst_request_handle *request);
 void mst_liveness_init(struct mst_client *client);
 /* After libcurl has closed its sockets. */
 void mst_liveness_done(struct mst_client *client);
-/* A large answer has got bytes. If no more follow, a probe makes libcurl see whether it has ended. */
+/* A large answer has got bytes. If no more follow, a probe makes libcurl look for its end. */
 void mst_liveness_await_end(struct mst_request_handle *r);
 void mst_liveness_opened(struct mst_client *client, curl_socket_t fd);
 void mst_liveness_heard(struct mst_client *client, curl_socket_t fd);
