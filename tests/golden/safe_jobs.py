@@ -76,16 +76,24 @@ def draw_objects(rng):
 
 
 def first_losses(run):
-    """Returns when other teams evict own's jobs, until the first of those evictions or one by a teammate."""
-    losses = {}
+    """Returns when other teams evict own's jobs, until the first of those evictions or one by a teammate.
+
+    The answer is about the pods that ran at the question, and not about a spare member that starts later.
+    """
+    losses, started_later, first_at = {}, set(), None
     for e in map(json.loads, run.text.splitlines()):
         if "own/" not in e.get("object", "") or float(e["at"][:-1]) <= ASKED:
             continue
-        at = float(e["at"][:-1])
-        if "own/" in e.get("related", "") or (losses and at > min(losses.values()) + 1):
+        at, name = float(e["at"][:-1]), e["object"].rpartition("/")[2]
+        if "own/" in e.get("related", "") or (first_at and at > first_at + 1):
             break
-        if e.get("reason") == "Preempted":
-            losses.setdefault(e["object"].rpartition("/")[2].partition("-")[0], at)
+        if e.get("op") == "bind":
+            started_later.add(name)
+        if e.get("reason") != "Preempted":
+            continue
+        first_at = first_at or at
+        if name not in started_later:
+            losses.setdefault(name.partition("-")[0], at)
     return losses
 
 
