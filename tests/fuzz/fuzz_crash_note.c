@@ -30,8 +30,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     check((struct mst_str){ (const char *)data, size });
     for (const uint8_t *at = data; size >= 4; at += 4, size -= 4) {
         const int64_t until_ns = NOW_NS + (int8_t)at[2] * 3600 * MST_NS_PER_S;
-        mst_vec_push(&note.jobs, (struct mst_noted_job){ .aside = { at[0], at[1], until_ns },
-                                                         .crashes = at[3] });
+        mst_vec_push(&note.jobs,
+                     (struct mst_noted_job){ .aside = { at[0], at[1], .until_ns = until_ns },
+                                             .crashes = at[3] });
     }
     mst_crash_note_print(&note, OWNER, &text);
     check(mst_buf_span(&text));
