@@ -1,7 +1,7 @@
 #!/bin/sh
 # stored.sh - files written by the releases ade1a56, ebe6682 (v3), ac255a2 (v4), 0fbdecaa (0.3.0), c5d3d8c5 (0.4.0),
 # 0d8e9b4f (0.5.0), a299657f (0.6.0), 97bda02e (0.7.0), 28653233 (0.8.0) and a6f65d49 (0.9.0) still open.
-# Never regenerate them.
+# Never regenerate them. tests/e2e/dist runs muster in a root with only those files, so pass others on standard input.
 set -eu
 stored=$PWD/tests/golden/stored
 . tests/support/expect.sh
@@ -88,5 +88,5 @@ expect 0 '3 jobs, 69.33 GPU hours' history -f "$stored/0.9.0-decisions.log"
 
 # The line of its end alone tells that the gang had 16 GPUs for its last two hours.
 grep 'Job ended.*resizedTo' "$stored/0.9.0-decisions.log" >end.log
-expect 0 '1 job, 32.00 GPU hours' history -f end.log --since 2026-06-01T01:00:00Z
+expect 0 '1 job, 32.00 GPU hours' history -f - --since 2026-06-01T01:00:00Z <end.log
 finish
