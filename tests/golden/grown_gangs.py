@@ -46,6 +46,15 @@ def is_released_after_takeover(items):
     return "GangReleased" in effects
 
 
+def late_job_set(followers):
+    leader, late = (indexed(size)["spec"] for size in (1, followers))
+    roles = [{"name": "a", "template": {"spec": leader}},
+             {"name": "b", "dependsOn": [{"name": "a", "status": "Ready"}], "template": {"spec": late}}]
+    o = make("JobSet", "j", "jobset.x-k8s.io/v1alpha2", spec={"replicatedJobs": roles})
+    o["metadata"]["annotations"]["scheduling.muster/gang"] = "true"
+    return o
+
+
 GROWTHS = {
     "a Ray cluster": [ray(2), ray(4, HOUR)],
     "a Ray cluster that only then becomes a gang": [ray(1), ray(4, HOUR)],
@@ -68,6 +77,17 @@ class Growth(Case):
         run = Run(nodes(3), ray(2), ray(4, HOUR), **RELEASE)
         for after in 5, 300:
             assert not is_released_after_takeover(run.snapshot(HOUR + after))
+
+    def test_a_new_leader_takes_no_grown_job_for_a_leader_that_started_alone(self):
+        items = Run(nodes(2), pod("later", gpus=0, at=HOUR), late_job_set(1), **RELEASE).snapshot(HOUR + 5)
+        owner = next(o for o in items if o["kind"] == "JobSet")
+        owner["spec"] = late_job_set(3)["spec"]
+        for o in items:
+            conditions = o.get("status", {}).get("conditions", [])
+            conditions[:] = [c for c in conditions if c["type"] != "scheduling.muster/Placeholders"]
+        for generation, released in (1, True), (2, False):
+            owner["metadata"]["generation"] = generation
+            assert is_released_after_takeover(items) == released, generation
 
     def test_a_new_leader_sees_a_loss_in_the_count(self):
         items = Run(nodes(3), GROWTHS["a native group"], **RELEASE).snapshot(HOUR + 300)

@@ -223,7 +223,10 @@ const struct mst_condition *mst_adapters_pod_grant(const struct mst_adapters *a,
 struct mst_leader_view {
     int64_t alone_from_ns; /* From then on, a pending leader can do without its placeholders. */
     int64_t bound_ns;      /* A leader was bound then, and its followers have not all been. */
+    bool started_alone;    /* Those followers were due at its binding, and not added by an edit. */
 };
+#define MST_NO_LEADER                                                                              \
+    ((struct mst_leader_view){ .alone_from_ns = INT64_MAX, .bound_ns = INT64_MAX })
 struct mst_leader_view mst_adapters_leader(struct mst_adapters *a, mst_sym ns, struct mst_str root);
 /* Suspends the placeholders of the gang's pending leaders until they are bound, or for seconds. */
 void mst_adapters_start_alone(struct mst_adapters *a, mst_sym ns, struct mst_str root,

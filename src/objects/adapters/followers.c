@@ -125,7 +125,10 @@ static void watch_leader(const struct mst_adapters *a, struct mst_followers *f,
 {
     const uint64_t uid = leader->meta.uid.n ? mst_hash(leader->meta.uid.p, leader->meta.uid.n) : 0;
     if (f->leader != (uid | 1))
-        *f = (struct mst_followers){ .leader = uid | 1, .seen_ns = now_ns, .bound_ns = INT64_MAX };
+        *f = (struct mst_followers){ .leader = uid | 1,
+                                     .seen_ns = now_ns,
+                                     .bound_ns = INT64_MAX,
+                                     .found_bound = leader->bound };
     f->precedes = false;
     if (!leader->bound)
         return;
@@ -388,13 +391,16 @@ static struct mst_followers *state_at(struct mst_foreign_gang *gang, uint32_t i)
 struct mst_leader_view mst_adapters_leader(struct mst_adapters *a, mst_sym ns, struct mst_str root)
 {
     struct mst_foreign_gang *gang = mst_gang_named(a, ns, root);
-    struct mst_leader_view view = { INT64_MAX, INT64_MAX };
+    struct mst_leader_view view = MST_NO_LEADER;
     for (uint32_t i = 0; gang && gang->owner && i <= gang->members.n; i++) {
         const struct mst_followers *f = state_at(gang, i);
         if (f->precedes && gang->grant.count)
             view.alone_from_ns = f->alone_ns ? f->alone_ns + ALONE_PAUSE_NS : 0;
-        if (f->leader && !f->arrived)
-            view.bound_ns = MST_MIN(view.bound_ns, f->bound_ns);
+        if (!f->leader || f->arrived || f->bound_ns == INT64_MAX)
+            continue;
+        view.bound_ns = MST_MIN(view.bound_ns, f->bound_ns);
+        /* The job may have run whole until an edit added followers, and then it has lost nothing. */
+        view.started_alone |= !f->found_bound || !mst_owner_is_edited(gang->owner);
     }
     return view;
 }

@@ -56,6 +56,7 @@ void mst_followers_lay_out_late(const struct mst_adapters *a, struct mst_foreign
 /* Raises the minimum by each late role that has begun or is expected. */
 void mst_followers_lay_out_roles(const struct mst_adapters *a, struct mst_foreign_gang *gang,
                                  struct mst_layout *l, const struct mst_late_roles *roles);
+bool mst_owner_is_edited(const struct mst_known_owner *owner);
 /* Returns whether late roles follow the member's role, or its JobSet is not known yet. */
 bool mst_owner_may_follow(const struct mst_known_owner *owner, const struct mst_gang_member *m);
 

@@ -115,6 +115,11 @@ static struct mst_str leading_role(const struct mst_known_owner *owner, struct m
     return role;
 }
 
+bool mst_owner_is_edited(const struct mst_known_owner *owner)
+{
+    return owner->edited;
+}
+
 bool mst_owner_may_follow(const struct mst_known_owner *owner, const struct mst_gang_member *m)
 {
     for (uint32_t i = 0; i < owner->late_roles.n; i++)
@@ -336,6 +341,7 @@ static void take_object(struct mst_adapters *a, struct mst_known_owner *owner,
         mst_write_annotations(&object->u.meta, &w);
         mst_jw_object_end(&w);
     }
+    owner->edited = object->u.meta.generation > 1;
     owner->wanted = in.wanted;
     owner->declined = in.declined;
     owner->min = in.min;

@@ -13,7 +13,7 @@ struct mst_leader_view mst_waiter_leader(const struct mst_engine *engine,
                                          const struct mst_waiter *w)
 {
     if (mst_waiter_is_pod(w) || !engine->cluster.groups.v[w->entity.row].adapted)
-        return (struct mst_leader_view){ INT64_MAX, INT64_MAX };
+        return MST_NO_LEADER;
     const struct mst_entity_meta meta = mst_ref_meta(&engine->cluster, w->entity);
     return mst_adapters_leader(engine->adapters, meta.ns, meta.name);
 }

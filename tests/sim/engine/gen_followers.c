@@ -60,6 +60,7 @@ struct mst_object *sim_replica_object(struct sim_world *w, int i)
                   "'metadata':{'name':'g%d','uid':'g%d-%d'},"
                   "'spec':{'startupPolicy':'LeaderReady','leaderWorkerTemplate':{'size':%d}}}",
                   i, i, g->life, g->min);
+    o->u.meta.generation = 1 + g->edits;
     sim_annotate_foreign(w, g, &o->u.meta);
     return o;
 }
