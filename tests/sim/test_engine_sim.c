@@ -498,6 +498,7 @@ static void test_queue_failures(struct mst_test *t)
     static const uint64_t with_holds[] = {
         13430498, /* An order named a node that only the leader knew, and began again without it. */
         13430631, /* A pod that a cap stopped and no node took reordered the users without end. */
+        13832310, /* A gang held nodes for an order that waited out the pause of an overdue one. */
     };
     struct sim_outcome outcome = { 0 };
     common = (struct sim_options){ 0 };

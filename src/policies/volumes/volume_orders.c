@@ -129,6 +129,9 @@ static struct order *note_order(struct mst_engine *engine, const struct shared_c
         order->uid = mst_text_copy(claim->pvc->object.u.meta.uid);
         mst_map_set(orders, claim->pvc->key, (uintptr_t)order);
     }
+    /* The pause of an overdue order could use up all the time of the one that replaces it. */
+    if (order->stamp.at_ns != claim->stamp.at_ns)
+        order->next_ns = 0;
     order->stamp = claim->stamp;
     return order;
 }
