@@ -399,7 +399,7 @@ struct mst_leader_view mst_adapters_leader(struct mst_adapters *a, mst_sym ns, s
         if (!f->leader || f->arrived || f->bound_ns == INT64_MAX)
             continue;
         view.bound_ns = MST_MIN(view.bound_ns, f->bound_ns);
-        /* The job may have run whole until an edit added followers, and then it has lost nothing. */
+        /* The job may have run whole until an edit added followers, so it has lost nothing. */
         view.started_alone |= !f->found_bound || !mst_owner_is_edited(gang->owner);
     }
     return view;
