@@ -118,6 +118,16 @@ def elastic_pods(env: Env) -> list[Object]:
     return env.api.items("/api/v1/namespaces/pytorch/pods?labelSelector=job-name%3Dtorch-elastic")
 
 
+def every_job_shows(env: Env) -> bool:
+    """`muster jobs` lists a new Job once it has a pod, or a reason to have none."""
+    owners = {owner["uid"] for pod in env.api.items("/api/v1/pods")
+              for owner in pod["metadata"].get("ownerReferences", [])}
+    refused = {event["involvedObject"]["uid"]
+               for event in env.api.items("/api/v1/events?fieldSelector=reason%3DFailedCreate")}
+    return all(job["spec"]["suspend"] or job["metadata"]["uid"] in owners | refused
+               for job in env.api.items("/apis/batch/v1/jobs"))
+
+
 def ask_web_view(env: Env, flags: list[str]) -> None:
     log = Path(env.plane.path("ui.log"))
     log.unlink(missing_ok=True)
@@ -165,6 +175,7 @@ def commands_on_examples(outer):
         outer.note(f"files applied: {apply_examples(env)}")
         scheduler = env.add_scheduler(flags=LONG_LEASE, supervised=False)
         procs.until("the elastic Job has its pods", 60, lambda: len(elastic_pods(env)) == 4)
+        procs.until("the controller has handled every Job", 60, lambda: every_job_shows(env))
         row = ask_all(env)
         assert row["state"] == "Waiting", row
 
