@@ -12,7 +12,7 @@
 #include "engine/adapt.h"
 #include "engine/placeholders.h"
 
-#define INTERVAL_NS (2 * MST_NS_PER_S)
+#define INTERVAL_NS (MST_PLACEHOLDERS_INTERVAL_S * MST_NS_PER_S)
 enum { MESSAGE_MAX = 64 * 1024 }; /* further nodes are left out */
 
 void mst_placeholders_changed(struct mst_engine *engine, mst_sym ns, struct mst_str root,

@@ -82,12 +82,14 @@ class Growth(Case):
         items = Run(nodes(2), pod("later", gpus=0, at=HOUR), late_job_set(1), **RELEASE).snapshot(HOUR + 5)
         owner = next(o for o in items if o["kind"] == "JobSet")
         owner["spec"] = late_job_set(3)["spec"]
-        for o in items:
-            conditions = o.get("status", {}).get("conditions", [])
-            conditions[:] = [c for c in conditions if c["type"] != "scheduling.muster/Placeholders"]
-        for generation, released in (1, True), (2, False):
+        leader = next(o for o in items if o["metadata"]["name"].startswith("j-a-"))
+        scheduled, ended = leader["status"]["conditions"]
+        at_binding = ended | {"status": "True", "reason": "Holding", "message": "3 placeholders"}
+        later = at_binding | {"lastTransitionTime": "2026-06-01T01:00:00Z"}
+        for generation, stored, released in (1, [], True), (2, [], False), (2, [at_binding], True), (2, [later], False):
             owner["metadata"]["generation"] = generation
-            assert is_released_after_takeover(items) == released, generation
+            leader["status"]["conditions"] = [scheduled, *stored]
+            assert is_released_after_takeover(items) == released, (generation, stored)
 
     def test_a_new_leader_sees_a_loss_in_the_count(self):
         items = Run(nodes(3), GROWTHS["a native group"], **RELEASE).snapshot(HOUR + 300)

@@ -503,6 +503,7 @@ static void test_queue_failures(struct mst_test *t)
     struct sim_outcome outcome = { 0 };
     common = (struct sim_options){ 0 };
     feature_flags[0] = '\0';
+    run_seed(13870784, MUSTER, &outcome); /* The end of a placeholder counted as a loss. */
     t_ok(t, take_option("--with", "queues"));
     run_seed(519, MUSTER, &outcome); /* A victim of its own native tree was called a spare rank. */
     t_ok(t, take_option("--with", "pools") && take_option("--with", "moves"));

@@ -208,6 +208,7 @@ void mst_adapters_successes_stale(struct mst_adapters *a, bool stale, int64_t no
 /* For snapshots: without a policy for placeholders, a gang gets those that its condition lists. */
 void mst_adapters_observe(struct mst_adapters *a);
 
+enum { MST_PLACEHOLDERS_INTERVAL_S = 2 }; /* the longest delay of their condition */
 /* Valid until the next change. */
 struct mst_grant_view {
     uint32_t count;                        /* placeholders that the gang may have */

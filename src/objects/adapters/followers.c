@@ -141,6 +141,9 @@ static void watch_leader(const struct mst_adapters *a, struct mst_followers *f,
     if (!last && shared && shared->last_transition.unix_s >= leader->meta.created.unix_s)
         last = shared;
     f->arrived |= !a->leading && last && mst_str_is(last->reason, "Ended");
+    if (last && mst_str_is(last->reason, "Holding") &&
+        last->last_transition.unix_s <= at.unix_s + MST_PLACEHOLDERS_INTERVAL_S)
+        f->found_bound = false; /* An earlier scheduler bound it together with placeholders. */
 }
 
 /* ---- followers of an earlier leader ---- */

@@ -3,6 +3,7 @@
  */
 #include "health/casualties.h"
 
+#include "adapters/adapters.h"
 #include "cluster/members.h"
 #include "cluster/tree.h"
 
@@ -46,14 +47,38 @@ bool mst_casualties_was_placed(const struct mst_casualties *all, uint32_t pod)
     return mark_of(all, pod) == PLACED;
 }
 
-void mst_casualties_pod_removed(struct mst_casualties *all, const struct mst_cluster *c,
+static struct mst_leader_view leader_of(const struct mst_engine *engine, uint32_t group)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    const struct mst_group_row *root = &c->groups.v[mst_group_root(c, group)];
+    if (!root->adapted)
+        return MST_NO_LEADER;
+    return mst_adapters_leader(engine->adapters, root->ns, root->name);
+}
+
+bool mst_casualties_started_alone(const struct mst_engine *engine, uint32_t group)
+{
+    return leader_of(engine, group).started_alone;
+}
+
+/* A placeholder may stand for a follower that an edit has added. Its end is then no loss. */
+static bool may_be_addition(const struct mst_engine *engine, const struct mst_pod_row *p)
+{
+    if (!p->placeholder || p->group == MST_ROW_NONE)
+        return false;
+    const struct mst_leader_view leader = leader_of(engine, p->group);
+    return leader.bound_ns != INT64_MAX && !leader.started_alone;
+}
+
+void mst_casualties_pod_removed(struct mst_casualties *all, const struct mst_engine *engine,
                                 uint32_t pod)
 {
+    const struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_row *p = &c->pods.v[pod];
     const uint8_t known = mark_of(all, pod);
     if (known)
         mark(all, pod, 0);
-    if (known == WRITTEN_OFF || !(p->assigned || p->assumed))
+    if (known == WRITTEN_OFF || !(p->assigned || p->assumed) || may_be_addition(engine, p))
         return;
     for (uint32_t g = p->group, depth = 0; g != MST_ROW_NONE && depth < MST_TREE_DEPTH_MAX;
          g = c->groups.v[g].tree.parent, depth++)
@@ -113,7 +138,7 @@ static bool members_show_loss(const struct mst_casualties *all, const struct mst
             start_ns = MST_MIN(start_ns, mst_runtime_start(c, pod, engine->now_ns));
         else if (p->assigned && mark_of(all, pod) != WRITTEN_OFF)
             return true;
-        else if (mark_of(all, pod) == PLACED)
+        else if (mark_of(all, pod) == PLACED && !may_be_addition(engine, p))
             unbound_s = MST_MIN(unbound_s, p->created.unix_s);
     }
     return unbound_s <= start_ns / MST_NS_PER_S;

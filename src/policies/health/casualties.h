@@ -23,8 +23,10 @@ void mst_casualties_set(struct mst_casualties *all, uint32_t group, bool any);
 /* The pod has been given a node, by this leader or perhaps by the last one. */
 void mst_casualties_pod_placed(struct mst_casualties *all, uint32_t pod);
 bool mst_casualties_was_placed(const struct mst_casualties *all, uint32_t pod);
-void mst_casualties_pod_removed(struct mst_casualties *all, const struct mst_cluster *cluster,
+void mst_casualties_pod_removed(struct mst_casualties *all, const struct mst_engine *engine,
                                 uint32_t pod);
+/* Returns whether a leader is bound whose followers have never all been. */
+bool mst_casualties_started_alone(const struct mst_engine *engine, uint32_t group);
 
 /*
  * The group is whole, or has to start anew. Returns false, and forgets nothing, while

@@ -71,7 +71,7 @@ void mst_health_pod_removed(struct mst_engine *engine, uint32_t row)
     if (row < engine->health->members.n)
         engine->health->members.v[row] = (struct mst_member_health){ 0 };
     if (engine->begun) /* A standby makes no checks, so it would never forget a loss. */
-        mst_casualties_pod_removed(&engine->health->casualties, &engine->cluster, row);
+        mst_casualties_pod_removed(&engine->health->casualties, engine, row);
     if (had_node || mst_health_of(engine, mst_pod_root(&engine->cluster, row)) == MST_HEALTH_BROKEN)
         mst_health_touch(engine, p->group);
     const uint32_t root = mst_pod_root(&engine->cluster, row);
