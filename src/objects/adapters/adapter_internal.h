@@ -30,7 +30,7 @@ struct mst_followers {
     uint64_t leader, model;    /* hashes of its UID, and of what its placeholders are made from */
     int64_t seen_ns, bound_ns; /* INT64_MAX: it is pending */
     bool arrived;              /* all followers have had a node */
-    bool found_bound;          /* It had a node before any follower was expected. */
+    bool found_bound;          /* The leader had a node before any follower was expected. */
     bool precedes;             /* It is pending, and its followers exist only as placeholders. */
     int64_t alone_ns;          /* This is the time of the last mst_adapters_start_alone, or 0. */
 };

@@ -17,7 +17,7 @@ struct mst_known_owner {
     uint64_t ordinary; /* as in a->ordinary, or 0; the version is 0 then */
     bool wanted, declined, leader_first, joins_jobs, elastic;
     bool split;     /* One of its pods has declined adoption. */
-    bool edited;    /* Its generation is above 1. */
+    bool edited;    /* The owner's generation is above 1. */
     bool adoptable; /* Its obstacle does not hold for adopted pods. */
     int64_t min, masters, late, finished, restarts, jobs, finished_jobs;
     MST_VEC(struct mst_later_role) roles; /* Their names are only in the maps. */

@@ -25,7 +25,7 @@ void mst_casualties_pod_placed(struct mst_casualties *all, uint32_t pod);
 bool mst_casualties_was_placed(const struct mst_casualties *all, uint32_t pod);
 void mst_casualties_pod_removed(struct mst_casualties *all, const struct mst_engine *engine,
                                 uint32_t pod);
-/* Returns whether a leader is bound whose followers have never all been. */
+/* Returns whether a bound leader still lacks followers that were due at its binding. */
 bool mst_casualties_started_alone(const struct mst_engine *engine, uint32_t group);
 
 /*
