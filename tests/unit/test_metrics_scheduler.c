@@ -225,6 +225,35 @@ static void test_gates(struct mst_test *t)
     host_free(h);
 }
 
+/* Each gate that has families is off in one case. */
+static void test_accelerators_without_a_gate(struct mst_test *t)
+{
+    static const struct {
+        const char *gates;
+        bool exported;
+    } cases[] = {
+        { "GenericWorkload=false", false },
+        { "GenericWorkload=true,TopologyAwareWorkloadScheduling=false", true },
+        { "GenericWorkload=true,SchedulerAsyncPreemption=false,DRADeviceBindingConditions=false",
+          true },
+    };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        struct host *h = host_with(true, NULL, cases[i].gates);
+        struct mst_sched_metrics *m = mst_sched_metrics_new(&h->config);
+        MST_AUTO(mst_buf) text = { 0 };
+        t_case(t, cases[i].gates);
+        host_node(h, "n1", "cpu: 4, nvidia.com/gpu: 8", NULL);
+        host_run(h);
+        mst_sched_metrics_print(m, h->engine, h->now, &text);
+        const struct mst_str page = mst_buf_span(&text);
+        t_ok(t, mst_str_contains(page, "scheduler_cache_size{type=\"nodes\"} 1\n"));
+        t_int(t, mst_str_contains(page, "muster_accelerators{resource=\"nvidia.com/gpu\"} 8\n"),
+              cases[i].exported);
+        mst_sched_metrics_free(m);
+        host_free(h);
+    }
+}
+
 /* An engine that counts does what one that does not count does. */
 static void test_counting_changes_nothing(struct mst_test *t)
 {
@@ -355,4 +384,5 @@ static void test_a_held_node_is_not_whole(struct mst_test *t)
 MST_TEST_MAIN(T(test_fragmentation), T(test_a_held_node_is_not_whole), T(test_reservations),
               T(test_search_results), T(test_scheduled_pods), T(test_a_failed_bind_is_an_error),
               T(test_unschedulable_pods), T(test_gated_pods_and_groups), T(test_preemption),
-              T(test_batching), T(test_reset), T(test_gates), T(test_counting_changes_nothing))
+              T(test_batching), T(test_reset), T(test_gates), T(test_accelerators_without_a_gate),
+              T(test_counting_changes_nothing))
