@@ -211,7 +211,27 @@ if ! diff "$work/want" "$work/calls"; then
     failed=$((failed + 1))
     echo "other questions about victims than expected"
 fi
+
+# hides CODE TEXT PATH FIELDS - the extender's URL has a password; "<>" in TEXT stands for that URL as it is shown
+hides() {
+    shown=$(echo "$url/$3" | sed 's|//|//ann:***@|')
+    config "urlPrefix: '@/$3', $4" | sed 's|//|//ann:KEY@|' >"$work/config.yaml"
+    code=0
+    "$MUSTER" simulate -f $world --config "$work/config.yaml" -o effects --max-attempts 2 >"$work/out" 2>&1 || code=$?
+    count=$((count + 1))
+    if [ "$code" -ne "$1" ] || ! grep -qF -- "${2%<>*}$shown${2#*<>}" "$work/out" || grep -q KEY "$work/out"; then
+        failed=$((failed + 1))
+        echo "$*: exit code $code, want the text and no password"
+        sed 's/^/    /' "$work/out"
+    fi
+}
+hides 3 'extender: <> claims to preempt' ghost "$asks"
+hides 3 'extender: <> claims that the pod fits' far "$asks"
 world=$data/world.yaml
+hides 3 'Post \"<>/filter\": EOF' hangup "$names"
+hides 3 'at URL <>/filter, code 500' http500 "$names"
+hides 3 'extender \"<>\" claims a filtered node' stranger "$names"
+hides 0 '"extender":"<>/bind"' all 'bindVerb: bind'
 
 # The questions of one run, in order.
 before=$(wc -l <"$work/log")

@@ -100,6 +100,17 @@ class Redaction(unittest.TestCase):
             strict=True)
         self.assertEqual(self.kept(list(items)), list(wanted))
 
+    def test_a_url_loses_its_query_and_user_info(self):
+        pull = 'Back-off pulling image "r.example/a:7": Get "https://{}layers.example/79?{}": i/o timeout'
+        given, wanted = pull.format("ann:KEY@", "X-Amz-Security-Token=KEY&X-Amz-Signature=KEY"), pull.format("[...]@", "[...]")
+        items = [bound(waits("ImagePullBackOff", given)), bound(waits("ErrImagePull", given)),
+                 event("Pod/p", "FailedScheduling", given), event("Pod/p", "Nominated", given, source="karpenter"),
+                 pod(status={"conditions": [{"type": "PodScheduled", "message": given}]})]
+        self.assertEqual(self.kept(items), [wanted] * len(items))
+        self.assertEqual(self.kept(items[-1:], "--no-messages"), [wanted])
+        mount = event("Pod/p", "FailedMount", "cannot reach https://a.example/b?sig=KEY: KEY")
+        self.assertEqual(self.kept([mount]), ["cannot reach https://a.example/b?[...]: [...]"])
+
     def test_the_warnings_of_muster_stay(self):
         """A new Event needs a place in redact_messages.c, unless its message may quote others."""
         reasons = re.findall(r"^\| `(\w+)` \| Warning", LABELS.read_text(), re.M)

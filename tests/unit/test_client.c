@@ -200,6 +200,20 @@ static void test_client_seen(struct mst_test *t)
     rig_end(&rig);
 }
 
+static void test_client_hides_the_password_of_its_server(struct mst_test *t)
+{
+    struct rig rig;
+    struct rig_reply r = { 0 };
+    rig_begin(&rig, answers, MST_COUNT(answers));
+    rig.connection.server = MST_STR("http://ann:KEY@127.0.0.1:1");
+    rig_client(&rig);
+    rig_ask(&rig, (struct mst_request_spec){ .path = MST_STR("/ok") }, &r);
+    t_ok(t, mst_str_has_prefix(mst_buf_span(&r.problem), "GET http://ann:***@127.0.0.1:1: "));
+    t_ok(t, !mst_str_contains(mst_buf_span(&r.problem), "KEY"));
+    rig_reply_done(&r);
+    rig_end(&rig);
+}
+
 /* ---- cancelling ---- */
 
 static void test_client_cancel(struct mst_test *t)
@@ -369,6 +383,7 @@ static void test_client_refuses_to_start(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_client_counts), T(test_client_many), T(test_client_crowd), T(test_client_rate),
-              T(test_client_rate_goes_on), T(test_client_seen), T(test_client_cancel),
+              T(test_client_rate_goes_on), T(test_client_seen),
+              T(test_client_hides_the_password_of_its_server), T(test_client_cancel),
               T(test_client_cancel_from_done), T(test_client_cancel_from_data),
               T(test_client_free_while_busy), T(test_client_refuses_to_start))

@@ -21,7 +21,8 @@ void mst_redact_with_evidence(struct mst_doc *object, struct mst_str api_version
 const struct mst_schema *mst_evidence_schema(struct mst_str group, struct mst_str kind);
 /*
  * Returns what is known to quote no program or command, of the `message` in an Event, condition or
- * status of an object of that kind. Without an arena, only schedulers' messages are known.
+ * status of an object of that kind. URLs lose their user info and query.
+ * Without an arena, only schedulers' messages are known, and their URLs stay for the replay.
  */
 struct mst_str mst_safe_message(const struct mst_doc *report, struct mst_str kind,
                                 struct mst_arena *arena);

@@ -12,6 +12,7 @@
  *             pkg/scheduler/schedule_one.go (findNodesThatPassExtenders, prioritizeNodes).
  */
 #include "base/map.h"
+#include "codec/url_secrets.h"
 #include "eval/eval_internal.h"
 #include "eval/extender.h"
 
@@ -89,9 +90,9 @@ static bool narrow(struct extended *x, const struct mst_cfg_extender *e,
         if (rows[i] != MST_ROW_NONE && in[rows[i]])
             continue;
         x->error = mst_arena_printf(x->arena,
-                                    "extender \"%.*s\" claims a filtered node \"%.*s\" which is "
+                                    "extender \"%s\" claims a filtered node \"%.*s\" which is "
                                     "not found in the input node list",
-                                    MST_ARG(e->url_prefix), MST_ARG(name));
+                                    mst_url_masked(e->url_prefix, x->arena).p, MST_ARG(name));
         return false;
     }
     x->rows.n = 0;

@@ -14,6 +14,7 @@
  * Source:     spec/preemption.md 5, 9; kubernetes v1.37 framework/preemption (callExtenders),
  *             pkg/scheduler/extender.go (ProcessPreemption).
  */
+#include "codec/url_secrets.h"
 #include "eval/extender.h"
 #include "preempt/preempt_internal.h"
 
@@ -73,14 +74,18 @@ static const struct mst_extender_answer *ask(const struct turn *t, uint32_t exte
 
 /* ---- whom it names ---- */
 
+static const char *name_of(const struct turn *t)
+{
+    return mst_url_masked(t->extender->url_prefix, t->x->arena).p;
+}
+
 static void refuse_pod(struct turn *t, const struct mst_ext_kept *kept, struct mst_str uid,
                        const char *why)
 {
-    t->error =
-        mst_arena_printf(t->x->arena,
-                         "extender: %.*s claims to preempt pod (UID: &{%.*s}) on node: "
-                         "%.*s, but %s",
-                         MST_ARG(t->extender->url_prefix), MST_ARG(uid), MST_ARG(kept->node), why);
+    t->error = mst_arena_printf(t->x->arena,
+                                "extender: %s claims to preempt pod (UID: &{%.*s}) on node: "
+                                "%.*s, but %s",
+                                name_of(t), MST_ARG(uid), MST_ARG(kept->node), why);
 }
 
 static uint32_t pod_on_row(const struct mst_cluster *c, uint32_t row, struct mst_str uid)
@@ -165,8 +170,8 @@ static bool name_units(struct turn *t, const struct mst_ext_kept *kept, struct m
     const mst_loss loss = mst_units_settle(x, &all);
     if (loss >= MST_LOSS_PROTECTED) {
         t->error =
-            mst_arena_printf(x->arena, "extender: %.*s names victims on node: %.*s that take a %s",
-                             MST_ARG(t->extender->url_prefix), MST_ARG(kept->node),
+            mst_arena_printf(x->arena, "extender: %s names victims on node: %.*s that take a %s",
+                             name_of(t), MST_ARG(kept->node),
                              loss == MST_LOSS_GUARANTEE ? "queue below its guarantee"
                                                         : "non-preemptible gang below its minimum");
         return false;
@@ -174,9 +179,9 @@ static bool name_units(struct turn *t, const struct mst_ext_kept *kept, struct m
     mst_units_sort(x, MST_AS_MUSTER, all.v, all.n);
     if (all.n && !mst_dry_fits(x, t->seats, row, &all)) {
         t->error = mst_arena_printf(x->arena,
-                                    "extender: %.*s claims that the pod fits on node: %.*s without "
+                                    "extender: %s claims that the pod fits on node: %.*s without "
                                     "its victims, but it does not",
-                                    MST_ARG(t->extender->url_prefix), MST_ARG(kept->node));
+                                    name_of(t), MST_ARG(kept->node));
         return false;
     }
     mst_units_victims(x, all.v, all.n, row, &run->victims);

@@ -13,6 +13,8 @@
 
 #include "client/client_internal.h"
 
+#include "codec/url_secrets.h"
+
 enum {
     PROBE_TICKS = 20,
     CLOSE_TICKS = 35,
@@ -109,7 +111,9 @@ static void on_stall(evutil_socket_t fd, short what, void *ctx)
 static void report_dead(struct mst_client *client)
 {
     const struct mst_client_options *o = &client->options;
-    const struct mst_log_pair server = MST_KSTR("server", o->connection->server);
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_log_pair server =
+        MST_KSTR("server", mst_url_masked(o->connection->server, &arena));
     mst_log_line(o->log, MST_LOG_ERROR, __FILE__, __LINE__,
                  "API server connection is unresponsive, reconnecting", &server, 1);
     mst_liveness_disconnect(client);
