@@ -2,8 +2,9 @@
 import time
 
 from harness import procs
+from harness.env import NODES, condition
 from harness.proxy import CutProxy, FaultProxy, storm
-from harness.tap import test
+from harness.tap import Skip, test
 
 GANGS, SIZE = 8, 4
 # The Lease outlasts an outage of the API server, and so does the process that holds it.
@@ -102,6 +103,37 @@ def storm_of_refusals(env):
         all_done(env, 180)
     env.note(f"made up by the proxy: {proxy.counts}")
     assert proxy.counts.get(429, 0) and proxy.counts.get(500, 0), "the proxy was not in the way"
+
+
+@test("a gang waits for its Job while the watch of Jobs is refused, and the log says so")
+def watch_of_jobs_is_refused(env):
+    if env.stand_in:
+        raise Skip("only muster infers gangs")
+    env.namespace()
+
+    def refuse_watch(method, path):
+        return {"status": 429, "retry_after": 1} if path.startswith("/apis/batch/v1/jobs?watch=") else None
+    proxy = FaultProxy(env.plane, refuse_watch)
+    container = {"name": "c", "image": "pause", "resources": {"requests": {"cpu": "3"}}}
+    size = NODES + 1
+    with env.scheduler(server=through(env, proxy)) as scheduler:
+        env.api.create(f"/apis/batch/v1/namespaces/{env.ns}/jobs", {
+            "metadata": {"name": "train", "annotations": {"scheduling.muster/gang": "true"}},
+            "spec": {"parallelism": size, "completions": size, "template": {"spec": {
+                "schedulerName": "muster", "restartPolicy": "Never", "containers": [container]}}}})
+
+        def pods_say(text):
+            return sum(text in condition(pod, "PodScheduled")[2] for pod in env.pods("train")) == size
+        procs.until("the pods name the refusal", 30, lambda: pods_say("refuses muster's watch of jobs.batch"))
+        procs.until("the watch is refused again", 30, lambda: proxy.counts[429] >= 2)
+        refused = '{reason="WatchRefused",resource="jobs.batch"}'
+        assert refused in scheduler.gauges("muster_resource_unavailable")
+        proxy.rule = lambda method, path: None
+        procs.until("the gang is tried as a whole", 60, lambda: pods_say(f"{NODES} of the {size} pods that it needs"))
+        assert not env.bound()
+        assert refused not in scheduler.gauges("muster_resource_unavailable")
+        assert scheduler.logged('"Watch is refused, so new jobs of this kind wait" resource="jobs.batch"')
+        assert scheduler.logged('"Watch is open again" resource="jobs.batch"')
 
 
 @test("of every third bind the answer is lost: it was done, or was it?")

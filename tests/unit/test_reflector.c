@@ -454,6 +454,48 @@ static void test_reflector_retry_after(struct mst_test *t)
     rig_done(&rig);
 }
 
+static void on_refused(void *ctx, const char *problem)
+{
+    struct rig *rig = ctx;
+    (void)problem;
+    mst_buf_text(&rig->told, "refused ");
+}
+
+static void on_watching(void *ctx)
+{
+    struct rig *rig = ctx;
+    mst_buf_text(&rig->told, "watching ");
+}
+
+/* A version that has expired is no refusal, but the failure of the list after it is one. */
+static void test_reflector_tells_refusals(struct mst_test *t)
+{
+    static const char watch[] = "/api/v1/nodes?watch=1&resourceVersion=10&";
+    static const int statuses[] = { 429, 500, 503 };
+    struct rig rig;
+    rig_init(&rig);
+    struct mst_reflector_options options = plain(&rig);
+    options.refused = on_refused;
+    options.watching = on_watching;
+    struct mst_request_handle *h = start(t, &rig, &options);
+    for (size_t i = 0; i < MST_COUNT(statuses); i++) {
+        fake_answer(h, statuses[i], "");
+        h = next(t, &rig, watch);
+        told(t, &rig, "refused ");
+    }
+    fake_fail(h, MST_NET_REFUSED);
+    h = next(t, &rig, watch);
+    told(t, &rig, "refused ");
+    h->spec.opened(h->spec.ctx);
+    told(t, &rig, "watching ");
+    fake_text(h, ERROR_EVENT("410", "Expired", ""));
+    h = next(t, &rig, "/api/v1/nodes?resourceVersion=10");
+    told(t, &rig, "");
+    fake_answer(h, 429, "");
+    told(t, &rig, "refused ");
+    rig_done(&rig);
+}
+
 /* Half an event at the end of a stream is dropped and comes again. */
 static void test_reflector_cut_frame(struct mst_test *t)
 {
@@ -667,7 +709,7 @@ MST_TEST_MAIN(T(test_reflector_lists_consistently), T(test_reflector_list_and_wa
               T(test_reflector_initial_stream_refused), T(test_reflector_version_is_lost),
               T(test_reflector_watch_failures), T(test_reflector_list_failures),
               T(test_reflector_expiry_after_failures), T(test_reflector_retry_after),
-              T(test_reflector_cut_frame), T(test_reflector_optional),
-              T(test_reflector_reports_availability), T(test_reflector_bad_object_in_a_list),
-              T(test_reflector_bad_object_that_was_good), T(test_reflector_odd_events),
-              T(test_reflector_free))
+              T(test_reflector_tells_refusals), T(test_reflector_cut_frame),
+              T(test_reflector_optional), T(test_reflector_reports_availability),
+              T(test_reflector_bad_object_in_a_list), T(test_reflector_bad_object_that_was_good),
+              T(test_reflector_odd_events), T(test_reflector_free))

@@ -94,6 +94,7 @@ struct mst_foreign_gang {
     struct mst_known_owner *owner; /* of an inferred gang */
     uint32_t owner_index;          /* in its gangs */
     int64_t awaits_owner_ns;       /* since when; INT64_MAX: it does not */
+    int64_t owner_watched_ns;      /* since when, in that wait; INT64_MAX: the watch is refused */
     uint64_t judged_run;           /* `started_in_part` is about this run (evident.c). */
     bool started_in_part;
     int64_t others; /* the most members without accelerators that it had beside its workers */

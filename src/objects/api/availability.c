@@ -59,7 +59,7 @@ const char *mst_kind_consequence(mst_kind kind)
 const char *mst_api_state_name(mst_api_state state)
 {
     static const char *const names[MST_API_STATES] = { "Available", "NotServed", "Forbidden",
-                                                       "NotListed" };
+                                                       "NotListed", "WatchRefused" };
     return names[state];
 }
 
@@ -79,15 +79,21 @@ struct mst_object mst_api_report(mst_kind kind, mst_api_state state, struct mst_
     };
 }
 
+static bool is_listed(mst_api_state state)
+{
+    return state == MST_API_AVAILABLE || state == MST_API_WATCH_REFUSED;
+}
+
 bool mst_apis_set(struct mst_apis *apis, mst_kind kind, mst_api_state state)
 {
     if (apis->state[kind] == state)
         return false;
+    if (!is_listed(apis->state[kind]) || !is_listed(state))
+        apis->generation++;
     apis->state[kind] = state;
-    apis->generation++;
     apis->unavailable &= ~MST_KIND_BIT(kind);
     apis->unreadable &= ~MST_KIND_BIT(kind);
-    if (state == MST_API_AVAILABLE)
+    if (is_listed(state))
         return true;
     apis->unavailable |= MST_KIND_BIT(kind);
     if (state != MST_API_NOT_SERVED || !mst_kind_info(kind)->optional)
@@ -141,6 +147,7 @@ struct mst_str mst_apis_reason(const struct mst_apis *apis, mst_kinds kinds,
                                 resource, info->versions[0], info->versions[1] ? " or " : "",
                                 info->versions[1] ? info->versions[1] : "");
     case MST_API_NOT_LISTED:
+    case MST_API_WATCH_REFUSED:
     case MST_API_AVAILABLE: break;
     }
     return mst_arena_printf(arena, "muster has not been able to list %s yet", resource);

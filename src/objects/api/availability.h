@@ -16,8 +16,10 @@ typedef enum {
     MST_API_NOT_SERVED, /* in any version that muster reads */
     MST_API_FORBIDDEN,
     MST_API_NOT_LISTED, /* its first list is incomplete, or keeps failing */
+    /* The list still counts as available, but new objects are unknown. Only owners get this. */
+    MST_API_WATCH_REFUSED,
 } mst_api_state;
-enum { MST_API_STATES = MST_API_NOT_LISTED + 1 };
+enum { MST_API_STATES = MST_API_WATCH_REFUSED + 1 };
 
 /* A set of kinds. */
 typedef uint64_t mst_kinds;
@@ -31,7 +33,7 @@ struct mst_apis {
     mst_kinds unreadable;
     mst_kinds unavailable; /* those, and optional APIs that are not served */
     mst_kinds reported;    /* their state is known, not assumed */
-    uint64_t generation;
+    uint64_t generation;   /* A watch that is refused, or open again, leaves it as it is. */
 };
 
 /* Returns whether the state changed. */
@@ -48,7 +50,7 @@ static inline bool mst_apis_unreadable(const struct mst_apis *apis, mst_kind kin
 struct mst_str mst_apis_reason(const struct mst_apis *apis, mst_kinds kinds,
                                struct mst_arena *arena);
 
-/* "Available", "NotServed", "Forbidden" or "NotListed". */
+/* "Available", "NotServed", "Forbidden", "NotListed" or "WatchRefused". */
 const char *mst_api_state_name(mst_api_state state);
 /* As kubectl names it: "pods", "resourceclaims.resource.k8s.io". */
 struct mst_str mst_kind_resource(mst_kind kind, struct mst_arena *arena);

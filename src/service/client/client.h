@@ -116,6 +116,8 @@ struct mst_request_spec {
      * is told MST_NET_OK with status 200. NULL: the body is collected for `done`.
      */
     bool (*data)(void *ctx, struct mst_str bytes);
+    /* The head of a 200 to an `endless` request has come. Must not call the client. May be NULL. */
+    void (*opened)(void *ctx);
     void (*done)(void *ctx, const struct mst_reply *reply); /* exactly once, unless cancelled */
     void *ctx;
 };

@@ -4,14 +4,18 @@
 #include "daemon/feeds.h"
 
 #include "adapters/adapters.h"
+#include "adapters/waits.h"
 #include "api/conditions.h"
 #include "api/kinds.h"
 #include "api/proto.h"
 #include "api/queue_objects.h"
 #include "api/refusal.h"
+#include "client/backoff.h"
 #include "manifest/scenario.h"
 
 #define NAMED(name) "fieldSelector=metadata.name%3D" name
+
+enum { REFUSAL_LOG_MS = 60000 }; /* between two lines about the refused watch of one kind */
 
 struct one {
     struct mst_feeds *feeds;
@@ -21,6 +25,8 @@ struct one {
     bool optional;       /* nothing is held without it, so its availability is not reported */
     bool synced, listed; /* a forbidden kind can be synced without a list */
     bool existed;        /* a list has succeeded; discovery may only have assumed the kind */
+    bool refusal_logged; /* The log has named a refusal of the watch, but not its end. */
+    int64_t next_log_ms; /* No refusal is logged before this monotonic time. */
 };
 
 struct mst_feeds {
@@ -116,6 +122,53 @@ static void on_synced(void *ctx)
     count_synced(one);
 }
 
+/* ---- the watches of owners, for which new jobs wait ---- */
+
+static void log_refusal(struct one *one, const char *problem)
+{
+    const int64_t now_ms = mst_monotonic_ms();
+    if (now_ms < one->next_log_ms)
+        return;
+    MST_AUTO(mst_arena) arena = { 0 };
+    one->next_log_ms = now_ms + REFUSAL_LOG_MS;
+    one->refusal_logged = true;
+    mst_log(one->feeds->options.log, 0, "Watch is refused, so new jobs of this kind wait",
+            MST_KSTR("resource", mst_kind_resource(one->kind, &arena)),
+            MST_KINT("maxWaitMinutes", MST_REFUSED_WATCH_WAIT_MINUTES),
+            MST_KSTR("err", mst_str_of(problem)));
+}
+
+static void log_recovery(struct one *one)
+{
+    if (!one->refusal_logged)
+        return;
+    MST_AUTO(mst_arena) arena = { 0 };
+    one->refusal_logged = false;
+    mst_log(one->feeds->options.log, 0, "Watch is open again",
+            MST_KSTR("resource", mst_kind_resource(one->kind, &arena)));
+}
+
+/* A kind that is forbidden, not served or not listed keeps that state, and its consequence. */
+static void on_refused(void *ctx, const char *problem)
+{
+    struct one *one = ctx;
+    const bool unavailable = one->feeds->apis.unavailable & MST_KIND_BIT(one->kind);
+    if (!mst_kind_is_owner(one->kind) || !one->existed || unavailable)
+        return;
+    log_refusal(one, problem);
+    report(one->feeds, one->kind, MST_API_WATCH_REFUSED);
+}
+
+static void on_watching(void *ctx)
+{
+    struct one *one = ctx;
+    log_recovery(one);
+    if (one->feeds->apis.state[one->kind] == MST_API_WATCH_REFUSED)
+        report(one->feeds, one->kind, MST_API_AVAILABLE);
+}
+
+/* ---- all kinds ---- */
+
 static void on_availability(void *ctx, mst_api_state state)
 {
     struct one *one = ctx;
@@ -163,6 +216,8 @@ static struct one *start_query(struct mst_feeds *feeds, mst_kind fed, const char
         .gone = on_gone,
         .synced = on_synced,
         .availability = on_availability,
+        .refused = on_refused,
+        .watching = on_watching,
         .ctx = one,
     };
     one->reflector = mst_reflector_new(&options);

@@ -241,6 +241,13 @@ static void add_watch_query(struct mst_reflector *r, uint64_t timeout_s)
     add_number(&r->url, "timeoutSeconds", timeout_s);
 }
 
+static void on_opened(void *ctx)
+{
+    const struct mst_reflector *r = ctx;
+    if (r->step == MST_REFLECT_WATCH && r->options.watching)
+        r->options.watching(r->options.ctx);
+}
+
 static bool on_data(void *ctx, struct mst_str bytes);
 static void on_done(void *ctx, const struct mst_reply *reply);
 
@@ -252,6 +259,7 @@ static void ask(struct mst_reflector *r)
                                      .timeout_ms = -1,
                                      .idle_ms = LIST_IDLE_MS,
                                      .data = on_data,
+                                     .opened = on_opened,
                                      .done = on_done,
                                      .ctx = r };
     r->url.n = 0;
@@ -352,6 +360,8 @@ static void wait_as_asked(struct mst_reflector *r, const struct failure *f)
     const int64_t asked_ms = MST_MIN(f->retry_after_s, (int64_t)RETRY_AFTER_MAX_S) * 1000;
     const int64_t delay_ms = backoff(r, f->net);
     schedule(r, MST_MAX(delay_ms, asked_ms));
+    if (r->options.refused)
+        r->options.refused(r->options.ctx, f->text);
 }
 
 static bool is_too_new(const struct failure *f)
@@ -430,7 +440,7 @@ static void stream_failed(struct mst_reflector *r, const struct failure *f)
     }
     if (!f->code) {
         mst_reflector_log(r, MST_LOG_WARNING, advice(0), f->text);
-        schedule(r, backoff(r, f->net));
+        wait_as_asked(r, f);
         return;
     }
     r->stream_refused = true;
@@ -491,7 +501,7 @@ static void watch_ended(struct mst_reflector *r, const struct mst_reply *reply)
         mst_buf_str(&text, reply->problem);
     mst_buf_char(&text, '\0');
     mst_reflector_log(r, MST_LOG_WARNING, advice(0), text.p);
-    schedule(r, backoff(r, reply->net));
+    wait_as_asked(r, &(struct failure){ .retry_after_s = -1, .net = reply->net, .text = text.p });
 }
 
 static mst_rc page_ended(struct mst_reflector *r, struct mst_err *err)

@@ -50,6 +50,10 @@ struct mst_reflector_options {
                      const struct mst_value *tape);
     /* A request failed with this HTTP status, or without an answer (0). May be NULL. */
     void (*failed)(void *ctx, int64_t status);
+    /* A list or watch has failed, and the next try has to wait. May be NULL. */
+    void (*refused)(void *ctx, const char *problem);
+    /* The server has accepted a watch that continues a complete list. May be NULL. */
+    void (*watching)(void *ctx);
     /* The first list is told whole, or an optional resource is not served. Once. May be NULL. */
     void (*synced)(void *ctx);
     /*

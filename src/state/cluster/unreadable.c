@@ -8,11 +8,12 @@
 bool mst_cluster_availability_set(struct mst_cluster *cluster, const struct mst_object *report,
                                   bool exists)
 {
-    const bool before = mst_apis_unreadable(&cluster->apis, MST_KIND_NAMESPACE);
-    const bool changed = mst_apis_take(&cluster->apis, report, exists);
-    cluster->namespace_generation +=
-        before != mst_apis_unreadable(&cluster->apis, MST_KIND_NAMESPACE);
-    return changed;
+    const struct mst_apis before = cluster->apis, *now = &cluster->apis;
+    (void)mst_apis_take(&cluster->apis, report, exists);
+    cluster->namespace_generation += mst_apis_unreadable(&before, MST_KIND_NAMESPACE) !=
+                                     mst_apis_unreadable(now, MST_KIND_NAMESPACE);
+    /* A refused watch concerns only the adapters, and is no reason to retry other jobs. */
+    return now->generation != before.generation || now->reported != before.reported;
 }
 
 /* ---- groups ---- */
