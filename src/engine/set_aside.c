@@ -21,7 +21,7 @@
 struct unread_pod {
     mst_sym ns;
     struct mst_str name, uid; /* heap */
-    uint64_t lineage;
+    uint64_t lineage, kin;
     int64_t generation;
     bool told;
 };
@@ -72,18 +72,31 @@ static void unread_free(struct unread_pod *pod)
     mst_free(pod);
 }
 
-/* Returns the job for which the pod must not be read, or NULL. */
-static const struct mst_aside *withheld_for(const struct mst_engine *engine,
-                                            const struct mst_pod *pod)
+static bool is_unread(const struct mst_cluster *c, uint64_t key)
+{
+    const struct mst_aside *job = mst_aside_by_key(c, key);
+    return job && job->unread;
+}
+
+/* Returns NULL once the pod may be read, even if its job is still set aside. */
+static const struct mst_aside *job_of_unread(const struct mst_cluster *c,
+                                             const struct unread_pod *pod)
+{
+    const uint64_t lineage = is_unread(c, pod->lineage) ? pod->lineage : 0;
+    const uint64_t kin = is_unread(c, pod->kin) ? pod->kin : 0;
+    return mst_aside_by_name(c, lineage, kin);
+}
+
+static bool must_withhold(const struct mst_engine *engine, const struct mst_pod *pod)
 {
     const struct mst_cluster *c = &engine->cluster;
     const bool ours = mst_engine_profile_of(engine, pod) != UINT32_MAX;
     /* A bound pod has to be read, or its node would be overcommitted. */
     if (!ours || pod->spec.node_name != MST_SYM_NONE ||
         mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name) != MST_ROW_NONE)
-        return NULL;
-    const struct mst_aside *job = mst_aside_by_key(c, mst_pod_lineage(engine->syms, pod));
-    return job && job->unread ? job : NULL;
+        return false;
+    return is_unread(c, mst_pod_lineage(engine->syms, pod)) ||
+           is_unread(c, mst_pod_kin(engine->syms, pod));
 }
 
 bool mst_set_aside_withholds(struct mst_engine *engine, const struct mst_event *event)
@@ -94,20 +107,21 @@ bool mst_set_aside_withholds(struct mst_engine *engine, const struct mst_event *
     const struct mst_pod *pod = &event->object->u.pod;
     const struct mst_str key = unread_key(engine, &pod->meta);
     struct unread_pod *old = mst_map_get_ptr(&s->unread, key);
-    const struct mst_aside *job = event->kind == MST_EVENT_SET ? withheld_for(engine, pod) : NULL;
-    if (old && job && mst_str_eq(old->uid, pod->meta.uid))
+    const bool withheld = event->kind == MST_EVENT_SET && must_withhold(engine, pod);
+    if (old && withheld && mst_str_eq(old->uid, pod->meta.uid))
         return true;
     if (old) {
         unread_free(old);
         mst_map_delete(&s->unread, key);
     }
-    if (!job)
+    if (!withheld)
         return false;
     struct unread_pod *kept = mst_calloc(1, sizeof(*kept));
     *kept = (struct unread_pod){ .ns = pod->meta.namespace_,
                                  .name = mst_text_copy(pod->meta.name),
                                  .uid = mst_text_copy(pod->meta.uid),
                                  .lineage = mst_pod_lineage(engine->syms, pod),
+                                 .kin = mst_pod_kin(engine->syms, pod),
                                  .generation = pod->meta.generation };
     mst_map_set(&s->unread, key, (uintptr_t)kept);
     return true;
@@ -146,7 +160,7 @@ static void recall_unread(struct mst_engine *engine)
     s->recall_ns = INT64_MAX;
     for (uint32_t at = 0; mst_map_next(&s->unread, &at, &e);) {
         const struct unread_pod *pod = (void *)(uintptr_t)e->value;
-        if (mst_aside_by_key(&engine->cluster, pod->lineage))
+        if (job_of_unread(&engine->cluster, pod))
             continue;
         patch_unread(engine, pod, "NotReadyForScheduling", message);
         s->recall_ns = engine->now_ns + RECALL_NS;
@@ -198,7 +212,7 @@ static void sweep_pod(struct mst_engine *engine, uint32_t pod, const struct mst_
 
 static void sweep_unread(struct mst_engine *engine, struct unread_pod *pod)
 {
-    const struct mst_aside *job = mst_aside_by_key(&engine->cluster, pod->lineage);
+    const struct mst_aside *job = job_of_unread(&engine->cluster, pod);
     if (pod->told || !job || !is_reported(job))
         return;
     const struct mst_str text = mst_aside_text(job, &engine->arena);
@@ -231,6 +245,15 @@ static void sweep(struct mst_engine *engine)
     s->sweep_ns = engine->now_ns + SWEEP_NS;
 }
 
+/* A kin has one entry for many jobs. */
+static void count_job(const struct mst_aside *job, uint64_t lineage, struct mst_map *jobs)
+{
+    if (!job)
+        return;
+    const uint64_t key = job->is_kin ? lineage : (uintptr_t)job;
+    mst_map_set(jobs, MST_KEY(key), 0);
+}
+
 uint32_t mst_set_aside_count(const struct mst_engine *engine)
 {
     const struct mst_cluster *c = &engine->cluster;
@@ -238,16 +261,12 @@ uint32_t mst_set_aside_count(const struct mst_engine *engine)
         return 0;
     MST_AUTO(mst_map) jobs = { 0 };
     const struct mst_map_entry *e;
-    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
-        const struct mst_aside *job = c->pods.v[pod].live ? mst_aside_of_pod(c, pod) : NULL;
-        if (job)
-            mst_map_set(&jobs, MST_KEY(job), 0);
-    }
+    for (uint32_t pod = 0; pod < c->pods.n; pod++)
+        if (c->pods.v[pod].live)
+            count_job(mst_aside_of_pod(c, pod), c->pods.v[pod].lineage, &jobs);
     for (uint32_t at = 0; mst_map_next(&engine->set_aside->unread, &at, &e);) {
         const struct unread_pod *pod = (void *)(uintptr_t)e->value;
-        const struct mst_aside *job = mst_aside_by_key(c, pod->lineage);
-        if (job)
-            mst_map_set(&jobs, MST_KEY(job), 0);
+        count_job(job_of_unread(c, pod), pod->lineage, &jobs);
     }
     return mst_map_count(&jobs);
 }
@@ -345,11 +364,17 @@ static void take_over(struct mst_engine *engine)
     correct_conditions(engine);
 }
 
+static void set_kin(struct mst_engine *engine, uint32_t row, const struct mst_object *pod)
+{
+    engine->cluster.pods.v[row].kin = mst_pod_kin(engine->syms, &pod->u.pod);
+}
+
 static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
                     bool added)
 {
     struct mst_pod_row *p = &engine->cluster.pods.v[row];
-    (void)added;
+    if (added)
+        set_kin(engine, row, pod);
     if (!p->lineage)
         p->lineage = mst_pod_lineage(engine->syms, &pod->u.pod);
 }
@@ -382,6 +407,7 @@ const struct mst_policy mst_set_aside_policy = {
     .done = done,
     .deadline = deadline,
     .pod_set = pod_set,
+    .placeholder_added = set_kin,
     .take_over = take_over,
     .poll = poll,
 };

@@ -34,6 +34,7 @@ static struct mst_whereabouts of_pod(const struct mst_cluster *c, uint32_t row)
     if (p->workload_name.n)
         out.workload = named(c, p->workload, p->ns, p->workload_name);
     out.job.lineage = p->lineage;
+    out.kin = p->kin;
     if (p->group < c->groups.n)
         out.job.gang = gang_key(c, p->group);
     return out;
@@ -63,6 +64,8 @@ static struct mst_whereabouts of_object(const struct mst_cluster *c, const struc
         out = of_pod(c, mst_cluster_pod(c, meta->namespace_, meta->name));
         if (!out.job.lineage)
             out.job.lineage = mst_pod_lineage(c->syms, &o->u.pod);
+        if (!out.kin)
+            out.kin = mst_pod_kin(c->syms, &o->u.pod);
         out.job.unread = o->u.pod.spec.node_name == MST_SYM_NONE;
     }
     out.object = named(c, o->kind, meta->namespace_, meta->name);

@@ -15,6 +15,7 @@ struct mst_named {
 struct mst_whereabouts {
     struct mst_named object, workload;
     struct mst_aside job; /* The time is unset, and both keys are 0 if no job is in hand. */
+    uint64_t kin;         /* See mst_pod_kin. */
 };
 
 /* Neither function allocates or writes, so a signal handler may call both. */

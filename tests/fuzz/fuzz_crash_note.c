@@ -32,6 +32,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         const int64_t until_ns = NOW_NS + (int8_t)at[2] * 3600 * MST_NS_PER_S;
         mst_vec_push(&note.jobs,
                      (struct mst_noted_job){ .aside = { at[0], at[1], .until_ns = until_ns },
+                                             .kin = at[1] % 4,
                                              .crashes = at[3] });
     }
     mst_crash_note_print(&note, OWNER, &text);

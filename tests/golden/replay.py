@@ -95,6 +95,7 @@ class Aside(Case):
         good = {"lineage": -7, "gang": 0, "until": first["at"] + 10**12, "unread": False}
         line = {"at": first["at"], "aside": good}
         self.assertIn("same effects", replay([head, line, first, *rest]))
+        self.assertIn("same effects", replay([head, line | {"aside": good | {"kin": True}}, first, *rest]))
         self.assertIn('line 3: "aside" must precede', replay([head, first, line, *rest]))
         for wrong in 1, {}, good | {"gang": "g"}, good | {"until": -1}:
             self.assertIn('line 2: "aside" needs', replay([head, line | {"aside": wrong}, first, *rest]))

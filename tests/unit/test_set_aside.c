@@ -1,4 +1,5 @@
 /* A job that has crashed the scheduler: what it may not do, what it says, and how it comes back. */
+#include "api/refusal.h"
 #include "context/context.h"
 #include "engine/set_aside.h"
 #include "engine/whereabouts.h"
@@ -11,20 +12,32 @@
 
 enum { ASIDE_S = 900 };
 
-/* Replaces the engine by one that has the note of a crash on this pod. */
-static void crash_on(struct host *h, const char *pod, bool unread)
+static struct mst_whereabouts whereabouts_of(struct host *h, const char *pod)
+{
+    mst_focus_on(h->engine, mst_pod_ref(host_pod(h, pod)));
+    return mst_engine_whereabouts(h->engine);
+}
+
+/* Replaces the engine by one that has this note. */
+static void restart_with(struct host *h, const struct mst_aside *jobs, size_t count)
 {
     const struct mst_map_entry *e;
-    mst_focus_on(h->engine, mst_pod_ref(host_pod(h, pod)));
-    struct mst_aside job = mst_engine_whereabouts(h->engine).job;
-    job.until_ns = h->now + ASIDE_S * HOST_SECOND;
-    job.unread = unread;
     mst_engine_free(h->engine);
     host_start(h);
-    mst_engine_event(h->engine, &(struct mst_event){ MST_EVENT_SET_ASIDE, .aside = &job }, h->now);
+    for (size_t i = 0; i < count; i++)
+        mst_engine_event(h->engine, &(struct mst_event){ MST_EVENT_SET_ASIDE, .aside = &jobs[i] },
+                         h->now);
     for (uint32_t at = 0; mst_map_next(&h->objects, &at, &e);)
         host_send(h, MST_EVENT_SET, (const struct mst_object *)(uintptr_t)e->value);
     host_forget(h);
+}
+
+static void crash_on(struct host *h, const char *pod, bool unread)
+{
+    struct mst_aside job = whereabouts_of(h, pod).job;
+    job.until_ns = h->now + ASIDE_S * HOST_SECOND;
+    job.unread = unread;
+    restart_with(h, &job, 1);
 }
 
 static void add_owned(struct host *h, const char *name, const char *owner, const char *spec)
@@ -250,6 +263,66 @@ static void test_unread_pods_come_back_by_a_patch(struct mst_test *t)
     host_free(h);
 }
 
+/* The pod "first" has crashed muster a minute before one of its siblings. */
+static void crash_on_kin(struct host *h, bool first_unread, bool kin_unread)
+{
+    const struct mst_whereabouts first = whereabouts_of(h, "first");
+    const int64_t until_ns = h->now + ASIDE_S * HOST_SECOND;
+    const struct mst_aside note[] = {
+        { first.job.lineage, .until_ns = until_ns - 60 * HOST_SECOND, .unread = first_unread },
+        { first.kin, .until_ns = until_ns, .unread = kin_unread, .is_kin = true },
+    };
+    restart_with(h, note, MST_COUNT(note));
+}
+
+static bool says_kin(struct host *h, const char *pod, bool unread)
+{
+    return host_saw(
+        h, mst_arena_printf(
+               &h->arena,
+               "pod default/%s SetAside: muster crashed while it %s this job or others whose names "
+               "differ only in the final digits, and has set them all aside until *",
+               pod, unread ? "read" : "worked on")
+               .p);
+}
+
+static void test_a_kin_differs_only_in_the_final_digits(struct mst_test *t)
+{
+    static const char *const strangers[] = { "llama-eval", "llama-lr",  "llama-lr1b",
+                                             "llama-lr-1", "llama-wd1", "llama2-lr1" };
+    for (int unread = 0; unread < 4; unread++) {
+        struct host *h = host_new(false);
+        host_node(h, "n1", "cpu: 4", NULL);
+        add_owned(h, "first", "llama-lr1", "");
+        crash_on_kin(h, unread & 1, unread & 2);
+        add_owned(h, "sibling", "llama-lr307", "");
+        add_owned(h, "twin", "llama-lr307", "");
+        for (size_t i = 0; i < MST_COUNT(strangers); i++)
+            add_owned(h, strangers[i], strangers[i], "");
+        host_wait(h, ASIDE_S - 1);
+        t_int(t, host_count(h, "bind "), MST_COUNT(strangers));
+        t_ok(t, says_kin(h, "sibling", unread & 2));
+        t_ok(t, says_kin(h, "first", unread & 2));
+        t_int(t, mst_set_aside_count(h->engine), 2);
+        t_int(t, host_pod(h, "sibling") == MST_ROW_NONE, (unread & 2) != 0);
+        host_wait(h, 1);
+        t_int(t, host_count(h, "bind "), MST_COUNT(strangers) + 3);
+        host_free(h);
+    }
+}
+
+static void test_a_kin_stays_in_its_namespace(struct mst_test *t)
+{
+    struct host *h = host_new(false);
+    add_owned(h, "first", "llama-lr1", "");
+    struct mst_pod pod = host_get(h, MST_KIND_POD, "first")->u.pod;
+    const uint64_t kin = whereabouts_of(h, "first").kin;
+    t_ok(t, kin && kin == mst_pod_kin(h->syms, &pod));
+    pod.meta.namespace_ = mst_sym_of_text(h->syms, "other");
+    t_ok(t, kin != mst_pod_kin(h->syms, &pod));
+    host_free(h);
+}
+
 static void count_trial(void *ctx, const struct mst_subject *subject)
 {
     *(int *)ctx += subject != NULL;
@@ -304,5 +377,6 @@ MST_TEST_MAIN(T(test_a_timer_brings_the_job_back), T(test_a_process_without_the_
               T(test_a_broken_gang_keeps_its_pods_and_no_node),
               T(test_a_running_gang_has_holds_again_afterwards),
               T(test_running_pods_can_be_victims), T(test_unread_pods_come_back_by_a_patch),
+              T(test_a_kin_differs_only_in_the_final_digits), T(test_a_kin_stays_in_its_namespace),
               T(test_explanations_make_no_trial), T(test_an_explanation_leaves_no_job_in_hand),
               T(test_profile_upstream_ignores_it))

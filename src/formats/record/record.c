@@ -107,6 +107,8 @@ static void write_aside(struct mst_json_writer *w, const struct mst_aside *aside
     mst_jw_put_int(w, "gang", (int64_t)aside->gang);
     mst_jw_put_int(w, "until", aside->until_ns);
     mst_jw_put_bool(w, "unread", aside->unread);
+    if (aside->is_kin)
+        mst_jw_put_bool(w, "kin", true);
     mst_jw_object_end(w);
 }
 

@@ -142,7 +142,9 @@ static mst_rc feed_aside(struct replaying *r, const struct mst_value *v, int64_t
                          struct mst_err *err)
 {
     const struct mst_value *unread = mst_value_get(v, "unread");
-    struct mst_aside aside = { .unread = unread && unread->type == MST_TRUE };
+    const struct mst_value *kin = mst_value_get(v, "kin");
+    struct mst_aside aside = { .unread = unread && unread->type == MST_TRUE,
+                               .is_kin = kin && kin->type == MST_TRUE };
     int64_t lineage, gang;
     if (!read_int(v, "lineage", &lineage) || !read_int(v, "gang", &gang) ||
         !read_int(v, "until", &aside.until_ns) || aside.until_ns <= 0)

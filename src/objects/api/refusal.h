@@ -27,5 +27,10 @@ bool mst_pod_has_bad_driver(const struct mst_pod *pod);
  * because a restart changes them.
  */
 uint64_t mst_pod_lineage(const struct mst_syms *syms, const struct mst_pod *pod);
+/*
+ * Returns a hash that the pods of numbered jobs share, such as the runs of a CronJob. Their
+ * lineages differ only in the final digits of the name. Returns 0 if the name ends in no digit.
+ */
+uint64_t mst_pod_kin(const struct mst_syms *syms, const struct mst_pod *pod);
 
 #endif

@@ -64,7 +64,7 @@ static void add_to_title(struct mst_noted_job *job, size_t *n, struct mst_str te
 static void leave_note(const struct mst_whereabouts *where)
 {
     const struct mst_named *named = where->workload.kind ? &where->workload : &where->object;
-    struct mst_noted_job job = { .aside = where->job };
+    struct mst_noted_job job = { .aside = where->job, .kin = where->kin };
     char line[MST_NOTE_LINE_BYTES];
     size_t n = 0;
     if (own_note < 0 || (!job.aside.lineage && !job.aside.gang))

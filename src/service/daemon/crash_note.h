@@ -4,6 +4,8 @@
  * The first line names the format, the version and the scheduler. Each other line has a checksum
  * and one job. The crash handler appends a line that has no time yet. The next start gives it one,
  * and replaces the file.
+ *
+ * If two jobs of one kin (mst_pod_kin) crash the scheduler in succession, the kin gets a line too.
  */
 #ifndef MST_CRASH_NOTE_H
 #define MST_CRASH_NOTE_H
@@ -21,6 +23,7 @@ enum {
 
 struct mst_noted_job {
     struct mst_aside aside;
+    uint64_t kin;                     /* Of a kin's jobs, only the last to crash keeps it. */
     uint32_t crashes;                 /* It is 0 in the line that a crash appends. */
     char title[MST_NOTE_TITLE_BYTES]; /* It reads "Job ml/train", and serves only the log. */
 };

@@ -5,6 +5,8 @@
  * same workload, and the gang covers members with other owners. Both hash names, so they outlast a
  * process, and a job that is submitted again.
  *
+ * An entry can also stand for a kin, which is all jobs whose names differ only in the final digits.
+ *
  * Not here: the beginning and the end, and the reports (engine/set_aside.c).
  */
 #ifndef MST_ASIDE_H
@@ -15,14 +17,16 @@
 /* This is the reason of the conditions and of the Event. */
 #define MST_REASON_SET_ASIDE "SetAside"
 #define MST_CAUSE_SET_ASIDE "set aside after a crash of muster"
-/* The commands read this phrase back from conditions, so never reword it. */
+/* The commands read these phrases back from conditions, so never reword them. */
 #define MST_SAYS_UNREAD "while it read this job"
+#define MST_SAYS_KIN " or others whose names differ only in the final digits"
 
 struct mst_aside {
     uint64_t lineage; /* See mst_pod_lineage. Either key is 0 if the job has none. */
     uint64_t gang;    /* See mst_gang_key. */
     int64_t until_ns; /* INT64_MAX: the engine runs on a snapshot, and never tries the job. */
     bool unread;      /* The pending pods of the lineage get no rows. */
+    bool is_kin;      /* A scheduler has put the result of mst_pod_kin into `lineage`. */
 };
 
 struct mst_asides {
@@ -35,6 +39,9 @@ uint64_t mst_gang_key(const struct mst_syms *syms, mst_sym ns, struct mst_str na
 
 /* Each returns NULL unless the job is set aside. */
 const struct mst_aside *mst_aside_by_key(const struct mst_cluster *cluster, uint64_t key);
+/* If both the lineage and the kin are set aside, returns the entry that ends later. */
+const struct mst_aside *mst_aside_by_name(const struct mst_cluster *cluster, uint64_t lineage,
+                                          uint64_t kin);
 const struct mst_aside *mst_aside_of_pod(const struct mst_cluster *cluster, uint32_t pod);
 /* A group stands for its tree. O(its pods) while any job is set aside. */
 const struct mst_aside *mst_aside_of(const struct mst_cluster *cluster, struct mst_ref entity);
