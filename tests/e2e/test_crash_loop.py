@@ -9,15 +9,16 @@ from harness.env import SCHEDULER, condition
 from harness.tap import Skip, test
 
 
-def start_pair(env):
-    """Two instances with the deployed Lease, each with its own folder for the note."""
+def start_faulty(env, count, flags=()):
+    """Instances that each have their own folder for the note."""
     program = faulty.program(env.command[0])
     if env.stand_in or not program:
         raise Skip(faulty.MISSING)
     env.namespace()
-    pair = [env.add_scheduler(command=[str(program), "scheduler"], supervised=False) for _ in range(2)]
+    started = [env.add_scheduler(command=[str(program), "scheduler"], flags=flags, supervised=False)
+               for _ in range(count)]
     recordings.replay_with(env.command[0])  # The faulty program would repeat its crash.
-    return pair
+    return started
 
 
 def submit_job(env, name, fault):
@@ -89,7 +90,7 @@ def restart_both(pair):
 
 
 def survive(env, fault):
-    pair = start_pair(env)
+    pair = start_faulty(env, 2)
     submit_job(env, "bad", fault)
     procs.until("an instance crashes", 60, lambda: not all(one.program.alive for one in pair), every=0.05)
     sizes, pause = keep_submitting(env, lambda: restart_both(pair))
@@ -127,3 +128,57 @@ def crash_in_trial(env):
 @test("a job whose pods crash both instances when they are read is set aside too")
 def crash_in_reading(env):
     survive(env, "read")
+
+
+def restart_until_settled(env, scheduler, good, bad):
+    """Restarts the scheduler after each abort, until the good job runs and the bad ones are set aside.
+
+    Returns the number of aborts.
+    """
+    def settled():
+        if not scheduler.program.alive:
+            assert scheduler.program.process.returncode == -signal.SIGABRT, scheduler.program.tail()
+            scheduler.program.start()
+        reasons = {condition(pod, "PodScheduled")[1] for pod in env.pods(bad)}
+        return len(env.bound(good)) == 3 and reasons == {"SetAside"}
+    before = scheduler.program.starts
+    procs.until(f"{good} is bound, and {bad}* is set aside", 120, settled)
+    return scheduler.program.starts - before
+
+
+def survive_siblings(env, fault):
+    scheduler, = start_faulty(env, 1, ["--leader-elect=false"])
+    scheduler.program.stop(15)
+    for i in range(1, 6):
+        submit_job(env, f"llama-lr{i}", fault)
+    submit_job(env, "llama-eval", "none")
+    procs.until("the jobs have their pods", 30, lambda: len(env.pods()) == 3 * 6)
+    scheduler.program.start()
+    aborts = restart_until_settled(env, scheduler, "llama-eval", "llama-lr")
+    submit_job(env, "llama-lr6", fault)
+    wait_aside(env, "llama-lr6")
+    assert aborts == 2 and scheduler.program.alive, (aborts, scheduler.program.tail())
+    assert scheduler.logged("Setting aside all jobs whose names differ only in the final digits")
+    assert scheduler.gauges("muster_jobs_set_aside") == {"": 6}
+
+
+@test("after two crashes in trials, numbered jobs are set aside together, and a job of a similar name starts")
+def siblings_in_trial(env):
+    survive_siblings(env, "trial")
+
+
+@test("so are numbered jobs whose pods crash the scheduler when they are read")
+def siblings_in_reading(env):
+    survive_siblings(env, "read")
+
+
+@test("a job that hangs the scheduler is set aside after one abort")
+def hang_in_trial(env):
+    lease = ["--leader-elect-lease-duration=4s", "--leader-elect-renew-deadline=3s", "--leader-elect-retry-period=500ms"]
+    scheduler, = start_faulty(env, 1, lease)
+    submit_job(env, "bad", "hang")
+    scheduler.wait_logged("Scheduling loop is stalled", 90)
+    submit_job(env, "good", "none")
+    assert restart_until_settled(env, scheduler, "good", "bad") == 1
+    assert scheduler.logged(f"of Job {env.ns}/bad; see docs/operations.md")
+    wait_aside(env, "bad")
