@@ -2,8 +2,8 @@
  * retries.c - asserts that no job is rejected again and again while nothing changes.
  *
  * Only builds with slow assertions have the policy. A change is any event about an object, a
- * timer of preemption, or a reserved start that moves later. Errors and extenders' answers can pass
- * without one, so their retries are not counted.
+ * timer of preemption, a victim that stays, or a reserved start that moves later. Errors and
+ * extenders' answers can pass without one, so their retries are not counted.
  */
 #include "backlog/reservation.h"
 #include "context/context.h"
@@ -22,6 +22,7 @@ struct streak {
 
 struct mst_retries {
     MST_VEC(struct streak) jobs; /* by mst_entity_slot */
+    uint64_t spared;             /* victims so far */
 };
 
 static void count_rejection(struct mst_engine *engine, struct mst_ref job)
@@ -30,7 +31,8 @@ static void count_rejection(struct mst_engine *engine, struct mst_ref job)
     while (s->jobs.n <= mst_entity_slot(job))
         mst_vec_push(&s->jobs, (struct streak){ 0 });
     struct streak *streak = &s->jobs.v[mst_entity_slot(job)];
-    const uint64_t changes = engine->object_events + mst_reservation_counts_of(engine).postponed;
+    const uint64_t changes =
+        engine->object_events + s->spared + mst_reservation_counts_of(engine).postponed;
     if (streak->changes != changes || streak->until_ns <= engine->now_ns)
         *streak = (struct streak){ changes, .since_ns = engine->now_ns };
     streak->until_ns = MST_MIN(mst_reclaim_next_change(engine), mst_overdue_deadline(engine, 0));
@@ -55,6 +57,12 @@ static void pod_rejected(struct mst_engine *engine, uint32_t pod, const struct m
         count_rejection(engine, mst_pod_ref(pod));
 }
 
+static void victim_spared(struct mst_engine *engine, uint32_t pod)
+{
+    (void)pod;
+    engine->retries->spared++;
+}
+
 static bool init(struct mst_engine *engine)
 {
 #ifdef MST_SLOW_ASSERTS
@@ -76,4 +84,5 @@ const struct mst_policy mst_retries_policy = {
     .entity_stopped = count_rejection,
     .group_decided = group_decided,
     .pod_rejected = pod_rejected,
+    .victim_spared = victim_spared,
 };

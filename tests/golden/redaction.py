@@ -117,7 +117,7 @@ class Redaction(unittest.TestCase):
         self.assertIn("GangBroken", reasons)
         kept = self.kept([event("Pod/p", reason, "why: because", source="muster") for reason in reasons])
         self.assertEqual([reason for reason, message in zip(reasons, kept, strict=True) if message != "why: because"],
-                         ["ProvisioningUnavailable"])
+                         ["EvictionRefused", "ProvisioningUnavailable"])
 
 
 if __name__ == "__main__":

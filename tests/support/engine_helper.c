@@ -19,6 +19,7 @@ void host_start(struct host *h)
                                                              .registry = &h->registry,
                                                              .syms = h->syms,
                                                              .live = h->live,
+                                                             .rehearses = h->rehearses,
                                                              .stats = h->stats,
                                                              .marks = h->marks },
                                &err);
@@ -204,6 +205,10 @@ void host_print(struct host *h, const struct mst_effect *e)
             mst_buf_printf(b, " %.*s: %.*s", MST_ARG(e->condition.type),
                            MST_ARG(e->condition.message));
         break;
+    case MST_EFFECT_REHEARSAL:
+        mst_buf_printf(b, "%s %.*s/%.*s%s", e->probe_for.n ? "probe" : "rehearse", MST_ARG(e->ns),
+                       MST_ARG(e->name), e->condition_set ? " with its condition" : "");
+        break;
     case MST_EFFECT_EVENT:
         mst_buf_printf(b, "event %.*s/%.*s %.*s: %.*s", MST_ARG(e->ns), MST_ARG(e->name),
                        MST_ARG(e->reason), MST_ARG(e->note));
@@ -335,9 +340,18 @@ void host_call(struct host *h, const struct mst_effect *e)
 
 void host_carry_out(struct host *h, const struct mst_effect *e)
 {
+    const bool is_protected = h->protected_pod && mst_str_is(e->name, h->protected_pod);
+    if (e->kind == MST_EFFECT_REHEARSAL) {
+        h->last_rehearsal = e->id;
+        if (!e->probe_for.n && !h->rehearsals_hang)
+            host_answer(h, e->id, is_protected ? "it is protected" : NULL);
+        return;
+    }
     if (e->kind == MST_EFFECT_EVICT) {
         h->last_eviction = e->id;
-        if (h->evictions == HOST_BINDS_WORK)
+        if (is_protected)
+            host_answer(h, e->id, "it is protected");
+        else if (h->evictions == HOST_BINDS_WORK)
             host_evict(h, e);
         else if (h->evictions == HOST_BINDS_FAIL)
             host_answer(h, e->id, "the server said no");

@@ -57,9 +57,12 @@ struct host {
     struct mst_buf log;                                        /* what was seen since host_forget */
     struct mst_effect last_bind;                               /* texts in arena */
     uint64_t last_eviction;                                    /* id */
+    const char *protected_pod; /* Its deletion and the rehearsal of that are refused. */
+    bool rehearsals_hang;      /* Probes always do. */
+    uint64_t last_rehearsal;   /* id; also of a probe */
     uint64_t uids;
     bool unchecked;                /* no mst_engine_check after each event: for large clusters */
-    bool live;                     /* for host_start */
+    bool live, rehearses;          /* for host_start */
     struct mst_stats *stats;       /* for host_start; NULL: the engine counts nothing */
     const struct mst_marks *marks; /* likewise; NULL: it marks nothing */
 };

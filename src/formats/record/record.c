@@ -81,6 +81,8 @@ void mst_recorder_begin(struct mst_recorder *recorder, FILE *file, const char *p
         mst_jw_put_str(&w, "config", head->config);
     if (head->live)
         mst_jw_put_str(&w, "cluster", MST_STR("live"));
+    if (head->rehearses)
+        mst_jw_put_bool(&w, "rehearses", true);
     if (head->unschedulable_timeout_s.set)
         mst_jw_put_int(&w, "unschedulableSeconds", head->unschedulable_timeout_s.value);
     if (head->random_ties)
@@ -146,6 +148,8 @@ void mst_recorder_event(struct mst_recorder *recorder, const struct mst_event *e
     case MST_EVENT_EFFECT_FAILED:
         mst_jw_put_int(&w, "failed", (int64_t)event->effect_id);
         mst_jw_put_str(&w, "reason", event->reason);
+        if (event->survives)
+            mst_jw_put_bool(&w, "survives", true);
         break;
     }
     mst_jw_object_end(&w);

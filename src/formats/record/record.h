@@ -7,7 +7,7 @@
  * comes from a real API server; the others have their spec as it was written.
  *
  *   {"muster":"recording","version":4,"profile":"muster","gates":"A=true,...","config":"...",
- *    "cluster":"live","unschedulableSeconds":300,"seed":7}
+ *    "cluster":"live","rehearses":true,"unschedulableSeconds":300,"seed":7}
  *   {"at":NS,"set":{object}}            {"at":NS,"remove":{"kind":..,"namespace":..,"name":..}}
  *   {"at":NS,"done":ID,"body":"..."}    {"at":NS,"failed":ID,"reason":"..."}
  *   {"at":NS,"aside":{"lineage":N,"gang":N,"until":NS,"unread":false}}
@@ -60,7 +60,7 @@ struct mst_recording_head {
     struct mst_str config; /* text of the configuration file, absent: the default one */
     bool random_ties;
     uint64_t seed;
-    bool live;                                  /* See mst_engine_options. */
+    bool live, rehearses;                       /* See mst_engine_options. */
     struct mst_opt_int unschedulable_timeout_s; /* a flag of the scheduler, so not in `config` */
 };
 

@@ -126,6 +126,7 @@ static mst_rc feed_answer(struct replaying *r, const struct mst_value *id,
         event.body = mst_value_str(body);
     if (failed) {
         event.kind = MST_EVENT_EFFECT_FAILED;
+        event.survives = mst_value_get(line, "survives") != NULL;
         event.reason = reason && reason->type == MST_STRING ? mst_value_str(reason) : MST_STR("");
     }
     mst_engine_event(r->engine, &event, at_ns);
@@ -330,6 +331,7 @@ static mst_rc make_engine(struct replaying *r, const struct mst_value *head, str
                                           .random_ties = v != NULL,
                                           .seed = (uint64_t)seed,
                                           .live = r->live,
+                                          .rehearses = mst_value_get(head, "rehearses") != NULL,
                                           .log = r->log };
     r->engine = mst_engine_new(&options, err);
     return r->engine ? MST_OK : mst_wrap(err, "line 1");

@@ -256,6 +256,12 @@ static void done(struct mst_engine *engine)
     mst_free(s);
 }
 
+static void victim_deleted(struct mst_engine *engine, mst_sym reclaimed_from, bool moved)
+{
+    (void)reclaimed_from;
+    engine->consolidation->counts.pods += moved;
+}
+
 const struct mst_policy mst_consolidation_policy = {
     .init = init,
     .done = done,
@@ -271,6 +277,7 @@ const struct mst_policy mst_consolidation_policy = {
     .attempt_ended = attempt_ended,
     .pod_assumed = mst_move_pod_assumed,
     .victim_spared = mst_move_victim_spared,
+    .victim_deleted = victim_deleted,
     .take_over = mst_move_take_over,
     .poll = poll,
     .before_pop = before_pop,

@@ -107,10 +107,15 @@ struct mst_ledger_job mst_ledger_job(const struct mst_engine *engine, struct mst
     return (struct mst_ledger_job){ job->leaf, job->hold != MST_TEAM_ADMITTED, job->next };
 }
 
-void mst_ledger_count_reclaimed(struct mst_engine *engine, uint32_t leaf, uint32_t pods)
+void mst_ledger_count_reclaimed(struct mst_engine *engine, mst_sym leaf_name)
 {
-    MST_EACH_ANCESTOR (team, engine->share, leaf)
-        engine->share->teams[team].reclaimed_pods += pods;
+    struct mst_share *s = engine->share;
+    for (uint32_t leaf = 0; leaf < s->team_count; leaf++) {
+        if (s->teams[leaf].name != leaf_name)
+            continue;
+        MST_EACH_ANCESTOR (team, s, leaf)
+            s->teams[team].reclaimed_pods++;
+    }
 }
 
 void mst_ledger_retest(struct mst_engine *engine, uint32_t leaf)

@@ -12,6 +12,7 @@
 #include "effects/extender_calls.h"
 #include "effects/pre_bind.h"
 #include "effects/setbacks.h"
+#include "effects/stored_text.h"
 
 /* Ids grow, so the list is sorted; answers come mostly in order, so the front is taken off at
  * times. */
@@ -115,7 +116,7 @@ static void api_answered(struct mst_engine *engine, const struct mst_bind *bind,
         bind_done(engine, bind);
     else
         bind_refused(engine, bind->pod,
-                     mst_arena_printf(&engine->arena, "running Bind plugin \"DefaultBinder\": %.*s",
+                     mst_arena_printf(&engine->arena, MST_SAYS_BIND_FAILED "%.*s",
                                       MST_ARG(event->reason)));
 }
 

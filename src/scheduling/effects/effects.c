@@ -305,6 +305,12 @@ void mst_effect_group_released(struct mst_engine *engine, uint32_t group, struct
         patch_disruption(engine, at, "True", "GangBroken", why);
 }
 
+void mst_effect_group_spared(struct mst_engine *engine, uint32_t group)
+{
+    for (uint32_t at = group; at != MST_ROW_NONE; at = mst_tree_next(&engine->cluster, group, at))
+        patch_disruption(engine, at, "False", MST_REASON_SPARED, MST_STR(""));
+}
+
 void mst_effect_group_runs_again(struct mst_engine *engine, uint32_t group)
 {
     if (mst_str_is(engine->cluster.groups.v[group].disruption.status, "True"))

@@ -7,6 +7,9 @@
 #include "context/context.h"
 #include "effects/queue_writes.h"
 
+/* The reason of DisruptionTarget=False on a victim that stays. */
+#define MST_REASON_SPARED "Spared"
+
 struct mst_effect *mst_effect_add(struct mst_engine *engine, mst_effect_kind kind,
                                   mst_kind object_kind, uint32_t row);
 /* Both drop the Event before the first step. */
@@ -56,6 +59,7 @@ void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool sch
  */
 void mst_effect_group_disrupted(struct mst_engine *engine, uint32_t group, struct mst_str why);
 void mst_effect_group_released(struct mst_engine *engine, uint32_t group, struct mst_str why);
+void mst_effect_group_spared(struct mst_engine *engine, uint32_t group);
 void mst_effect_group_runs_again(struct mst_engine *engine, uint32_t group);
 
 #endif

@@ -7,6 +7,8 @@
 #include "context/context.h"
 
 struct mst_eviction;
+struct mst_failure;
+struct mst_pod_report;
 /* Who needs the room. */
 struct mst_preemptor {
     struct mst_ref entity;
@@ -26,7 +28,7 @@ void mst_engine_evict(struct mst_engine *engine, const struct mst_preemptor *pre
  */
 void mst_engine_evict_begin(struct mst_engine *engine, const struct mst_preemptor *preemptor,
                             const struct mst_preemption *preemption);
-/* An eviction was answered. False: the effect is none. */
+/* An eviction or its rehearsal was answered. False: the effect is none. */
 bool mst_engine_evict_answered(struct mst_engine *engine, const struct mst_event *event);
 /* Whether an eviction for the preemptor with this UID is in flight. */
 bool mst_evictions_run_for(const struct mst_engine *engine, struct mst_str uid);
@@ -52,6 +54,10 @@ void mst_eviction_rest_add(struct mst_engine *engine, struct mst_eviction *e, ui
 struct mst_eviction *mst_eviction_move_new(struct mst_engine *engine, uint32_t n, bool begun);
 void mst_eviction_move_add(struct mst_engine *engine, struct mst_eviction *e, uint32_t pod,
                            struct mst_str why);
+
+/* A nominated pod whose job waits for a refused deletion reports that (evict_refused.c). */
+void mst_eviction_report_refusal(const struct mst_engine *engine, uint32_t pod,
+                                 const struct mst_failure *failure, struct mst_pod_report *report);
 
 /* ---- volumes that victims leave attached (evict_awaited.c) ---- */
 

@@ -39,7 +39,11 @@ void mst_eviction_sync_begin(struct mst_engine *engine, const struct mst_preempt
     e->fit_text = mst_arena_str(&e->arena, p->fit_text);
     if (!mst_ref_is_group(e->entity))
         e->nominated_before = engine->cluster.pods.v[e->entity.row].status_nominated;
-    for (uint32_t calls = order_victims(engine, e); e->sent < calls;)
+    const uint32_t calls = order_victims(engine, e);
+    if (mst_eviction_rehearse(engine, e))
+        return;
+    mst_eviction_mark_groups(engine, e);
+    while (e->sent < calls)
         mst_eviction_send(engine, e);
 }
 
@@ -50,6 +54,8 @@ void mst_eviction_sync_rest(struct mst_engine *engine)
     if (!e || !e->in_attempt)
         return;
     e->in_attempt = false;
+    if (e->rehearsals)
+        return;
     while (e->sent < e->n)
         mst_eviction_send(engine, e);
     mst_eviction_settle(engine, e);

@@ -6,6 +6,7 @@
 #include "cluster/tree.h"
 #include "context/counts.h"
 #include "effects/effects.h"
+#include "effects/evict.h"
 
 bool mst_engine_skip_deleting(struct mst_engine *engine, uint32_t pod)
 {
@@ -41,6 +42,7 @@ void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
                                      .reason =
                                          failure->error ? "SchedulerError" : "Unschedulable" };
     MST_CALL_HOOKS(pod_failing, engine, pod, failure, &report);
+    mst_eviction_report_refusal(engine, pod, failure, &report);
     if (!report.silent)
         mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling", report.note);
     if (report.reason)

@@ -20,6 +20,9 @@
 #define MST_SAYS_EXCEEDS "the job exceeds the cluster"
 #define MST_REQUEST_DECLINED "; the autoscaler cannot add all missing nodes (CapacityIsNotFound)"
 #define MST_SAYS_NEXT_REQUEST "; next ProvisioningRequest not before "
+#define MST_SAYS_CANNOT_EVICT "cannot evict pod " /* opens the API server's refusal */
+#define MST_SAYS_BIND_FAILED "running Bind plugin \"DefaultBinder\": "
+#define MST_SAYS_PRE_BIND_FAILED "running PreBind plugin "
 #define MST_LOST_RACE "another scheduler took the node that was cleared for it (see dedicatedNodes)"
 
 /* ---- DisruptionTarget ---- */

@@ -131,7 +131,8 @@ static void answer_eviction(struct sim *s, uint32_t k, const char *failure)
         evict(s, &r);
         sim_send_pod(s, r.pod);
     }
-    answer(s, r.effect_id, failure, (struct mst_event){ .gone = gone });
+    answer(s, r.effect_id, failure,
+           (struct mst_event){ .gone = gone, .survives = s->rehearses && failure });
     SIM_CHECKS(s, answered, MST_EFFECT_EVICT, &r, happens);
     /* The world of races.c ends the grace period itself. */
     if (happens && !s->o.races && !s->grace_s && (s->calm || sim_chance(&s->world, 50)))
@@ -195,6 +196,7 @@ void sim_answer_all(struct sim *s)
         sim_answer_bind(s, 0);
     while (s->evictions.n)
         sim_answer_eviction(s, 0);
+    sim_answer_probes(s, 0);
 }
 
 void sim_lose_answers(struct sim *s)
@@ -208,5 +210,5 @@ void sim_lose_answers(struct sim *s)
             evict(s, &s->evictions.v[k]);
     for (uint32_t k = 0; k < s->writes.n && sim_chance(w, 70); k++)
         (void)apply(s, &s->writes.v[k]);
-    s->binds.n = s->evictions.n = s->writes.n = 0;
+    s->binds.n = s->evictions.n = s->writes.n = s->probes.n = 0;
 }

@@ -191,6 +191,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
     /* Without an attempt it follows from an answer, and its victim or preemptor may be gone. */
     if (e->kind != MST_EFFECT_EVICT || s->attempted == SIM_NONE)
         return;
+    if (sim_is_move(e)) /* A rehearsed move follows the attempt of its step; see check_moves.c. */
+        return;
     const int pod = sim_index(e->name);
     const struct sim_pod *p = &w->pods[pod];
     s->counts[SIM_COUNT_EVICTION]++;

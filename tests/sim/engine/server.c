@@ -120,6 +120,11 @@ static void patch_group(struct sim *s, const struct mst_effect *e)
     if (e->object_kind == MST_KIND_POD ? !pod_of(s, e)
                                        : !g->live || g->uid != (uint32_t)sim_index(e->uid))
         return;
+    if (e->object_kind == MST_KIND_POD && mst_str_is(c->reason, "Spared")) {
+        if (pod_of(s, e)->disrupted)
+            sim_fail(s, "the deleted %.*s loses its DisruptionTarget", MST_ARG(e->name));
+        return;
+    }
     if (mst_str_is(c->type, MST_COND_QUEUE) || mst_str_is(c->type, MST_COND_SUSPENDED)) {
         patch_carrier(s, e);
         return;
@@ -266,6 +271,10 @@ static void take(struct sim *s, const struct mst_effect *e)
         s->attempts[sim_index(e->name)].evicted_step = s->steps;
         mst_vec_push(&s->evictions, request_of(s, e));
         break;
+    case MST_EFFECT_REHEARSAL:
+        if (e->probe_for.n)
+            mst_vec_push(&s->probes, e->id);
+        break;
     case MST_EFFECT_EXTENDER: sim_fail(s, "an extender is called where there are none"); break;
     }
 }
@@ -283,6 +292,7 @@ void sim_take_effects(struct sim *s)
     bool prepares = false;
     s->attempted = SIM_NONE;
     s->steps++;
+    sim_pass_rehearsals(s);
     for (uint32_t i = 0; i < s->out.list.n; i++) {
         const struct mst_effect *e = &s->out.list.v[i];
         const bool places = e->kind == MST_EFFECT_BIND || e->kind == MST_EFFECT_EVICT;

@@ -246,6 +246,9 @@ struct sim {
     MST_VEC(struct sim_request) binds;
     MST_VEC(struct sim_request) evictions;
     MST_VEC(struct sim_write) writes;
+    MST_VEC(uint64_t) probes;               /* ids of effects */
+    bool rehearses;                         /* gen_rehearsals.c */
+    struct mst_effects after_rehearsals[4]; /* hold the texts of the last effects in `out` */
     struct sim_attempt attempts[SIM_PODS];
     int attempted;             /* a pod of this step's attempt, or SIM_NONE */
     uint32_t cycles_before;    /* of the engines before this one */
@@ -438,6 +441,9 @@ static inline bool sim_is_for_rank_zero(const struct mst_effect *e)
 
 bool sim_bind_refused(const struct sim_pod *p, const struct sim_request *b);
 void sim_answer_bind(struct sim *s, uint32_t k);
+/* Answers the rehearsals in `out`, and appends what follows from them. */
+void sim_pass_rehearsals(struct sim *s);
+void sim_answer_probes(struct sim *s, int failure_percent);
 void sim_answer_eviction(struct sim *s, uint32_t k);
 void sim_refuse_eviction(struct sim *s, uint32_t k);
 void sim_answer_write(struct sim *s, uint32_t k);

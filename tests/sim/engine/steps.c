@@ -57,7 +57,8 @@ static void settle(struct sim *s)
 {
     for (uint32_t n = 0; !s->failed; n++) {
         const bool more = sim_step(s);
-        const bool answers = s->calm && (s->binds.n || s->evictions.n || s->writes.n);
+        const bool answers =
+            s->calm && (s->binds.n || s->evictions.n || s->writes.n || s->probes.n);
         if (!more && !answers)
             return;
         if (answers)
@@ -106,6 +107,7 @@ void sim_new_engine(struct sim *s)
                                                              .syms = s->world.syms,
                                                              .random_ties = s->random_ties,
                                                              .live = live,
+                                                             .rehearses = s->rehearses,
                                                              .log = sim_checked_log(s),
                                                              .seed = s->o.seed },
                                &err);
