@@ -10,7 +10,23 @@ struct rig {
     struct mst_syms *syms;
     struct mst_shadow *shadow;
     struct mst_buf answers; /* "done 1, failed 2, " */
+    struct mst_log log;
+    struct mst_buf lines;
+    int line_count;
 };
+
+static void on_line(void *ctx, const char *line, size_t n)
+{
+    struct rig *rig = ctx;
+    mst_buf_add(&rig->lines, line, n);
+    rig->line_count++;
+}
+
+static int64_t log_clock(void *ctx)
+{
+    (void)ctx;
+    return 0;
+}
 
 static void on_answer(void *ctx, const struct mst_event *event)
 {
@@ -22,7 +38,9 @@ static void on_answer(void *ctx, const struct mst_event *event)
 static void rig_init(struct rig *rig, int64_t patience_ms)
 {
     *rig = (struct rig){ .loop = event_base_new(), .syms = mst_syms_new() };
+    rig->log = (struct mst_log){ .level = 2, .write = on_line, .clock = log_clock, .ctx = rig };
     const struct mst_shadow_options options = { .loop = rig->loop,
+                                                .log = &rig->log,
                                                 .syms = rig->syms,
                                                 .patience_ms = patience_ms,
                                                 .answer = on_answer,
@@ -34,6 +52,7 @@ static void rig_done(struct rig *rig)
 {
     mst_shadow_free(rig->shadow);
     mst_buf_done(&rig->answers);
+    mst_buf_done(&rig->lines);
     mst_syms_free(rig->syms);
     event_base_free(rig->loop);
 }
@@ -138,9 +157,73 @@ static void test_writes_nothing(struct mst_test *t)
     effect(&rig, MST_EFFECT_POD_STATUS, 4, "a", "");
     effect(&rig, MST_EFFECT_EVENT, 5, "a", "");
     check(t, &rig, "failed 1, failed 2, failed 3, ", 0, 0, 0, 0);
-    t_int(t, mst_shadow_stats_of(rig.shadow).evictions, 1);
+    rig_done(&rig);
+}
+
+static void rehearse(struct rig *rig, uint64_t id, const char *job, const char *by)
+{
+    const struct mst_victim_job victims = { mst_str_of(job), 8, "Reclaim", MST_STR("speech"),
+                                            mst_str_of(by) };
+    const struct mst_effect e = { .id = id,
+                                  .kind = MST_EFFECT_REHEARSAL,
+                                  .ns = MST_STR("llm"),
+                                  .name = MST_STR("p"),
+                                  .victim_job = &victims };
+    mst_shadow_effect(rig->shadow, &e);
+}
+
+static void test_logs_each_victim_job_and_preemptor_once(struct mst_test *t)
+{
+    struct rig rig;
+    rig_init(&rig, 0);
+    rehearse(&rig, 1, "job/a", "job/x");
+    t_ok(t, mst_str_contains(mst_buf_span(&rig.lines),
+                             "\"Dry run: would evict the pods of a job\" namespace=\"llm\" "
+                             "job=\"job/a\" pods=8 reason=\"Reclaim\" byNamespace=\"speech\" "
+                             "byJob=\"job/x\" pod=\"p\"\n"));
+    rehearse(&rig, 2, "job/a", "job/x");
+    t_int(t, rig.line_count, 1);
+    rehearse(&rig, 3, "job/b", "job/x");
+    rehearse(&rig, 4, "job/a", "job/y");
+    t_int(t, rig.line_count, 3);
+    t_int(t, mst_shadow_stats_of(rig.shadow).evictions, 24);
+    check(t, &rig, "failed 1, failed 2, failed 3, failed 4, ", 0, 0, 0, 0);
+    rig_done(&rig);
+}
+
+static void test_logs_each_condition_once(struct mst_test *t)
+{
+    struct rig rig;
+    rig_init(&rig, 0);
+    struct mst_effect e = { .kind = MST_EFFECT_POD_STATUS, .condition_set = true };
+    for (int i = 0; i < 6; i++) {
+        e.condition.message = mst_str_of(i % 2 ? "one cause" : "another");
+        mst_shadow_effect(rig.shadow, &e);
+    }
+    t_int(t, rig.line_count, 2);
+    rig_done(&rig);
+}
+
+/* The claim stays as it is, so the engine would release it again as soon as it has an answer. */
+static void test_repeats_and_probes_wait(struct mst_test *t)
+{
+    struct rig rig;
+    rig_init(&rig, 20);
+    struct mst_effect e = { .kind = MST_EFFECT_WRITE,
+                            .object_kind = MST_KIND_RESOURCE_CLAIM,
+                            .write = { .op = MST_WRITE_STATUS, .json.body = MST_STR("{}") } };
+    for (e.id = 1; e.id <= 3; e.id++)
+        mst_shadow_effect(rig.shadow, &e);
+    e = (struct mst_effect){ .id = 4, .kind = MST_EFFECT_REHEARSAL, .probe_for = MST_STR("u") };
+    mst_shadow_effect(rig.shadow, &e);
+    check(t, &rig, "done 1, done 2, ", 0, 0, 0, 0);
+    const struct mst_buf *got = &rig.answers;
+    while (!mst_str_contains(mst_buf_span(got), "done 3") ||
+           !mst_str_contains(mst_buf_span(got), "done 4"))
+        event_base_loop(rig.loop, EVLOOP_ONCE);
     rig_done(&rig);
 }
 
 MST_TEST_MAIN(T(test_compares), T(test_leaves_out), T(test_gone), T(test_gives_up),
-              T(test_writes_nothing))
+              T(test_writes_nothing), T(test_logs_each_victim_job_and_preemptor_once),
+              T(test_logs_each_condition_once), T(test_repeats_and_probes_wait))

@@ -185,7 +185,10 @@ static void test_namesake_is_not_updated(struct mst_test *t)
     start(&r, MST_KIND_RESOURCE_CLAIM, MST_WRITE_STATUS, "{" CONSUMER "}");
     rig_reply(&r, 0, 422, IMMUTABLE);
     serve(t, &r, 1, (struct claim){ .uid = "another" });
-    t_answers(t, &r, "failed 1: the claim was replaced by another of the same name\n");
+    t_answers(
+        t, &r,
+        "failed 1: ResourceClaim \"c\" is invalid: spec: Invalid value: {}: field is immutable; "
+        "no update can take its place: the claim was replaced by another of the same name\n");
     rig_stop(&r, t);
 }
 

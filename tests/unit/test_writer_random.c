@@ -287,6 +287,8 @@ static void run_seed(struct mst_test *t, uint64_t seed)
     rig_start(&w->rig, (struct mst_writer_options){ .parallel = PARALLEL,
                                                     .tries_max = 6,
                                                     .retry_min_ms = -1,
+                                                    .repeat_max_ms = 1,
+                                                    .kept_pause_ms = 1,
                                                     .answer = take_answer });
     for (uint32_t i = 0; i < PODS; i++)
         w->pods[i] = (struct served){ .live = true, .generation = 1, .node = -1, .message = -1 };
@@ -304,7 +306,7 @@ static void run_seed(struct mst_test *t, uint64_t seed)
         check_open(w);
     }
     w->calm = true;
-    while (mst_writer_pending(w->rig.writer)) {
+    while (mst_map_count(&w->rig.writer->queues.by_object)) { /* also kept and paused writes */
         if (w->rig.client.open)
             answer_one(w);
         else

@@ -389,6 +389,16 @@ static const struct mst_object *lookup(void *ctx, mst_kind kind, struct mst_str 
     return stored ? &stored->object : NULL;
 }
 
+static bool lacks_node(void *ctx, const struct mst_effect *effect)
+{
+    const struct mst_scheduler *s = ctx;
+    const struct mst_cluster *cluster = mst_engine_cluster(s->engine);
+    const uint32_t row =
+        mst_cluster_pod(cluster, mst_sym_find(s->options.syms, effect->ns), effect->name);
+    return row != MST_ROW_NONE && mst_str_eq(cluster->pods.v[row].uid, effect->uid) &&
+           !cluster->pods.v[row].assigned;
+}
+
 static int64_t wall_now(void *ctx)
 {
     (void)ctx;
@@ -425,6 +435,7 @@ static void make_writer(struct mst_scheduler *s)
         .seed = s->options.seed,
         .now_unix_ns = wall_now,
         .lookup = lookup,
+        .lacks_node = lacks_node,
         .answer = on_answer,
         .ctx = s,
     };
@@ -475,6 +486,12 @@ static void set_jobs_aside(struct mst_scheduler *s, const struct mst_crash_note 
             tell_engine(s, &(struct mst_event){ MST_EVENT_SET_ASIDE, .aside = &job->aside });
 }
 
+bool mst_scheduler_rehearses(const struct mst_config *config, bool dry_run)
+{
+    /* A dry run learns of all victim jobs from the rehearsal, and lets it fail. */
+    return config->behaviour.rehearse_evictions || dry_run;
+}
+
 mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst_scheduler **out,
                          struct mst_err *err)
 {
@@ -485,6 +502,7 @@ mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst
         .random_ties = options->random_ties,
         .seed = options->seed,
         .live = true,
+        .rehearses = mst_scheduler_rehearses(options->config, options->dry_run),
         .log = options->dry_run ? NULL : options->log, /* The shadow tells what would happen. */
         .stats = options->stats,
         .marks = options->marks,

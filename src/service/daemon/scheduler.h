@@ -52,6 +52,8 @@ struct mst_scheduler_options {
     void *ctx;
 };
 
+/* The engine's option `rehearses`. */
+bool mst_scheduler_rehearses(const struct mst_config *config, bool dry_run);
 /* Errors of the configuration (extenders' files, plugins that cannot be made). */
 mst_rc mst_scheduler_new(const struct mst_scheduler_options *options, struct mst_scheduler **out,
                          struct mst_err *err) MST_WARN_UNUSED;

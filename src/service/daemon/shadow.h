@@ -41,7 +41,7 @@ struct mst_shadow_stats {
     uint64_t other_node; /* both placed the pod, on different nodes */
     uint64_t only_there; /* the other one placed it, we had not (yet) */
     uint64_t only_here;  /* we placed it, the other one did not in time */
-    uint64_t evictions;  /* that we would have made */
+    uint64_t evictions;  /* pods that we would have evicted, once for each preemptor */
 };
 /* Since the start. */
 struct mst_shadow_stats mst_shadow_stats_of(const struct mst_shadow *shadow);

@@ -125,8 +125,8 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
                   0.00001, 2, 12, "profile"),
     [MST_FAM_API_UNAVAILABLE] =
         { .name = "muster_resource_unavailable", .stability = "ALPHA", .type = MST_GAUGE,
-          .help = "1 while a resource cannot be listed, by reason: Forbidden, NotServed or "
-                  "NotListed.", .labels = { "resource", "reason" } },
+          .help = "1 while a resource cannot be read, by reason: Forbidden, NotServed, "
+                  "NotListed or WatchRefused.", .labels = { "resource", "reason" } },
     [MST_FAM_COLLECTION_DURATION] =
         { .name = "muster_symbol_collection_duration_seconds", .stability = "ALPHA",
           .type = MST_HISTOGRAM, .bucket_start = 0.001, .bucket_factor = 2, .bucket_count = 13,

@@ -19,13 +19,6 @@ static const struct mst_value *parse(struct mst_str text, struct mst_arena *aren
     return mst_json_parse(text, NULL, arena, NULL, &value, &err) ? NULL : value;
 }
 
-static struct mst_str keep_problem(struct mst_work *work, struct mst_str text)
-{
-    work->problem.n = 0;
-    mst_buf_str(&work->problem, text);
-    return mst_buf_span(&work->problem);
-}
-
 /* ---- the allocation ---- */
 
 /* A merge patch drops nulls, and takes other numbers than small integers through a float. */
@@ -176,9 +169,10 @@ static struct mst_work_verdict prepare_update(struct mst_work *work, struct mst_
     mst_assert(update.status || work->replaced == MST_STAGE_MARK);
     struct mst_err err;
     work->update.n = 0;
-    if (mst_claim_update_print(stored, &update, &work->update, &err))
-        return mst_work_failed(keep_problem(work, mst_str_of(err.text)));
-    return mst_work_go_to(work, MST_STAGE_UPDATE);
+    if (!mst_claim_update_print(stored, &update, &work->update, &err))
+        return mst_work_go_to(work, MST_STAGE_UPDATE);
+    mst_buf_printf(&work->problem, "; no update can take its place: %s", err.text);
+    return mst_work_failed(mst_buf_span(&work->problem));
 }
 
 static struct mst_work_verdict judge_update(struct mst_work *work, const struct mst_reply *reply)
@@ -216,6 +210,6 @@ struct mst_work_verdict mst_work_judge_json(struct mst_work *work, const struct 
     if (!needs_update(work, reply))
         return judge_patch(work, reply);
     work->replaced = work->stage;
-    (void)keep_problem(work, reply->problem);
+    mst_work_keep_problem(work, reply->problem);
     return mst_work_go_to(work, MST_STAGE_READ);
 }

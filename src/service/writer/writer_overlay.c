@@ -52,13 +52,18 @@ const struct mst_object *mst_queues_overlay(struct mst_queues *queues, struct ms
         return object;
     const struct mst_queue *queue =
         mst_queues_get(queues, object->kind, mst_sym_str(syms, meta->namespace_), meta->name);
-    for (const struct mst_work *work = queue ? queue->first : NULL; work; work = work->next) {
-        if (!mst_work_is_status(work) || !mst_str_eq(work->effect.uid, meta->uid))
-            continue;
-        if (newest != room)
-            *room = *object;
-        apply(&work->effect, syms, room, arena);
-        newest = room;
+    if (!queue)
+        return object;
+    const struct mst_work *const lists[] = { queue->kept, queue->first };
+    for (size_t i = 0; i < MST_COUNT(lists); i++) {
+        for (const struct mst_work *work = lists[i]; work; work = work->next) {
+            if (!mst_work_is_status(work) || !mst_str_eq(work->effect.uid, meta->uid))
+                continue;
+            if (newest != room)
+                *room = *object;
+            apply(&work->effect, syms, room, arena);
+            newest = room;
+        }
     }
     return newest;
 }

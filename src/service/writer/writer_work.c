@@ -15,6 +15,12 @@ void mst_work_free(struct mst_work *work)
     mst_free(work);
 }
 
+void mst_work_keep_problem(struct mst_work *work, struct mst_str text)
+{
+    work->problem.n = 0;
+    mst_buf_str(&work->problem, text);
+}
+
 /* Copies the text behind the last one. */
 static void move_text(struct mst_str *text, char **at)
 {
@@ -63,9 +69,12 @@ struct mst_work *mst_work_new(const struct mst_writer_options *options,
     struct mst_work draft = { .effect = *effect, .stage = MST_STAGE_MAIN };
     struct mst_effect *e = &draft.effect;
     e->url = e->type = e->reason = e->action = e->note = e->related = MST_STR_NONE;
+    draft.is_probe = effect->probe_for.n > 0;
+    e->probe_for = MST_STR_NONE;
+    e->victim_job = NULL;
     memset(&e->pods, 0, sizeof(e->pods));
     memset(&e->before, 0, sizeof(e->before));
-    if (effect->kind == MST_EFFECT_EVICT && effect->condition_set)
+    if (mst_write_class_of(effect) == MST_CLASS_EVICTION && effect->condition_set)
         draft.stage = MST_STAGE_MARK;
     const bool writes = effect->kind == MST_EFFECT_WRITE;
     if (writes &&
