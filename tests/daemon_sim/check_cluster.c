@@ -132,15 +132,14 @@ static bool has_superior(const struct job *job)
 void check_eviction(const struct object *pod)
 {
     struct job *job = job_of(pod);
-    const struct mst_str decided =
-        mst_value_text(element_with(pod, "status.conditions", "type", MST_STR("DisruptionTarget")),
-                       "lastTransitionTime");
-    if (!decided.n)
+    const struct mst_value *target = store_condition(pod, "DisruptionTarget");
+    const struct mst_str decided = mst_value_text(target, "lastTransitionTime");
+    if (!decided.n || !mst_str_is(mst_value_text(target, "status"), "True"))
         sim_fail("%s is evicted without the condition DisruptionTarget", pod->name);
     sim.counts[COUNT_RECLAIM] += !has_superior(job);
     if (!has_superior(job) && !queues_lend(job))
         sim_fail("%s is evicted although no pod has a higher priority", pod->name);
-    job->outranked = true;
+    job->outranked = job->evicted = true;
     for (uint32_t i = 0; job->evicted_whole && i < job->size; i++) {
         const struct mst_str started = store_text(job->members[i].pod, "status.startTime");
         job->members[i].doomed |= started.n && mst_str_cmp(started, decided) < 0;
@@ -204,8 +203,7 @@ static void check_job(const struct job *job)
         if (job->members[i].doomed && pod_runs(job->members[i].pod))
             sim_fail("job-%u is evicted only in part: %s still runs", job->number,
                      job->members[i].pod->name);
-    const struct mst_value *scheduled = element_with(job->group, "status.conditions", "type",
-                                                     MST_STR("PodGroupInitiallyScheduled"));
+    const struct mst_value *scheduled = store_condition(job->group, "PodGroupInitiallyScheduled");
     if (job->type == NATIVE_GANG && running >= job->min &&
         !mst_str_is(mst_value_text(scheduled, "status"), "True"))
         sim_fail("job-%u runs, and its PodGroup does not say that it was scheduled", job->number);

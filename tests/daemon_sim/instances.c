@@ -14,6 +14,7 @@
 #include "loop.h"
 #include "plugins/registry.h"
 #include "queues.h"
+#include "refusals.h"
 
 /* Small numbers are all over the heap and would keep small ids alive, so those are used up. */
 enum { PERMANENT_SYMBOLS = 1500 };
@@ -59,6 +60,7 @@ struct mst_collection __wrap_mst_collector_run(struct mst_collector *collector)
 static void print_log(void *ctx, const char *line, size_t n)
 {
     (void)ctx;
+    refusals_note_log((struct mst_str){ line, n });
     if (sim.verbose)
         printf("%9.4f %u: log: %.*s", (double)sim.now_ns / SECOND, loop_instance(), (int)n, line);
 }

@@ -18,6 +18,7 @@
 #include "instances.h"
 #include "loop.h"
 #include "queues.h"
+#include "refusals.h"
 #include "server.h"
 #include "workload.h"
 
@@ -29,7 +30,9 @@ enum {
     REPEAT_EVERY = 19, /* these seeds run twice; a prime, so that they meet every other choice */
     QUEUES_EVERY = 3,  /* these have team queues */
     JOB_LOG_EVERY = 2, /* these write the log of decisions */
-    LONG_RUN = 200,    /* so many seeds must have seen everything that is counted */
+    REFUSALS_IN_5 = 2, /* so many of five seeds have a lasting refusal */
+    LONG_RUN = 500,    /* so many seeds must have seen everything that is counted */
+    RECOVERY_ROUNDS_MAX = 5,
     PROCESSES_MAX = 256,
 };
 
@@ -52,11 +55,23 @@ static void run_phases(void)
     const int64_t faulty_ns = sim_between(30, 100) * SECOND;
     workload_init(faulty_ns);
     queues_init(faulty_ns);
+    refusals_init(faulty_ns);
     loop_run(faulty_ns);
     sim_trace("faults stop, and no job ends");
     sim.faulty = false;
     workload.frozen = true;
     loop_run(sim.now_ns + SETTLE_NS);
+    if (sim.has_refusal) {
+        refusals_finish();
+        /* A preemptor whose bindings have failed is suspended for minutes, and evicts later. */
+        uint64_t evictions;
+        int rounds = 0;
+        do {
+            evictions = sim.counts[COUNT_EVICTION];
+            loop_run(sim.now_ns + SETTLE_NS);
+        } while (sim.counts[COUNT_EVICTION] != evictions && ++rounds < RECOVERY_ROUNDS_MAX);
+        refusals_check_recovery();
+    }
     check_settled();
     sim_trace("jobs end again");
     workload.frozen = false;
@@ -71,6 +86,7 @@ static void run_seed(uint64_t seed, bool verbose)
 {
     sim = (struct sim){ .faulty = true,
                         .has_queues = seed % QUEUES_EVERY == 0,
+                        .has_refusal = seed % 5 < REFUSALS_IN_5,
                         .logs_jobs = seed % JOB_LOG_EVERY == 0,
                         .verbose = verbose };
     mst_rng_init(&sim.rng, seed);

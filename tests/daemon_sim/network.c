@@ -6,6 +6,7 @@
 #include "check.h"
 #include "instances.h"
 #include "loop.h"
+#include "refusals.h"
 #include "server.h"
 
 typedef enum { DELAY, LOST_REQUEST, LOST_ANSWER, CONFLICT, BUSY, ERROR, FAULTS } fault;
@@ -193,6 +194,8 @@ static void arrive(void *ctx)
     struct exchange *x = ctx;
     const bool watch = strstr(x->path, "watch=") != NULL;
     check_arrival(x);
+    if (refusals_strike(x))
+        return;
     if (strikes(BUSY, COUNT_429, x)) {
         server_refuse(x, 429, "TooManyRequests", "too many requests");
     } else if (exchange_writes(x) && strikes(CONFLICT, COUNT_409, x)) {

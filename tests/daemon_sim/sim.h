@@ -36,6 +36,13 @@ enum { INSTANCES = 2, NOBODY = INSTANCES };
     X(410, "410 after compaction")                                                                 \
     X(429, "injected 429")                                                                         \
     X(500, "injected 500")                                                                         \
+    X(NO_DELETION, "lasting refusals of deletions")                                                \
+    X(NO_BINDING, "lasting refusals of bindings")                                                  \
+    X(NO_POD_STATUS, "lasting refusals of pod status")                                             \
+    X(NO_GROUP_STATUS, "lasting refusals of group status")                                         \
+    X(NO_CLAIM, "lasting refusals of writes to claims")                                            \
+    X(NO_EVENT, "lasting refusals of Events")                                                      \
+    X(NO_USAGE, "lasting refusals of the queues' usage")                                           \
     X(OUTAGE, "network outages")                                                                   \
     X(STALL, "stalls of the main loop")                                                            \
     X(PAUSE, "pauses")                                                                             \
@@ -51,6 +58,7 @@ enum { INSTANCES = 2, NOBODY = INSTANCES };
     X(BINDING, "bindings")                                                                         \
     X(ALLOCATION, "claims allocated")                                                              \
     X(EVICTION, "evictions")                                                                       \
+    X(REHEARSAL, "rehearsed deletions")                                                            \
     X(RECLAIM, "evictions for another team queue")                                                 \
     X(QUEUES_EDIT, "edits of the team queues")                                                     \
     X(NATIVE_GANG, "native gangs started")                                                         \
@@ -65,6 +73,7 @@ struct sim {
     int64_t now_ns;
     bool faulty;            /* faults are being injected */
     bool has_queues;        /* see queues.h */
+    bool has_refusal;       /* see refusals.h */
     bool logs_jobs;         /* The log of decisions is on, which adds requests. */
     bool verbose;           /* the trace is printed */
     uint64_t hash;          /* of the trace */

@@ -125,3 +125,14 @@ void store_delete(struct object *object)
     if (store_value(object))
         commit(object, store_edit(object), true);
 }
+
+const struct mst_value *store_condition(const struct object *object, const char *type)
+{
+    const struct mst_value *conditions = mst_value_at(store_value(object), "status.conditions");
+    if (!conditions)
+        return NULL;
+    MST_EACH_ELEMENT (condition, conditions)
+        if (mst_str_is(mst_value_text(condition, "type"), type))
+            return condition;
+    return NULL;
+}

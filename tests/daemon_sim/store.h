@@ -49,6 +49,9 @@ const struct mst_value *store_value(const struct object *object);
 /* An absent span unless it exists and has text at the path. */
 struct mst_str store_text(const struct object *object, const char *path);
 
+/* NULL unless it exists and has a condition of this type. */
+const struct mst_value *store_condition(const struct object *object, const char *type);
+
 /* `json` has neither type nor identity: both are filled in. */
 void store_create(struct object *object, struct mst_str json);
 /* An editable copy of an object that exists, in `store.scratch`, for store_update. */

@@ -124,7 +124,7 @@ static void create_group(void *ctx)
                    job);
 }
 
-static void submit(void *ctx)
+void workload_submit(void *ctx)
 {
     struct job *job = ctx;
     const int64_t spread_ns = sim_chance(70) ? 20 * MS : 2 * SECOND;
@@ -181,7 +181,7 @@ void workload_init(int64_t span_ns)
         struct job *job = &workload.jobs[i];
         const int64_t at_ns = sim_between(0, span_ns);
         choose_job(job, i);
-        loop_after(at_ns, submit, job);
+        loop_after(at_ns, workload_submit, job);
         if (sim_chance(10))
             loop_after(sim_between(at_ns, span_ns), job_cancel, job);
     }

@@ -37,7 +37,7 @@ struct job {
     struct member members[MEMBERS_MAX];
     uint32_t pods_made;
     bool outranked; /* while it was partly bound, it lost a member or a higher priority was bound */
-    bool submitted, started, ended;
+    bool submitted, started, ended, evicted;
 };
 
 struct workload {
@@ -51,6 +51,8 @@ extern struct workload workload;
 
 /* Creates the cluster. The jobs are submitted within `span_ns`. */
 void workload_init(int64_t span_ns);
+/* Creates the job's namespace, and soon its group and pods. */
+void workload_submit(void *job);
 /* Creates a pod, and its claim, for a member that has none. */
 void workload_create_pod(struct member *member);
 /* Lets the controllers react to a new version. */
