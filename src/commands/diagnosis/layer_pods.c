@@ -1,11 +1,13 @@
 /*
  * layer_pods.c - pods that exist but that no scheduler places: scheduling gates, a missing
- * ResourceClaimTemplate, a schedulerName that no scheduler answers to, or a job that is set aside.
+ * ResourceClaimTemplate, a schedulerName that no scheduler answers to, a job that is set aside, or
+ * a write that the API server refuses.
  */
 #include "api/availability.h"
 #include "api/devices.h"
 #include "cluster/aside.h"
 #include "diagnosis/diagnosis_internal.h"
+#include "effects/stored_text.h"
 #include "manifest/scheduler_names.h"
 #include "remedy/nearest.h"
 #include "view/output.h"
@@ -142,6 +144,40 @@ static bool check_aside(struct mst_diagnosis *d, uint32_t index, const struct ms
     return true;
 }
 
+/* PreBind also fails when a volume or device is late, which has a diagnosis of its own. */
+static bool is_refused_in_pre_bind(struct mst_str message)
+{
+    return mst_str_has_prefix(message, MST_SAYS_PRE_BIND_FAILED) &&
+           (mst_str_contains(message, " is forbidden: ") || mst_str_contains(message, " webhook "));
+}
+
+/* Returns the short cause, or NULL if the message reports no failed write. */
+static const char *failed_write_of(struct mst_str message)
+{
+    if (mst_str_has_prefix(message, MST_SAYS_CANNOT_EVICT))
+        return "a pod in its way cannot be evicted";
+    if (mst_str_has_prefix(message, MST_SAYS_BIND_FAILED))
+        return "its binding has failed";
+    return is_refused_in_pre_bind(message) ? "a write to its claims is refused" : NULL;
+}
+
+/* No trial shows that the API server refuses a write, so only the scheduler's report does. */
+static bool check_refused_write(struct mst_diagnosis *d, uint32_t index, const struct mst_pod *pod)
+{
+    const struct mst_condition *said = mst_pod_refusal(pod);
+    const char *failed = said ? failed_write_of(said->message) : NULL;
+    if (!failed || !mst_facts_stored(&d->facts, index))
+        return false;
+    struct mst_hold *hold = mst_hold_for_pod(d, index);
+    if (!mst_hold_claim(hold, MST_LAYER_SCHEDULER))
+        return true;
+    hold->short_cause = mst_str_of(failed);
+    hold->cause = TEXT(d, "its scheduler reports: %.*s", MST_ARG(said->message));
+    hold->advice = MST_STR("muster keeps trying; if this lasts, ask an administrator to lift the "
+                           "refusal (docs/operations.md#refused-writes)");
+    return true;
+}
+
 static void check_scheduler(const struct survey *s, uint32_t index, const struct mst_pod *pod)
 {
     struct mst_diagnosis *d = s->d;
@@ -181,7 +217,7 @@ void mst_find_held_pods(struct mst_diagnosis *d)
         if (pod->spec.scheduling_gates.n)
             check_gates(d, i, pod);
         else if (!check_claims(&s, i, pod) && !check_aside(d, i, pod) &&
-                 mst_facts_stored(&d->facts, i))
+                 !check_refused_write(d, i, pod) && mst_facts_stored(&d->facts, i))
             check_scheduler(&s, i, pod);
     mst_map_done(&s.schedulers);
     mst_vec_done(&s.templates);
