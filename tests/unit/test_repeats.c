@@ -58,9 +58,10 @@ static void test_other_writes_do_not_wait(struct mst_test *t)
     t_case(t, "a namesake");
     e.uid = MST_STR("u2");
     t_int(t, spin(&r, e, now_ms, 2), now_ms);
-    t_case(t, "bindings, which have a backoff");
+    t_case(t, "a binding, until its third time");
     e.kind = MST_EFFECT_BIND;
-    t_int(t, spin(&r, e, now_ms, 20), now_ms);
+    t_int(t, spin(&r, e, now_ms, 2), now_ms);
+    t_int(t, mst_repeats_pause_ms(&r, &e, now_ms), 250);
     t_case(t, "another body");
     e.kind = MST_EFFECT_WRITE;
     e.write = (struct mst_write_payload){ .op = MST_WRITE_STATUS, .json.body = MST_STR("a") };

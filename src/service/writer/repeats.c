@@ -44,7 +44,7 @@ static void forget_old(struct mst_repeats *r, int64_t now_ms)
 
 int64_t mst_repeats_pause_ms(struct mst_repeats *r, const struct mst_effect *e, int64_t now_ms)
 {
-    if (e->kind != MST_EFFECT_WRITE && e->kind != MST_EFFECT_EVICT &&
+    if (e->kind != MST_EFFECT_BIND && e->kind != MST_EFFECT_WRITE && e->kind != MST_EFFECT_EVICT &&
         e->kind != MST_EFFECT_REHEARSAL)
         return 0;
     mst_assert(now_ms >= 0);

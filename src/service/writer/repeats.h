@@ -2,11 +2,11 @@
  * repeats.h - paces a write that the engine keeps asking for, whatever became of it.
  *
  * The engine asks again as soon as it has an answer. So a write that is refused, that has no
- * effect, or that a dry run skips would otherwise be repeated without a pause.
+ * effect, or that a dry run skips would otherwise be repeated without a pause. A binding has a
+ * backoff, but for a gang any event cuts that to a second.
  *
  * Invariants: a write is remembered for one to two minutes after it last came.
- * Not here:   bindings, which the scheduling queue's backoff paces; status patches and Events,
- *             which the engine does not repeat.
+ * Not here:   status patches and Events, which the engine does not repeat.
  */
 #ifndef MST_REPEATS_H
 #define MST_REPEATS_H
