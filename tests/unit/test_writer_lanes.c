@@ -80,6 +80,21 @@ static void test_events_arrive_after_others_have_failed(struct mst_test *t)
     rig_stop(&r, t);
 }
 
+static void test_events_pass_bindings_that_hang(struct mst_test *t)
+{
+    struct rig r;
+    rig_start(&r, (struct mst_writer_options){ .status_wait_ms = 1 });
+    bind_many(&r, "hangs", 300);
+    want_many(&r, "sound", rig_event("", "m"), 3);
+    for (uint32_t i = 64; i < 67; i++) {
+        rig_wait(&r, i + 1);
+        t_has(t, &r, i, "/sound/events");
+        t_int(t, r.client.open, 65);
+        rig_reply(&r, i, 201, NULL);
+    }
+    rig_stop(&r, t);
+}
+
 /* ---- repeats and rehearsals ---- */
 
 static struct mst_effect rehearsal(uint64_t id, const char *message)
@@ -249,7 +264,7 @@ static void test_the_metric_counts_only_lasting_refusals(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_a_namespace_cannot_take_all_connections),
               T(test_failures_do_not_narrow_a_lane), T(test_events_arrive_after_others_have_failed),
-              T(test_a_repeat_waits_and_stops_no_attempt), T(test_a_rehearsal_is_a_dry_run),
-              T(test_only_a_sure_survivor_is_reported),
+              T(test_events_pass_bindings_that_hang), T(test_a_repeat_waits_and_stops_no_attempt),
+              T(test_a_rehearsal_is_a_dry_run), T(test_only_a_sure_survivor_is_reported),
               T(test_the_log_quotes_the_server_ten_times_a_minute),
               T(test_the_metric_counts_only_lasting_refusals))
