@@ -83,8 +83,8 @@ def victim_is_protected(env):
         env.wait_bound(10)
         with refusing(env, "deletion", "kept-", "kept-0"):
             add_gang(env, "claim", 10, "b")
-            procs.until("the job's Event has the refusal", 60,
-                        lambda: [e for e in env.events("WaitingToStart") if SAYS in e["note"]], every=0.5)
+            procs.until("the job's Event points to the refusal", 60,
+                        lambda: [e for e in env.events("WaitingToStart") if "EvictionRefused" in e["note"]], every=0.5)
             assert [e for e in env.events("EvictionRefused") if SAYS in e["note"]]
             assert env.pod_condition("claim-0")[2].startswith(f"cannot evict pod {env.ns}/kept-")
             check_commands(env, "podgroup/claim", "a pod in its way cannot be evicted")
