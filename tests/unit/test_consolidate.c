@@ -209,6 +209,32 @@ static void test_refused_eviction_ends_the_move(struct mst_test *t)
     host_free(h);
 }
 
+static void test_nothing_moves_if_the_rehearsal_ends_too_late(struct mst_test *t)
+{
+    static const char *const cases[] = { "in time", "refused", "deleted", "started", "expired" };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        t_case(t, cases[i]);
+        struct host *h = cluster(2, "moveMinRuntime: 0s");
+        h->rehearses = h->rehearsals_hang = true;
+        host_restart(h);
+        add(h, (struct running){ "a", "n1", .cpu = "2" });
+        add_fixed(h, "fixed", "n2", "2");
+        submit(h, "big", "4");
+        t_int(t, host_count(h, "rehearse "), 1);
+        if (!strcmp(cases[i], "deleted"))
+            host_remove(h, MST_KIND_POD, "big");
+        if (!strcmp(cases[i], "started"))
+            host_node(h, "n3", "cpu: 4", NULL);
+        host_wait(h, strcmp(cases[i], "expired") ? 2 : 400);
+        host_answer(h, h->last_rehearsal, strcmp(cases[i], "refused") ? NULL : "no");
+        host_wait(h, 2);
+        t_int(t, host_count(h, "evict "), i == 0);
+        t_int(t, h->engine->consolidation->holds.n, i ? 0 : 2);
+        t_int(t, h->engine->evictions.n, 0);
+        host_free(h);
+    }
+}
+
 /* A tenant submits a job, and deletes it once the victim has been evicted. */
 static void test_workload_is_moved_ever_less_often(struct mst_test *t)
 {
@@ -432,6 +458,7 @@ MST_TEST_MAIN(T(test_both_nodes_are_held), T(test_who_is_not_moved),
               T(test_fewest_pods_that_fit_elsewhere), T(test_terminating_pods_are_awaited),
               T(test_holds_end_without_a_replacement), T(test_victim_that_never_ends),
               T(test_higher_priority_ignores_holds), T(test_refused_eviction_ends_the_move),
+              T(test_nothing_moves_if_the_rehearsal_ends_too_late),
               T(test_workload_is_moved_ever_less_often), T(test_withdrawn_job_pauses_its_namespace),
               T(test_minimum_run_time_and_rate), T(test_gang_moves_whole_or_not_at_all),
               T(test_half_evicted_gang_is_completed), T(test_waiting_gang),

@@ -68,7 +68,8 @@ static void test_no_victim_goes_unless_all_can(struct mst_test *t)
         t_int(t, host_count(h, "probe default/b\n"), 61);
         t_int(t, host_count(h, "Unschedulable: " REFUSAL), 3);
         t_int(t, host_count(h, "FailedScheduling: " REFUSAL), 3);
-        t_int(t, host_count(h, "WaitingToStart: place 1 of 1 in line: " REFUSAL "\n"), 1);
+        t_int(t, host_count(h, "WaitingToStart: place 1 of 1 in line: a pod in its way cannot be"),
+              1);
         t_int(t, host_count(h, "nominated []") + host_count(h, "PreemptionSuspended"), 0);
         host_forget(h);
         h->protected_pod = NULL;
@@ -166,6 +167,23 @@ static void test_no_victim_goes_for_a_preemptor_that_has_left(struct mst_test *t
     host_free(h);
 }
 
+static void test_no_victim_goes_for_a_group_without_pods(struct mst_test *t)
+{
+    for (size_t i = 0; i < MST_COUNT(gates); i++) {
+        struct host *h = contested(gates[i]);
+        h->rehearsals_hang = true;
+        host_run(h);
+        for (char name[] = "h0"; name[1] < '3'; name[1]++)
+            host_remove(h, MST_KIND_POD, name);
+        for (uint64_t id = h->last_rehearsal - 2; id <= h->last_rehearsal; id++)
+            host_answer(h, id, NULL);
+        host_wait(h, 60);
+        t_int(t, host_count(h, "rehearse "), 3);
+        t_int(t, host_count(h, "evict default/") + host_count(h, "PreemptionByScheduler"), 0);
+        host_free(h);
+    }
+}
+
 /* A victim of `first` has gone by itself, and the rehearsal of `second` is the last effect. */
 static void test_an_answer_reaches_its_own_eviction(struct mst_test *t)
 {
@@ -258,6 +276,7 @@ MST_TEST_MAIN(T(test_no_victim_goes_unless_all_can),
               T(test_the_preemptor_uses_what_appears),
               T(test_one_failed_binding_afterwards_suspends_nothing),
               T(test_no_victim_goes_for_a_preemptor_that_has_left),
+              T(test_no_victim_goes_for_a_group_without_pods),
               T(test_an_answer_reaches_its_own_eviction),
               T(test_64_victims_and_one_pod_of_each_further_job),
               T(test_a_survivor_keeps_no_disruption_target), T(test_only_deleted_pods_are_counted))

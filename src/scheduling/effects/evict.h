@@ -54,6 +54,8 @@ void mst_eviction_rest_add(struct mst_engine *engine, struct mst_eviction *e, ui
 struct mst_eviction *mst_eviction_move_new(struct mst_engine *engine, uint32_t n, bool begun);
 void mst_eviction_move_add(struct mst_engine *engine, struct mst_eviction *e, uint32_t pod,
                            struct mst_str why);
+/* Spares the pods of a move that has deleted none yet, because it is being rehearsed. */
+void mst_eviction_moves_cancel(struct mst_engine *engine);
 
 /* A nominated pod whose job waits for a refused deletion reports that (evict_refused.c). */
 void mst_eviction_report_refusal(const struct mst_engine *engine, uint32_t pod,
