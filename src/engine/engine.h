@@ -34,6 +34,7 @@ struct mst_engine_options {
     /* Told where the work is (framework/marks.h); the host's. NULL: nobody measures. */
     const struct mst_marks *marks;
     struct mst_observer observer; /* optional */
+    uint64_t rules_off;           /* a developer's switch; see rules/rules.h */
 };
 
 struct mst_engine *mst_engine_new(const struct mst_engine_options *options, struct mst_err *err);

@@ -39,6 +39,7 @@ struct mst_run_options {
      * each retry. Needs attempts_max.
      */
     bool retry_unchanged;
+    uint64_t rules_off;            /* See rules/rules.h. */
     struct mst_recorder *recorder; /* NULL: none */
     /*
      * Sends a call to an extender, with its body. True: `ret_text` is the response's body; false:

@@ -127,6 +127,7 @@ struct mst_network;
 
 struct mst_layout {
     const struct mst_network *network;
+    struct mst_rules *rules;
     struct mst_syms *syms;
     struct mst_arena *arena;
     mst_sym ns;

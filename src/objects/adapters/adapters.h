@@ -161,6 +161,7 @@ struct mst_adapters_options {
     bool for_display;           /* gated pods stay in their groups; implies mst_adapters_observe */
     bool team_queues;           /* are enforced, so pods get the queue of their group object */
     struct mst_quotas *quotas;  /* borrowed; needed for MST_PLACEHOLDERS_WITHIN_QUOTA */
+    struct mst_rules *rules;    /* borrowed, and may be NULL; the ids of pods are their rows */
     mst_executor_reader *executors; /* With NULL no SparkApplication is a gang. */
 };
 

@@ -8,6 +8,7 @@
  */
 #include "adapters/owners_internal.h"
 #include "base/sort.h"
+#include "rules/rules.h"
 
 static int by_seniority(const void *u, const void *v, void *ctx)
 {
@@ -21,7 +22,8 @@ static int by_seniority(const void *u, const void *v, void *ctx)
 
 void mst_ray_workers_order(const struct mst_known_owner *owner, struct mst_layout *l)
 {
-    if (!mst_map_count(&owner->worker_groups))
+    if (!mst_map_count(&owner->worker_groups) ||
+        !mst_rule_is_on(l->rules, MST_RULE_ray_minimums_first))
         return;
     struct mst_gang_member **sorted =
         MST_NEW_N(l->arena, struct mst_gang_member *, l->member_count);
@@ -35,9 +37,10 @@ void mst_ray_workers_order(const struct mst_known_owner *owner, struct mst_layou
         uint64_t group;
         if (m->ray_head || m->succeeded || !mst_gang_member_counts(m))
             continue;
-        if (!name.n || !mst_map_get(&owner->worker_groups, name, &group))
-            continue;
-        if (found[group]++ < owner->roles.v[group].min)
+        const bool has_minimum = name.n && mst_map_get(&owner->worker_groups, name, &group);
+        if (has_minimum && found[group]++ < owner->roles.v[group].min)
             m->order = MST_ORDER_REQUIRED;
+        else /* The order matters only beside an optional worker. */
+            mst_rules_report(l->rules, MST_RULE_ray_minimums_first, m->id);
     }
 }

@@ -138,7 +138,7 @@ struct mst_adapters {
     struct mst_map owners;                   /* namespace, kind and name -> known owner */
     struct mst_map ordinary;     /* the same -> hash of the UID of one that is no gang */
     struct mst_map outsiders;    /* It maps a pod's id to the owner that has it as an outsider. */
-    struct mst_map ranked_jobs;  /* ids of the workloads that run all their ranks at once */
+    struct mst_map ranked_jobs;  /* the workloads that run all their pods at once (ranks.c) */
     struct mst_map ranked_gangs; /* key -> gang with `ranks.workload` */
     struct mst_map pod_sets;     /* namespace, Kueue Workload and index -> admitted gang */
     MST_VEC(struct mst_foreign_gang *) dirty;

@@ -10,6 +10,7 @@
 #include "cluster/closing.h"
 #include "cluster/whatif.h"
 #include "cycle/pool_passes.h"
+#include "rules/rules.h"
 
 enum { LATER_STARTS_MAX = 3 };
 
@@ -75,15 +76,21 @@ static struct mst_str plan_whole(struct mst_engine *engine, struct mst_waiter *w
                                  struct mst_start_plan *out)
 {
     struct request how = { .alone = alone, .avoids_overdue = engine->cluster.overdue.n > 0 };
-    struct mst_str reason = plan_once(engine, w, how, out);
+    const struct mst_str reason = plan_once(engine, w, how, out);
     if (out->holds.n || !how.avoids_overdue)
         return reason;
-    const int64_t valid_ns = out->valid_ns;
+    struct mst_start_plan hopeful;
     how.avoids_overdue = false;
+    const struct mst_str second_reason = plan_once(engine, w, how, &hopeful);
+    if (hopeful.holds.n && !mst_rule_acts(engine->cluster.rules, MST_RULE_overdue_pod_awaited,
+                                          hopeful.holds.v[0].pod)) {
+        mst_vec_done(&hopeful.holds);
+        return reason;
+    }
+    hopeful.valid_ns = MST_MIN(hopeful.valid_ns, out->valid_ns);
     mst_vec_done(&out->holds);
-    reason = plan_once(engine, w, how, out);
-    out->valid_ns = MST_MIN(out->valid_ns, valid_ns);
-    return reason;
+    *out = hopeful;
+    return second_reason;
 }
 
 uint32_t mst_start_plan_free_count(const struct mst_start_plan *plan)

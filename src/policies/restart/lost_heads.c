@@ -15,6 +15,7 @@
 #include "context/engine_placer.h"
 #include "cycle/trial.h"
 #include "restart/head_room.h"
+#include "rules/rules.h"
 
 /* The whole gang has its attempt first, and a burst of changes costs one review. */
 #define PAUSE_NS (5 * MST_NS_PER_S)
@@ -131,7 +132,8 @@ static void poll(struct mst_engine *engine)
         if (head == MST_ROW_NONE)
             continue;
         mst_focus_on(engine, mst_group_ref(&engine->cluster, *root));
-        if (!has_tried(all, head) && fits_alone(engine, head)) {
+        if (!has_tried(all, head) && fits_alone(engine, head) &&
+            mst_rule_acts(engine->cluster.rules, MST_RULE_lone_ray_head, head)) {
             mst_adapters_head_alone(engine->adapters, head, true);
             mst_vec_push(&all->solos, (struct solo){ .head = head });
             review_soon(engine);

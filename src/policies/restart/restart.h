@@ -269,7 +269,7 @@ bool mst_restart_pod_yields(const void *ctx, uint32_t root, uint32_t pod);
 /* Notes whether the Job would replace pods that are evicted. */
 void mst_restart_note_job(struct mst_engine *engine, const struct mst_object *job, bool exists);
 /* Returns whether the pod's job outlives its eviction, and creates it again. */
-bool mst_restart_is_recreated(const struct mst_engine *engine, const struct mst_pod_row *p);
+bool mst_restart_is_recreated(const struct mst_engine *engine, uint32_t pod);
 
 /* ---- spare_ranks.c ---- */
 

@@ -6,6 +6,7 @@
 #include "context/context.h"
 #include "context/work.h"
 #include "dra/nominees.h"
+#include "rules/rules.h"
 
 struct mst_trial_scope mst_trial_begin(struct mst_engine *engine, mst_work_kind kind,
                                        const struct mst_popped *popped)
@@ -13,6 +14,7 @@ struct mst_trial_scope mst_trial_begin(struct mst_engine *engine, mst_work_kind 
     struct mst_cluster *c = &engine->cluster;
     const struct mst_trial_scope trial = { kind, popped, c->nodes.set_generation };
     mst_assert(!c->txn_depth);
+    c->rules->muted += kind == MST_WORK_PREVIEW;
     mst_work_begin(engine, kind, popped);
     MST_CALL_HOOKS(trial_begins, engine, &trial);
     if (c->pod_moved) /* there are devices */
@@ -27,6 +29,7 @@ void mst_trial_end(struct mst_engine *engine, const struct mst_trial_scope *tria
         mst_devices_release_nominees(engine->cluster.devices);
     mst_work_end(engine);
     MST_CALL_HOOKS(trial_ends, engine, trial);
+    engine->cluster.rules->muted -= trial->kind == MST_WORK_PREVIEW;
 }
 
 void mst_engine_find_ghosts(struct mst_engine *engine)
