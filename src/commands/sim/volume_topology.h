@@ -16,6 +16,7 @@ struct mst_volume_request {
     const struct mst_storage_class *class;
     mst_sym driver;
     struct mst_str node; /* as selected by the scheduler; absent: the class binds immediately */
+    bool zonal;          /* The volume stays in the zone of that node, whatever its access modes. */
 };
 
 /* Returns the volume's node affinity in the server's arena; not set if all nodes can reach it. */

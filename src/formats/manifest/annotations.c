@@ -8,14 +8,15 @@
 #include "api/names.h"
 #include "base/time_text.h"
 
-enum { PODS = 1, NODES = 2, OTHERS = 4, ANY = PODS | NODES | OTHERS, EXIT_CODE_MAX = 255 };
+enum { PODS = 1, NODES = 2, CLASSES = 4, OTHERS = 8, ANY = PODS | NODES | CLASSES | OTHERS };
+enum { EXIT_CODE_MAX = 255 };
 
 #define FIELD(member) offsetof(struct mst_scenario_doc, member)
 
 static const struct known {
     const char *name;
     unsigned on;
-    enum { DURATION, MOMENT, DELAY, COUNT, WORD } type;
+    enum { DURATION, MOMENT, DELAY, COUNT, WORD, FLAG } type;
     size_t offset;
     uint32_t min, max; /* of a COUNT */
     bool needs_fail_at;
@@ -33,6 +34,10 @@ static const struct known {
     { "simulate.muster/refuse-pods", NODES, COUNT, FIELD(faults.refusals),
       .max = MST_FAIL_BINDS_MAX },
     { "simulate.muster/unreachable-at", NODES, MOMENT, .offset = FIELD(faults.unreachable_ns) },
+    { "simulate.muster/provision-after", CLASSES, DURATION, .offset = FIELD(faults.provision_ns) },
+    { "simulate.muster/refuse-volumes", CLASSES, COUNT, FIELD(faults.refusals),
+      .max = MST_FAIL_BINDS_MAX },
+    { "simulate.muster/zonal", CLASSES, FLAG, .offset = FIELD(faults.zonal) },
 };
 
 /* The annotation's place in the document; the object's own when it has none. */
@@ -89,6 +94,15 @@ static bool has_pods(const struct mst_object *object)
            mst_workload_kind_of(object->api_version, mst_str_of(mst_kind_name(object->kind)));
 }
 
+static unsigned bearer_of(const struct mst_object *object)
+{
+    if (object->kind == MST_KIND_NODE)
+        return NODES;
+    if (object->kind == MST_KIND_STORAGE_CLASS)
+        return CLASSES;
+    return has_pods(object) ? PODS : OTHERS;
+}
+
 static void read_value(struct mst_scenario_doc *doc, struct mst_diags *diags,
                        const struct mst_annotation *a, const struct known *known)
 {
@@ -101,6 +115,10 @@ static void read_value(struct mst_scenario_doc *doc, struct mst_diags *diags,
         *(struct mst_str *)field = a->value;
         if (!a->value.n || !mst_name_ok(MST_NAME_LABEL_VALUE, a->value))
             complain(diags, at, a, "must be one word, such as OOMKilled");
+    } else if (known->type == FLAG) {
+        *(bool *)field = mst_str_is(a->value, "true");
+        if (!mst_str_is(a->value, "true") && !mst_str_is(a->value, "false"))
+            complain(diags, at, a, "must be \"true\" or \"false\"");
     } else if (read_duration(diags, at, a, ns) && !*ns) {
         *ns = known->type == DELAY;
         if (known->type == MOMENT)
@@ -113,11 +131,10 @@ static void read_one(struct mst_scenario_doc *doc, struct mst_diags *diags,
 {
     static const char *const bearers[ANY] = { [PODS] = "pods and workloads",
                                               [NODES] = "Nodes",
+                                              [CLASSES] = "StorageClasses",
                                               [PODS | NODES] = "pods, workloads and Nodes" };
     const struct mst_value *at = place_of(&doc->object, a->key);
-    const unsigned on = doc->object.kind == MST_KIND_NODE ? NODES
-                        : has_pods(&doc->object)          ? PODS
-                                                          : OTHERS;
+    const unsigned on = bearer_of(&doc->object);
     const struct known *known = names;
     while (known < names + MST_COUNT(names) && !mst_str_is(a->key, known->name))
         known++;
@@ -126,7 +143,8 @@ static void read_one(struct mst_scenario_doc *doc, struct mst_diags *diags,
             diags, MST_DIAG_ERROR, at,
             "metadata.annotations[%.*s]: Unsupported value: supported are " MST_SCENARIO_PREFIX
             "arrive-at, delete-at, run-for, fail-bind, fail-at, exit-code, fail-reason, "
-            "follow-peers-after, refuse-pods and unreachable-at",
+            "follow-peers-after, refuse-pods, unreachable-at, provision-after, refuse-volumes and "
+            "zonal",
             MST_ARG(a->key));
     else if (!(known->on & on))
         mst_diag_add(diags, MST_DIAG_ERROR, at,

@@ -43,8 +43,10 @@ typedef enum { MST_DOC_LISTED, MST_DOC_STORED, MST_DOC_WRITTEN } mst_doc_origin;
 /* The failures that a document asks for. Zero means none; times count from the start. */
 struct mst_faults {
     int64_t fail_ns, unreachable_ns;
-    int64_t peers_ns; /* from the loss of a peer to the pod's own failure */
+    int64_t peers_ns;     /* from the loss of a peer to the pod's own failure */
+    int64_t provision_ns; /* from the selection of a node to a StorageClass's new volume */
     uint32_t exit_code, refusals;
+    bool zonal; /* A StorageClass's volumes reach one zone, even if many nodes share them. */
     struct mst_str reason;
 };
 
