@@ -72,10 +72,13 @@ static struct mst_set_state *state_for(struct mst_reconciler *r, uint32_t worklo
 {
     const struct mst_workload_status *status = &r->workloads[workload].status;
     uint64_t id;
-    if (mst_map_get(&r->set_ids, set->key, &id) && r->sets.v[id]->workload == workload &&
-        !r->sets.v[id]->current)
-        return r->sets.v[id];
+    struct mst_set_state *old = mst_map_get(&r->set_ids, set->key, &id) ? r->sets.v[id] : NULL;
+    const bool is_own = old && old->workload == workload && !old->current;
+    if (is_own && !old->orphaned)
+        return old;
     struct mst_set_state *state = mst_calloc(1, sizeof(*state));
+    if (is_own) /* The new pods get new names. */
+        state->serial = old->serial;
     state->set = set;
     state->workload = workload;
     state->failures = set->failures_used;
@@ -104,6 +107,7 @@ void mst_reconciler_workload(struct mst_reconciler *r, uint32_t workload,
         if (!plan) {
             mst_set_start_over(w, w->sets.v[i]);
             w->sets.v[i]->group = MST_STR_NONE;
+            w->sets.v[i]->orphaned = w->sets.v[i]->set->job;
         }
     }
     w->sets.n = 0;
