@@ -452,9 +452,9 @@ static bool check_silent(struct mst_diagnosis *d, uint32_t workload, const struc
     const struct mst_value *job = plan->source;
     const struct mst_str class = mst_value_text(job, "spec.template.spec.priorityClassName");
     /* An input that has the system classes has listed them all. */
-    const bool lacks_class = class.n &&
-                             mst_map_has(&d->scenario->classes, MST_STR("system-node-critical")) &&
-                             !mst_map_has(&d->scenario->classes, class);
+    const bool lacks_class =
+        class.n && mst_map_has(&d->scenario->classes.latest, MST_STR("system-node-critical")) &&
+        !mst_map_has(&d->scenario->classes.latest, class);
     struct mst_time created;
     if (mst_hold_of_workload(d, workload) || strcmp(plan->kind->api_version, "batch/v1") != 0 ||
         strcmp(plan->kind->name, "Job") != 0 || mst_value_at(job, "spec.managedBy") ||

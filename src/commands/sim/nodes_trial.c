@@ -114,7 +114,7 @@ static void variant_init(struct mst_scenario *s, const struct mst_scenario *base
     s->api.arena = &s->arena;
     s->docs.v = NULL;
     s->docs.n = s->docs.cap = 0;
-    s->classes = s->missing_classes = s->admission.missing = (struct mst_map){ 0 };
+    s->missing_classes = s->admission.missing = (struct mst_map){ 0 };
     s->job_names = mst_job_names_new();
 }
 
@@ -123,7 +123,6 @@ static void variant_done(struct mst_scenario *s)
     mst_job_names_free(s->job_names);
     mst_map_done(&s->admission.missing);
     mst_map_done(&s->missing_classes);
-    mst_map_done(&s->classes);
     mst_vec_done(&s->docs);
     mst_arena_done(&s->arena);
 }
@@ -164,7 +163,6 @@ static bool add_described(struct mst_scenario *s, const struct mst_scenario *bas
 static bool add_given(struct mst_scenario *s, const struct mst_scenario *base)
 {
     MST_AUTO(mst_map) described = { 0 };
-    const struct mst_map_entry *e;
     uint32_t first = 0;
     for (uint32_t i = 0; i < s->docs.n; i++)
         if (s->docs.v[i].object.kind == MST_KIND_NODE)
@@ -180,10 +178,6 @@ static bool add_given(struct mst_scenario *s, const struct mst_scenario *base)
         doc.next = doc.next == UINT32_MAX ? doc.next : doc.next - first + moved;
         mst_vec_push(&s->docs, doc);
     }
-    for (uint32_t at = 0; mst_map_next(&base->classes, &at, &e);)
-        mst_map_set(&s->classes, (struct mst_str){ e->key, e->key_n }, e->value - first + moved);
-    if (base->default_class != UINT32_MAX)
-        s->default_class = base->default_class - first + moved;
     return true;
 }
 

@@ -332,38 +332,37 @@ static void add_channels(struct reading *r)
 
 /* ---- priority classes, duplicates ---- */
 
-static void note_class(struct mst_scenario *scenario, uint32_t index, struct mst_diags *diags)
+static void note_class(struct mst_scenario *scenario, const struct mst_scenario_doc *doc)
 {
-    struct mst_scenario_doc *doc = &scenario->docs.v[index];
-    if (doc->object.kind != MST_KIND_PRIORITY_CLASS)
-        return;
-    mst_map_set(&scenario->classes, doc->object.u.meta.name, index);
-    if (!doc->object.u.priority_class.global_default)
-        return;
-    if (scenario->default_class != UINT32_MAX) {
-        struct mst_str other = scenario->docs.v[scenario->default_class].object.u.meta.name;
-        if (!mst_str_eq(other, doc->object.u.meta.name)) {
-            mst_diag_add(diags, MST_DIAG_ERROR, doc->object.source,
-                         "globalDefault: PriorityClass %.*s is already marked as default. "
-                         "Only one default can exist",
-                         MST_ARG(other));
-            return;
-        }
-    }
-    scenario->default_class = index;
+    if (doc->object.kind == MST_KIND_PRIORITY_CLASS)
+        mst_priority_classes_add(&scenario->classes, &doc->object.u.priority_class, doc->arrive_ns,
+                                 doc->delete_ns);
 }
 
 bool mst_scenario_find_class(void *ctx, struct mst_str name, struct mst_class_ref *out)
 {
     const struct mst_scenario *scenario = ctx;
-    uint64_t index = scenario->default_class;
-    if (name.n ? !mst_map_get(&scenario->classes, name, &index) : index == UINT32_MAX)
-        return false;
-    const struct mst_priority_class *klass = &scenario->docs.v[index].object.u.priority_class;
-    *out = (struct mst_class_ref){ .value = klass->value,
-                                   .preemption_policy = klass->preemption_policy,
-                                   .name = klass->meta.name };
-    return true;
+    const struct mst_class_version *found =
+        name.n ? mst_priority_classes_find(&scenario->classes, name, scenario->admits_ns)
+               : mst_priority_classes_default(&scenario->classes, scenario->admits_ns);
+    if (found)
+        *out = found->class;
+    return found != NULL;
+}
+
+/* A server would refuse the pod, and its controller would try again. That is not simulated. */
+static void warn_of_absent_class(const struct mst_scenario *scenario,
+                                 const struct mst_object *object, struct mst_diags *diags)
+{
+    const struct mst_value *name = mst_value_at(object->source, "spec.priorityClassName");
+    const struct mst_class_version *found =
+        mst_priority_classes_find(&scenario->classes, mst_value_text(name, ""),
+                                  scenario->admits_ns);
+    if (found && !mst_class_version_exists(found, scenario->admits_ns))
+        mst_diag_add(diags, MST_DIAG_WARNING, name,
+                     "spec.priorityClassName: PriorityClass %.*s does not exist at that time, so a "
+                     "cluster would refuse this pod; the simulation admits it",
+                     MST_ARG(found->class.name));
 }
 
 static void say_duplicate(struct mst_scenario *scenario, const struct mst_scenario_doc *first,
@@ -529,8 +528,10 @@ static bool admit(struct mst_scenario *scenario, struct mst_api *api, struct mst
             suggest_class(scenario, object, api->diags);
         return false;
     }
-    if (object->kind == MST_KIND_POD)
+    if (object->kind == MST_KIND_POD) {
+        warn_of_absent_class(scenario, object, api->diags);
         complete_bound_pod(scenario, &object->u.pod);
+    }
     (void)mst_api_validate(api, object);
     if (!api->upstream &&
         (object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP) &&
@@ -542,11 +543,24 @@ static bool admit(struct mst_scenario *scenario, struct mst_api *api, struct mst
     return true;
 }
 
+/* An update keeps the priority that its object got. That of a class is judged when it comes. */
+static int64_t admission_time(struct mst_scenario *scenario, const struct mst_scenario_doc *doc,
+                              const struct mst_map *last)
+{
+    uint64_t index;
+    if (!doc->arrive_ns || doc->object.kind == MST_KIND_PRIORITY_CLASS ||
+        !mst_map_get(last, mst_object_key(scenario->syms, &doc->object, &scenario->arena), &index))
+        return doc->arrive_ns;
+    const struct mst_scenario_doc *before = &scenario->docs.v[index];
+    return before->delete_ns > doc->arrive_ns ? before->admit_ns : doc->arrive_ns;
+}
+
 static void complete(struct mst_scenario *scenario, struct mst_api *api, uint32_t index,
                      struct mst_map *last)
 {
     struct mst_scenario_doc *doc = &scenario->docs.v[index];
     set_place(scenario, doc, api->diags);
+    scenario->admits_ns = doc->admit_ns = admission_time(scenario, doc, last);
     if (doc->origin != MST_DOC_WRITTEN) {
         mst_api_default(api, &doc->object);
         complete_stored(doc, api);
@@ -581,7 +595,6 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
                        uint32_t path_count, struct mst_diags *diags)
 {
     scenario->syms = syms;
-    scenario->default_class = UINT32_MAX;
     scenario->job_names = mst_job_names_new();
     struct reading r = {
         .scenario = scenario,
@@ -616,7 +629,7 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         set_place(scenario, &scenario->docs.v[i], diags);
         fill_in_created(scenario, &scenario->docs.v[i], i);
-        note_class(scenario, i, diags);
+        note_class(scenario, &scenario->docs.v[i]);
         note_adoption(scenario, &scenario->docs.v[i], diags);
     }
     scenario->default_storage_class = find_default_storage_class(scenario);
@@ -626,6 +639,7 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
     mst_map_done(&last);
     mst_check_node_resources(scenario, diags);
     mst_workloads_complete(scenario, gates, diags);
+    scenario->admits_ns = 0;
     diags->file = diags->object = MST_STR_NONE;
     return diags->error_count == 0;
 }
@@ -634,7 +648,7 @@ void mst_scenario_done(struct mst_scenario *scenario)
 {
     mst_job_names_free(scenario->job_names);
     mst_vec_done(&scenario->docs);
-    mst_map_done(&scenario->classes);
+    mst_priority_classes_done(&scenario->classes);
     mst_map_done(&scenario->missing_classes);
     mst_map_done(&scenario->ignored);
     mst_vec_done(&scenario->workloads);

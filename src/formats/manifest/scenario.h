@@ -30,6 +30,7 @@
 #include "manifest/evidence.h"
 #include "manifest/loader.h"
 #include "manifest/node_specs.h"
+#include "manifest/priority_classes.h"
 
 /* An input without dates begins on 2026-06-01T00:00:00Z, so that its runs are the same bytes. */
 #define MST_SIM_START_S 1780272000LL
@@ -55,6 +56,7 @@ struct mst_scenario_doc {
     mst_doc_origin origin;
     struct mst_str file;
     int64_t arrive_ns; /* since the start */
+    int64_t admit_ns;  /* the same, or for an update the arrival of the object */
     int64_t delete_ns; /* MST_NEVER: not by this document */
     int64_t run_ns;    /* MST_NEVER: for ever */
     uint32_t fail_binds;
@@ -84,9 +86,9 @@ struct mst_scenario {
     struct mst_files files;
     struct mst_loader loader;
     MST_VEC(struct mst_scenario_doc) docs; /* in order of reading */
-    struct mst_map classes;                /* PriorityClass name -> index into docs */
-    uint32_t default_class;                /* index into docs, UINT32_MAX: none */
-    struct mst_api api;                    /* without diags */
+    struct mst_priority_classes classes;
+    int64_t admits_ns;  /* Admission finds the classes of this time since the start. */
+    struct mst_api api; /* without diags */
     struct mst_admission admission;
     mst_sym default_storage_class;
     mst_kind queue_kind; /* set after loading: the source of team queues, if they are on */
@@ -126,7 +128,7 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
                        const struct mst_gates *gates, bool upstream, const char *const *paths,
                        uint32_t path_count, struct mst_diags *diags);
 void mst_scenario_done(struct mst_scenario *scenario);
-/* An mst_class_lookup whose `ctx` is the scenario. */
+/* An mst_class_lookup whose `ctx` is the scenario. Also finds a named class outside its time. */
 bool mst_scenario_find_class(void *ctx, struct mst_str name, struct mst_class_ref *out);
 /*
  * Decodes, defaults, admits and validates a manifest that a controller built. The manifest must

@@ -485,6 +485,7 @@ static void plan_all(struct mst_scenario *scenario, struct mst_plan_options *opt
         mst_map_set(&latest, diags->object, i);
         w->settled = w->origin == MST_DOC_LISTED || (w->origin == MST_DOC_STORED && status &&
                                                      scenario->has_stored_pods && !w->arrive_ns);
+        scenario->admits_ns = w->arrive_ns;
         options->now_s = w->plan.head.meta.created.unix_s;
         if (!plan_one(scenario, w, options, diags))
             return;
