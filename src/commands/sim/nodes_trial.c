@@ -257,6 +257,7 @@ static uint64_t run_trial(const struct mst_run *base, mst_node_specs specs, stru
         .moves_nothing = base->options.moves_nothing,
         .tries_all = base->options.tries_all,
         .attempts_soft = base->options.attempts_soft,
+        .rules_off = base->options.rules_off,
     };
     struct mst_run run;
     struct mst_err err;
