@@ -74,7 +74,6 @@ static bool fits_alone(struct mst_engine *engine, uint32_t head)
     const struct mst_popped popped = { .entity = mst_pod_ref(head), .pods = &head, .pod_count = 1 };
     struct mst_placer placer = mst_engine_placer(engine, &engine->frameworks[p->profile]);
     struct mst_asks *asks = engine->evals.asks;
-    const uint32_t next_start = engine->evals.next_start;
     struct mst_pick pick;
     placer.ties = NULL;
     placer.marks = placer.plugin_marks = NULL;
@@ -87,7 +86,6 @@ static bool fits_alone(struct mst_engine *engine, uint32_t head)
         pick.code == MST_SUCCESS && !mst_head_blocks_workers(&placer, head, pick.node);
     mst_trial_end(engine, &trial);
     engine->evals.asks = asks;
-    engine->evals.next_start = next_start;
     return fits;
 }
 

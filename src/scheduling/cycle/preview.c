@@ -47,7 +47,6 @@ void mst_preview_begin(struct mst_preview *preview, struct mst_engine *engine,
         .engine = engine,
         .entity = entity,
         .saved = { .rng = engine->rng,
-                   .next_start = engine->evals.next_start,
                    .assumes_for_good = c->assumes_for_good,
                    .marks = engine->marks,
                    .stats = engine->stats,
@@ -138,7 +137,7 @@ void mst_preview_rewind(struct mst_preview *preview)
 {
     preview->engine->rng = preview->saved.rng;
     preview->engine->steps = preview->placer.fw->budgets.attempt;
-    preview->engine->evals.next_start = preview->saved.next_start;
+    preview->engine->evals.next_start = preview->trial.next_start;
     struct mst_batch *batch = preview->placer.batch.batch;
     if (batch) {
         mst_batch_done(batch);

@@ -21,7 +21,6 @@ struct mst_preview {
     struct {
         struct mst_rng rng;
         struct mst_batch batch;
-        uint32_t next_start;
         bool assumes_for_good;
         const struct mst_marks *marks;
         struct mst_stats *stats;

@@ -12,7 +12,8 @@ struct mst_trial_scope mst_trial_begin(struct mst_engine *engine, mst_work_kind 
                                        const struct mst_popped *popped)
 {
     struct mst_cluster *c = &engine->cluster;
-    const struct mst_trial_scope trial = { kind, popped, c->nodes.set_generation };
+    const struct mst_trial_scope trial = { kind, popped, c->nodes.set_generation,
+                                           engine->evals.next_start };
     mst_assert(!c->txn_depth);
     c->rules->muted += kind == MST_WORK_PREVIEW;
     mst_work_begin(engine, kind, popped);
@@ -29,6 +30,8 @@ void mst_trial_end(struct mst_engine *engine, const struct mst_trial_scope *tria
         mst_devices_release_nominees(engine->cluster.devices);
     mst_work_end(engine);
     MST_CALL_HOOKS(trial_ends, engine, trial);
+    if (trial->kind != MST_WORK_ATTEMPT)
+        engine->evals.next_start = trial->next_start;
     engine->cluster.rules->muted -= trial->kind == MST_WORK_PREVIEW;
 }
 

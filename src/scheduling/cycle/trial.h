@@ -13,6 +13,7 @@ struct mst_trial_scope {
     mst_work_kind kind;
     const struct mst_popped *popped;
     uint64_t set_generation; /* of the nodes at its beginning; a preview may add and remove some */
+    uint32_t next_start;     /* All but an attempt return the rotation of nodes to here. */
 };
 
 /* Outside of any transaction. Trials do not nest. */
