@@ -362,6 +362,49 @@ class WithoutGpus(Case):
         assert starts["ann0"] == [HOUR] and len(places) == 7
 
 
+class Services(Case):
+    """Pods have 16 cores, so a node takes four. Tasks run for an hour."""
+
+    def run_with(self, count, *jobs, lost=0):
+        cluster = [node(f"c{i}", gpus=0, delete=0 if i else lost) for i in range(count)]
+        return Run(cluster, *jobs, teams=[{"name": "default"}], until=DAY)
+
+    def sweep(self, count, **how):
+        return tasks("bob/sweep", count, gpus=0, cpu=16, run=HOUR, **how)
+
+    def api(self, replicas, kind="Deployment", **how):
+        return service(kind, "ann/api", replicas, **{"gpus": 0, "cpu": 16} | how)
+
+    def test_a_lost_replica_gets_the_first_room(self):
+        run = self.run_with(5, self.api(12), self.sweep(100, at=60), lost=2 * HOUR)
+        self.expect(run, api=[0, 2 * HOUR + 60])
+
+    def test_a_new_leader_gives_it_that_room_too(self):
+        run = self.run_with(5, self.api(12), self.sweep(100, at=60), lost=2 * HOUR)
+        places = re.findall(r"(deployment/api|job/sweep) .* (\d+)/\d+ ", ask(dump(run, 2 * HOUR + 30), "jobs", "-A"))
+        self.assertEqual(min(places, key=lambda row: int(row[1]))[0], "deployment/api")
+
+    def test_a_new_deployment_that_is_too_large_takes_turns(self):
+        self.expect(self.run_with(2, self.sweep(16), self.api(20, at=600)), sweep=[0, HOUR, 2 * HOUR])
+
+    def test_so_does_one_that_is_scaled_up(self):
+        small = self.api(0)
+        run = self.run_with(2, small, self.sweep(16), edited(small, 600, replicas=20))
+        self.expect(run, sweep=[0, HOUR, 2 * HOUR])
+
+    def test_a_trainers_small_service_does_not_wait_for_a_sweep(self):
+        training = node("n0"), job("ann/train", cpu=64, on="n0")
+        self.expect(self.run_with(2, *training, self.sweep(100, at=60), self.api(1, cpu=4, at=600)), api=[HOUR + 60])
+
+    def test_the_driver_of_an_application_still_counts(self):
+        """Without the drivers' load, all four of one user's would start before the colleague's."""
+        drivers = [pod(f"{user}/{user}{i}", 0, 32, at=at + i, run=HOUR) for user, at in (("ann", 60), ("cy", 120))
+                   for i in range(4)]
+        for driver in drivers:
+            driver["metadata"]["labels"] = {"spark-role": "driver"}
+        self.expect(self.run_with(1, pod("bob/first", 0, 64, run=HOUR), drivers), ann0=[HOUR], cy0=[HOUR])
+
+
 class MoreOfAJob(Case):
     def test_spare_workers_yield_to_a_minimum(self):
         for busy, begins in (3, 60), (5, HOUR):
