@@ -9,7 +9,9 @@ from builders import GPU, make
 from elastic_jobs import each, elastic, node, nodes
 from timeline import GANG, HOUR, Case, Run, job, main, pod, team
 from timeline_dumps import ask, dump
+from volume_builders import ZONE
 
+HEAD = {"ray.io/node-type": "head"}
 FORMS = ("fixed", "autoscaling", "rack", "labels")
 
 
@@ -152,6 +154,52 @@ class LostHead(Case):
         heads = node("c0", gpus=0, delete=HOUR), node("c1", gpus=0, at=HOUR + 120)
         run = Run(*heads, node("n0", delete=HOUR), node("n1"), node("n2", at=2 * HOUR), o)
         assert "gives up" not in run.at(3 * HOUR) and self.binds(run, "worker")[-1] == 2 * HOUR
+
+
+def zoned(name, **how):
+    return node(name, labels={ZONE: name[0]}, **how)
+
+
+class Affinity(Case):
+    """After an hour, a drain takes the head's node a-cpu and the node a0 of one of two workers."""
+
+    def drained(self, *others, selector=HEAD, kind="podAffinity", key=ZONE):
+        o = ray()
+        term = {"topologyKey": key, "labelSelector": {"matchLabels": selector}}
+        o["spec"]["workerGroupSpecs"][0]["template"]["spec"]["affinity"] = {
+            kind: {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}
+        o["spec"]["headGroupSpec"]["template"]["spec"]["nodeSelector"] = {"heads": "yes"}
+        run = Run(self.cpu_node("a-cpu", delete=HOUR), zoned("a0", delete=HOUR), zoned("a1"), as_job(o), *others)
+        return [LostHead.binds(self, run, role) for role in ("head", "worker")]
+
+    def cpu_node(self, name, **how):
+        return node(name, gpus=0, labels={ZONE: name[0], "heads": "yes"}, **how)
+
+    def test_the_head_waits_for_a_zone_in_which_workers_can_join_it(self):
+        new = self.cpu_node("b-cpu", at=600), self.cpu_node("a-new", at=HOUR + 180), zoned("a2", at=HOUR + 180)
+        self.assertEqual(self.drained(*new), [[HOUR + 180], [HOUR + 180]])
+
+    def test_it_starts_at_once_in_their_own_zone(self):
+        new = self.cpu_node("a-new", at=600), zoned("a2", at=2 * HOUR)
+        self.assertEqual(self.drained(*new), [[HOUR + 5], [2 * HOUR]])
+
+    def test_it_starts_in_another_zone_that_could_take_the_missing_worker(self):
+        new = self.cpu_node("b-cpu", at=600), zoned("b0", at=600), pod("other", at=600, on="b0", run=2 * HOUR)
+        self.assertEqual(self.drained(*new), [[HOUR + 5], [2 * HOUR + 600]])
+
+    def test_it_starts_anywhere_if_the_worker_can_join_a_running_one(self):
+        new = self.cpu_node("b-cpu", at=600), zoned("a2", at=600), pod("other", at=600, on="a2", run=2 * HOUR)
+        self.assertEqual(self.drained(*new, selector={"ray.io/is-ray-node": "yes"}), [[HOUR + 5], [2 * HOUR + 600]])
+
+    def test_workers_that_repel_only_each_other_do_not_hold_it_back(self):
+        new = self.cpu_node("b-cpu", at=600), zoned("a2", at=2 * HOUR)
+        apart = {"selector": {"ray.io/node-type": "worker"}, "kind": "podAntiAffinity", "key": "kubernetes.io/hostname"}
+        self.assertEqual(self.drained(*new, **apart), [[HOUR + 5], [2 * HOUR]])
+
+    def test_it_takes_no_needed_node_from_workers_that_repel_it(self):
+        shared = node("a2", at=600, labels={ZONE: "a", "heads": "yes"}), pod("other", at=600, on="a2", run=2 * HOUR)
+        self.assertEqual(self.drained(*shared, self.cpu_node("b-cpu", at=HOUR + 180), kind="podAntiAffinity",
+                                      key="kubernetes.io/hostname"), [[HOUR + 185], [2 * HOUR + 600]])
 
 
 class Evictions(Case):

@@ -8,10 +8,14 @@
 
 #include "placement/placement.h"
 
-/*
- * Returns whether the pending head would take room on the node `row` that the minimum of its gang
- * could not find elsewhere, even if all other jobs ended. O(pods) for each shape of worker.
- */
-bool mst_head_blocks_workers(const struct mst_placer *placer, uint32_t head, uint32_t row);
+/* Why the minimum of a head's gang would not fit, even if all other jobs ended. */
+typedef enum {
+    MST_HEAD_HARMLESS,
+    MST_HEAD_OUT_OF_REACH, /* The workers' required affinity to the head allows too few nodes. */
+    MST_HEAD_TAKES_ROOM,
+} mst_head_harm;
+
+/* Supposes the pending head on the node `row`. O(pods) for each shape of worker. */
+mst_head_harm mst_head_harm_on(const struct mst_placer *placer, uint32_t head, uint32_t row);
 
 #endif

@@ -81,12 +81,15 @@ static bool fits_alone(struct mst_engine *engine, uint32_t head)
     engine->evals.asks = NULL;
     const struct mst_trial_scope trial = mst_trial_begin(engine, MST_WORK_PREVIEW, &popped);
     mst_placer_pick(&placer, head, (struct mst_scope){ 0 }, &pick);
-    /* Nothing ends a head whose workers wait, so one in their way would strand the job for good. */
-    const bool fits =
-        pick.code == MST_SUCCESS && !mst_head_blocks_workers(&placer, head, pick.node);
+    const bool fits = pick.code == MST_SUCCESS;
+    const mst_head_harm harm =
+        fits ? mst_head_harm_on(&placer, head, pick.node) : MST_HEAD_HARMLESS;
     mst_trial_end(engine, &trial);
     engine->evals.asks = asks;
-    return fits;
+    /* Nothing ends a head whose workers wait, so one in their way would strand the job for good. */
+    if (harm == MST_HEAD_OUT_OF_REACH)
+        return !mst_rule_acts(engine->cluster.rules, MST_RULE_head_minds_affinity, head);
+    return fits && harm == MST_HEAD_HARMLESS;
 }
 
 static bool has_tried(const struct mst_lost_heads *all, uint32_t head)
