@@ -4,6 +4,7 @@
 
 #define MOUNTS(claim) "volumes: [{name: v, persistentVolumeClaim: {claimName: " claim "}}]"
 #define WAITING "Unschedulable: waiting for the volume of persistentvolumeclaim \"c\""
+#define HOLD_S 1800
 #define OVERDUE "the volume of persistentvolumeclaim \"c\" is overdue"
 #define ANYWHERE ""
 #define IN_ZONE(zone)                                                                              \
@@ -116,7 +117,7 @@ static void test_nobody_is_bound_before_the_volume(struct mst_test *t)
     t_int(t, host_count(h, "update c"), 1);
     t_int(t, host_count(h, "pod default/g0 " WAITING), 1);
     add_pod(h, "rival");
-    host_wait(h, 590);
+    host_wait(h, HOLD_S - 10);
     t_int(t, host_count(h, "bind "), 0);
     t_int(t, host_count(h, "update c"), 1);
     t_int(t, host_count(h, "group default/g True"), 0);
@@ -135,7 +136,7 @@ static void test_explain_names_the_claim(struct mst_test *t)
     const struct mst_ref gang = { MST_ENTITY_GROUP, host_group(h, "g") };
     t_ok(t, mst_explain(h->engine, gang, h->now, &h->arena, &e, &calls));
     t_ok(t, !e.feasible && mst_str_contains(e.cause, "volume of persistentvolumeclaim \"c\""));
-    host_wait(h, 601);
+    host_wait(h, HOLD_S + 1);
     t_ok(t, mst_explain(h->engine, gang, h->now, &h->arena, &e, &calls));
     t_ok(t, !e.feasible && mst_str_contains(e.cause, "PersistentVolumeClaim c is overdue"));
     host_free(h);
@@ -199,7 +200,7 @@ static void test_overdue_volume_holds_nothing_ever_again(struct mst_test *t)
     add_pod(h, "small");
     host_wait(h, 300);
     host_restart(h);
-    host_wait(h, 298);
+    host_wait(h, HOLD_S - 302);
     t_int(t, host_count(h, "bind "), 0);
     host_wait(h, 4);
     t_int(t, host_count(h, "bind default/small"), 1);
@@ -264,7 +265,7 @@ static void test_refused_order_is_repeated_without_a_new_hold(struct mst_test *t
             send_claim(h);
         }
         host_wait(h, 5);
-        t_int(t, nominated(h), s + 5 < 600 ? 3 : 0);
+        t_int(t, nominated(h), s + 5 < HOLD_S ? 3 : 0);
     }
     /* After 0, 10, 20, 40, 80, 160, 320 and 640 s, and then every 600 s. */
     t_int(t, host_count(h, "update c"), 12);
@@ -281,7 +282,7 @@ static void test_overdue_order_for_a_deleted_node_is_made_anew(struct mst_test *
 {
     struct host *h = world("aaaa");
     add_gang(h, "g", 3, "4", 0);
-    host_wait(h, 700);
+    host_wait(h, HOLD_S + 100);
     const char *gone = claim.selected;
     host_remove(h, MST_KIND_NODE, gone);
     claim.selected = "";
@@ -299,7 +300,7 @@ static void test_refused_write_is_reported_and_holds_no_longer(struct mst_test *
     add_gang(h, "g", 3, "4", 0);
     host_wait(h, 20);
     t_ok(t, host_count(h, "the claim cannot be updated: a webhook said no") > 0);
-    host_wait(h, 590);
+    host_wait(h, HOLD_S - 10);
     t_int(t, nominated(h), 0);
     claim.refusal = NULL;
     host_wait(h, 600);
@@ -315,7 +316,7 @@ static void test_edits_of_the_annotation_extend_no_hold(struct mst_test *t)
         claim.order = edits[i];
         send_claim(h);
         add_gang(h, "g", 3, "4", 0);
-        host_wait(h, 500);
+        host_wait(h, HOLD_S - 100);
         t_int(t, nominated(h), 3);
         claim.order = edits[i];
         send_claim(h);

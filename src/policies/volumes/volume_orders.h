@@ -6,8 +6,9 @@
  * An attempt that succeeds selects a node and ends with nominations, and the gang is placed again
  * when the volume exists.
  *
- * Invariants: a claim holds nodes for one bindTimeoutSeconds from its first order. After that it is
- *             overdue, and its gangs neither hold, reserve nor evict. The claim stores that time.
+ * Invariants: a claim holds nodes for three times bindTimeoutSeconds from its first order. After
+ *             that it is overdue, and its gangs neither hold, reserve nor evict. The claim stores
+ *             that time.
  * Source:     spec/scheduling.md 2.7.
  */
 #ifndef MST_VOLUME_ORDERS_H

@@ -79,6 +79,8 @@ struct sim_pvc {
     int zone; /* of any other volume */
 };
 
+enum { SIM_VOLUME_HOLD_S = 1800 }; /* A gang keeps its nodes so long from its order. */
+
 /* A ReadWriteMany claim that waits for its first consumer. */
 struct sim_shared_claim {
     uint32_t uid; /* 0: it does not exist */
