@@ -5,6 +5,7 @@
  * Invariants: a table's map and its sorted array have the same objects; an attachment is on the
  *             list of exactly the node it names.
  */
+#include "api/write.h"
 #include "cluster/volumes_internal.h"
 
 static const mst_kind api_kinds[MST_VOL_KINDS] = {
@@ -293,6 +294,14 @@ mst_sym mst_pvc_selected_node(const struct mst_cluster *cluster, const struct ms
         return pvc->assumption.node;
     return mst_sym_of(cluster->syms,
                       mst_meta_annotation(&pvc->object.u.meta, MST_ANN_SELECTED_NODE));
+}
+
+bool mst_pvc_is_ordered(const struct mst_stored *pvc)
+{
+    const struct mst_meta *meta = &pvc->object.u.meta;
+    return pvc->sharing == MST_CLAIM_SHARED &&
+           mst_meta_annotation(meta, MST_ANN_VOLUME_ORDERED).n &&
+           mst_meta_annotation(meta, MST_ANN_SELECTED_NODE).n;
 }
 
 mst_sym mst_volume_class(struct mst_syms *syms, const struct mst_meta *meta, mst_sym field)

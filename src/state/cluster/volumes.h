@@ -139,6 +139,8 @@ const struct mst_csi_driver *mst_volumes_csi_driver(const struct mst_cluster *cl
 struct mst_claim_ref mst_pv_claim(const struct mst_stored *pv);
 /* The node that provisioning was told to use; MST_SYM_NONE: none. */
 mst_sym mst_pvc_selected_node(const struct mst_cluster *cluster, const struct mst_stored *pvc);
+/* Returns whether a provisioner is making the claim's volume for the gang whose trial runs. */
+bool mst_pvc_is_ordered(const struct mst_stored *pvc);
 
 /* The storage class: the beta annotation before the field; MST_SYM_EMPTY: "". */
 mst_sym mst_pvc_class(const struct mst_cluster *cluster, const struct mst_pvc *pvc);
