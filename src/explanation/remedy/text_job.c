@@ -173,9 +173,14 @@ void mst_write_claim_name(struct mst_writing *w, struct mst_change *c)
 void mst_write_claim(struct mst_writing *w, struct mst_change *c)
 {
     const struct mst_str key = MST_ADVICE(w->a, "%s/%s", w->ns.p, c->value.p);
-    const bool exists = mst_volumes_get(w->a->cluster, MST_VOL_PVC, key) != NULL;
-    MST_WRITE(w, "%s the PersistentVolumeClaim %s %s a volume that all nodes can mount",
-              exists ? "bind" : "create", key.p, exists ? "to" : "with");
+    const struct mst_stored *pvc = mst_volumes_get(w->a->cluster, MST_VOL_PVC, key);
+    const bool exists = pvc != NULL;
+    /* The scheduler tries no other zone by itself. */
+    const bool was_ordered =
+        exists && mst_meta_annotation(&pvc->object.u.meta, MST_ANN_VOLUME_ORDERED).n;
+    MST_WRITE(w, "%s the PersistentVolumeClaim %s %s a volume that all nodes can mount%s",
+              exists ? "bind" : "create", key.p, exists ? "to" : "with",
+              was_ordered ? ", or select another zone for the job if its own has no storage" : "");
     if (!exists ||
         mst_advisor_find(w->a, MST_KIND_PVC, mst_sym_find(w->a->syms, w->ns), c->value).generated)
         return;

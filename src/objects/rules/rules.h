@@ -37,7 +37,7 @@ static inline bool mst_rule_is_on(const struct mst_rules *rules, mst_rule rule)
 
 static inline void mst_rules_report(struct mst_rules *rules, mst_rule rule, uint32_t pod)
 {
-    if (rules && !rules->muted)
+    if (rules && !rules->muted && mst_rule_is_on(rules, rule))
         rules->report(rules, rule, pod);
 }
 
