@@ -25,11 +25,12 @@ def kinds(answer):
 
 class Guarantee(unittest.TestCase):
     def test_stop_a_small_job_of_the_user(self):
+        """The gang reclaims its second node once that job has gone, so two grace periods pass."""
         shell = job("blue/shell", 3 * HOUR, on=[0], gpus=2, deadline=30 * HOUR)
         answer = lent(by("ann", shell + gang(2))).answer("blue/big")
         first = answer["fixes"][0]
         assert f"({GPU}: 2 used + 16 requested > 16)" in answer["rules"][0], answer
-        assert (first["changes"][0]["jobs"], first["startsInSeconds"]) == (["job/shell"], 30), first
+        assert (first["changes"][0]["jobs"], first["startsInSeconds"]) == (["job/shell"], 60), first
         assert "-n blue job/shell" in first["commands"][0] and answer["start"]["seconds"] > 6 * HOUR, answer
         assert lent(gang(2)).waits() == [("big", 0)]
 
@@ -37,7 +38,7 @@ class Guarantee(unittest.TestCase):
         _, pod = job("blue/lab", 3 * HOUR, on=[0], gpus=2)
         pod["metadata"]["ownerReferences"][0] |= {"apiVersion": "apps/v1", "kind": "StatefulSet"}
         first = lent(by("ann", [pod, *gang(2)])).answer("blue/big")["fixes"][0]
-        assert "--replicas=0" in first["commands"][0] and first["startsInSeconds"] == 30, first
+        assert "--replicas=0" in first["commands"][0] and first["startsInSeconds"] == 60, first
 
     def test_shrink(self):
         new = written("blue/big", size=4)
