@@ -7,11 +7,14 @@
 static void send_set(struct sim *s, int i)
 {
     sim_trace(s, "  s%d wants %d pods\n", i, s->world.service_sizes[i]);
-    sim_send(s, MST_EVENT_SET,
-             sim_object(&s->world,
-                        "{'apiVersion':'apps/v1','kind':'ReplicaSet','metadata':{'name':'s%d'},"
-                        "'spec':{'replicas':%d}}",
-                        i, s->world.service_sizes[i]));
+    struct mst_object *set =
+        sim_object(&s->world,
+                   "{'apiVersion':'apps/v1','kind':'ReplicaSet','metadata':{'name':'s%d'},"
+                   "'spec':{'replicas':%d}}",
+                   i, s->world.service_sizes[i]);
+    if (s->world.old_services)
+        set->u.meta.created = (struct mst_time){ .unix_s = SIM_START_S - 3600, .set = true };
+    sim_send(s, MST_EVENT_SET, set);
 }
 
 static void list(struct sim *s)

@@ -331,6 +331,7 @@ struct sim_world {
     const int64_t *now_ns; /* It is set if nodes may have maintenance. */
     int assumed_runtime_s, horizon_s;
     int service_sizes[SIM_SERVICES];
+    bool old_services; /* Their ReplicaSets were created before the run. */
     struct mst_syms *syms;
     struct mst_arena arena; /* what lives as long as the world */
     struct mst_arena event; /* what lives for one event */
