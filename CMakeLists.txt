@@ -267,6 +267,8 @@ register_test(sim_group_joins_victims sim test_engine_sim ${with_holds} --from 1
 register_test(sim_trial_reorders_claims sim test_engine_sim ${with_holds} --from 13221451 --seeds 1)
 register_test(sim_update_closes_pools sim test_engine_sim ${with_holds} --from 13222239 --seeds 1)
 register_test(sim_hold_beside_excess sim test_engine_sim ${with_holds} --from 13830315 --seeds 1)
+register_test(sim_placeholders_lose_rights sim test_engine_sim ${with_holds} --without rollovers
+              --from 14300676 --seeds 1)
 
 file(GLOB scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/golden/*.sh)
 foreach(script IN LISTS scripts)

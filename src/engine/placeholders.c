@@ -4,6 +4,7 @@
 #include "engine/placeholders.h"
 
 #include "cluster/fit.h"
+#include "cluster/journal.h"
 #include "cluster/tree.h"
 #include "dra/cards.h"
 #include "effects/effects.h"
@@ -245,9 +246,13 @@ static bool set_leaf(struct mst_engine *engine, uint32_t group,
             add(engine, group, pattern, name, c->pods.v[model].profile);
     }
     for (uint32_t pod = c->groups.v[group].first_pod; pod != MST_ROW_NONE;
-         pod = c->pods.v[pod].group_next)
-        if (c->pods.v[pod].placeholder)
-            c->pods.v[pod].never_preempts = c->pods.v[model].never_preempts;
+         pod = c->pods.v[pod].group_next) {
+        struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->placeholder || p->never_preempts == c->pods.v[model].never_preempts)
+            continue;
+        p->never_preempts = c->pods.v[model].never_preempts;
+        mst_journal_pod(c, pod); /* The team's ledger has the job's rights. */
+    }
     if (mst_map_count(&missing))
         mst_queue_activate(engine->queue, mst_pod_entity(c, model), engine->now_ns);
     return claims;
