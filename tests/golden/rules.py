@@ -5,7 +5,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from builders import MUSTER
+from builders import MUSTER, muster
 from timeline import Case, Run, job, main, nodes, team
 
 HERE = Path(__file__).resolve().parent
@@ -94,8 +94,21 @@ class Switch(Case):
         self.assertEqual(done.returncode, 2)
         self.assertIn('no rule has the name "lender"', done.stderr)
 
-    def test_a_recording_is_refused_because_it_would_not_replay(self):
-        self.assertEqual(simulate("--record", "run.jsonl", off="lender_waits").returncode, 2)
+
+class Recording(Case):
+    setUp = Log.setUp
+
+    def replay(self, old="", new=""):
+        simulate("--record", "run.jsonl", off="lender_waits")
+        Path("run.jsonl").write_text(Path("run.jsonl").read_text().replace(old, new, 1))
+        return muster("simulate", "--replay", "run.jsonl")
+
+    def test_a_replay_leaves_the_same_rules_out(self):
+        self.assertIn("same effects", self.replay())
+        self.assertNotIn("same effects", self.replay('"lender_waits"', '""'))
+
+    def test_an_unknown_name_is_refused(self):
+        self.assertIn("names an unknown rule", self.replay("lender_waits", "lender"))
 
 
 if __name__ == "__main__":

@@ -83,6 +83,8 @@ void mst_recorder_begin(struct mst_recorder *recorder, FILE *file, const char *p
         mst_jw_put_str(&w, "cluster", MST_STR("live"));
     if (head->rehearses)
         mst_jw_put_bool(&w, "rehearses", true);
+    if (head->rules_off.n)
+        mst_jw_put_str(&w, "rulesOff", head->rules_off);
     if (head->unschedulable_timeout_s.set)
         mst_jw_put_int(&w, "unschedulableSeconds", head->unschedulable_timeout_s.value);
     if (head->random_ties)

@@ -7,7 +7,7 @@
  * comes from a real API server; the others have their spec as it was written.
  *
  *   {"muster":"recording","version":4,"profile":"muster","gates":"A=true,...","config":"...",
- *    "cluster":"live","rehearses":true,"unschedulableSeconds":300,"seed":7}
+ *    "cluster":"live","rehearses":true,"rulesOff":"a,b","unschedulableSeconds":300,"seed":7}
  *   {"at":NS,"set":{object}}            {"at":NS,"remove":{"kind":..,"namespace":..,"name":..}}
  *   {"at":NS,"done":ID,"body":"..."}    {"at":NS,"failed":ID,"reason":"..."}
  *   {"at":NS,"aside":{"lineage":N,"gang":N,"until":NS,"unread":false}}
@@ -62,6 +62,7 @@ struct mst_recording_head {
     uint64_t seed;
     bool live, rehearses;                       /* See mst_engine_options. */
     struct mst_opt_int unschedulable_timeout_s; /* a flag of the scheduler, so not in `config` */
+    struct mst_str rules_off;                   /* names, as mst_rules_parse reads them */
 };
 
 void mst_recorder_begin(struct mst_recorder *recorder, FILE *file, const char *path,

@@ -7,6 +7,7 @@
 #include "manifest/scenario.h"
 #include "record/effect_lines.h"
 #include "record/record.h"
+#include "rules/rules.h"
 
 /* The recorded answers to these effects fit the replay's, whose numbers are `shift` higher. */
 struct answered {
@@ -333,6 +334,8 @@ static mst_rc make_engine(struct replaying *r, const struct mst_value *head, str
                                           .live = r->live,
                                           .rehearses = mst_value_get(head, "rehearses") != NULL,
                                           .log = r->log };
+    if (mst_rules_parse(text_of(mst_value_get(head, "rulesOff")), &options.rules_off, err))
+        return damaged(r, err, "\"rulesOff\" names an unknown rule");
     r->engine = mst_engine_new(&options, err);
     return r->engine ? MST_OK : mst_wrap(err, "line 1");
 }
