@@ -38,3 +38,9 @@ def judge(kind: str, figure: str, pairs: dict[int, tuple[float, float]], least: 
         cell.seeds = sum(shift > 0 for shift in shifts.values())
         cell.seed = max(shifts, key=shifts.__getitem__)
     return cell
+
+
+def text_of(cell: Cell) -> str:
+    digits = 2 - (max(cell.old, cell.new) >= 10) - (max(cell.old, cell.new) >= 100)
+    mark = {"worse": "!", "better": "+", "": " "}[cell.verdict]
+    return f"{cell.old:.{digits}f} > {cell.new:.{digits}f} {mark}"

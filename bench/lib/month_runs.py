@@ -1,10 +1,16 @@
 """The command that simulates a month of tests/support/site_months.py, and the figures in its recording."""
+import hashlib
 import json
+import os
 import re
+import shlex
+import subprocess
+import tempfile
 from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import accumulate
 from pathlib import Path
+from typing import NamedTuple
 
 from random_timeline import START_S
 from site_months import CORES, END, NODE_SIZE, Month
@@ -15,6 +21,8 @@ UPSTREAM = {"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedul
             "podMaxBackoffSeconds": 60}
 POD_EVENT = re.compile(r'\{"at":(\d+),"(set|remove)":\{[^{]*"kind":"Pod",.*?"name":"([^"]+)"')
 NODE_NAME = re.compile(r'"nodeName":"([^"]+)"')
+RULE_LINE = re.compile(r'"Rule acts" rule="(\w+)" namespace="[^"]*" job="(?:\w+/)?(\w*)')
+ASSISTANT = re.compile(r'"spark-role":"driver"|"ray.io/node-type":"head"|"name":"ray-job-submitter"')
 
 
 @dataclass
@@ -27,6 +35,7 @@ class Life:
     succeeded: bool = False
     evicted: float | None = None
     node: str = ""
+    assists: bool = False  # A driver, a Ray head or a submitter does none of the job's work, so no figure counts it.
 
 
 @dataclass
@@ -51,23 +60,29 @@ def read_lives(recording: Iterable[str]) -> list[Life]:
                 life.ended, life.succeeded = at, succeeded
             continue
         if name not in present:
-            present[name] = Life(name.partition("-")[0], at)
+            present[name] = Life(name.partition("-")[0], at, assists=bool(ASSISTANT.search(line)))
             lives.append(present[name])
         if present[name].bound is None and (node := NODE_NAME.search(line)):
             present[name].bound, present[name].node = at, node[1]
     return lives
 
 
+def workers(lives: list[Life]) -> list[Life]:
+    return [life for life in lives if not life.assists]
+
+
 def outcomes(month: Month, lives: list[Life]) -> dict[str, Outcome]:
     found = {name: Outcome(job.kind.name) for name, job in month.jobs.items()}
-    for life in lives:
+    ends = {name: job.deleted for name, job in month.jobs.items()} | {
+        life.job: life.ended for life in lives if life.assists and life.succeeded}
+    for life in workers(lives):
         job, outcome = month.jobs[life.job], found[life.job]
         outcome.wait += ((life.ended if life.bound is None else life.bound) - life.created) / job.pods / HOUR
         if life.bound is None:
             continue
         outcome.unstarted = 0
-        deleted_by_user = job.kind.form == "elastic" and life.evicted is None
-        if job.kind.hours and not life.succeeded and not deleted_by_user and life.ended < END:
+        dismissed = life.evicted is None and 0 <= life.ended - ends[life.job] <= job.kind.grace + 1
+        if job.kind.hours and not life.succeeded and not dismissed and life.ended < END:
             outcome.lost += job.size * (life.ended - life.bound) / HOUR
     for name, _ in {(life.job, round(life.evicted)) for life in lives if life.evicted is not None}:
         found[name].evictions += 1
@@ -77,7 +92,7 @@ def outcomes(month: Month, lives: list[Life]) -> dict[str, Outcome]:
 def crowding(month: Month, lives: list[Life]) -> float:
     """Returns the CPU limits on the worst node at its worst time, in percent of its cores."""
     changes: list[tuple[str, float, float]] = []
-    for life in lives:
+    for life in workers(lives):
         if life.bound is not None:
             job = month.jobs[life.job]
             limit = job.kind.cpu_limit or job.size * CORES[month.site.resource]
@@ -91,7 +106,7 @@ def idle_hours(month: Month, lives: list[Life]) -> float:
     changes: list[tuple[float, float, float]] = []  # when, and by how much the free and the wanted capacity change
     for begin, end in month.uptimes:
         changes += [(begin, NODE_SIZE[month.site.resource], 0), (end, -NODE_SIZE[month.site.resource], 0)]
-    for life in lives:
+    for life in workers(lives):
         if month.jobs[life.job].kind.form == "filler":
             continue
         size, start = month.jobs[life.job].size, life.ended if life.bound is None else life.bound
@@ -113,6 +128,50 @@ def command_for(side: list[str], month: Month, folder: Path) -> list[str]:
         command += ["--feature-gates", "GenericWorkload=true,WorkloadWithJob=true"]
         command += ["--config", str(folder / "upstream.yaml")]
     elif month.teams:
-        (folder / "queues.yaml").write_text(json.dumps(month.teams))
+        (folder / "queues.yaml").write_text(json.dumps(month.queues))
         command += ["--queues", str(folder / "queues.yaml")]
     return command + side[1:]
+
+
+class Result(NamedTuple):
+    jobs: dict[str, Outcome]
+    idle: float
+    crowding: float
+    cpu_s: float
+    decisions: str  # a digest of the pods' starts, nodes and evictions
+    acts: dict[str, set[str]]  # the jobs that each rule has named in the log, which needs -v 4
+
+
+class SimulationError(Exception):
+    pass
+
+
+def decisions(lives: list[Life]) -> str:
+    decided = sorted(repr((life.job, life.bound, life.node, life.evicted)) for life in lives)
+    return hashlib.sha256("".join(decided).encode()).hexdigest()
+
+
+def rules_in(log: str) -> dict[str, set[str]]:
+    found: dict[str, set[str]] = {}
+    for rule, job in RULE_LINE.findall(log):
+        found.setdefault(rule, set()).add(job)
+    return found
+
+
+def simulate(side: list[str], site: str, seed: int, without: str = "") -> Result:
+    """`without` names a rule to leave out."""
+    month, env = Month(site, seed), os.environ | ({"MST_RULES_OFF": without} if without else {})
+    with tempfile.TemporaryDirectory() as folder:
+        recording, before = Path(folder, "recording"), os.times()
+        done = subprocess.run([*command_for(side, month, Path(folder)), "--record", str(recording)], env=env,
+                              stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, check=False)
+        cpu_s = os.times().children_user - before.children_user
+        where = f"{shlex.join(side)}, site {site}, seed {seed}" + (f", without {without}" if without else "")
+        if done.returncode not in (0, 3) or not recording.exists():
+            raise SimulationError(f"{where}: simulate ended with code {done.returncode}\n{done.stderr[-2000:]}")
+        with recording.open() as file:
+            lives = read_lives(file)
+    if missing := month.jobs.keys() - {life.job for life in lives}:
+        raise SimulationError(f"{where}: the recording has no pod of {len(missing)} jobs, such as {min(missing)}")
+    return Result(outcomes(month, lives), idle_hours(month, lives), crowding(month, lives), cpu_s, decisions(lives),
+                  rules_in(done.stderr))

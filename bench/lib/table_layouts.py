@@ -179,6 +179,18 @@ def gains(stream: Lines, unreserved: Lines, week: Lines, cards: Lines, *draws: L
              f"{used['spread']} by kube-scheduler's rules, or {used['most-allocated']} if set to pack"]]
 
 
+def rules(lines: Lines) -> Rows:
+    def pair(cell: Line, digits: int) -> str:
+        text = f"{cell['old']:,.{digits}f} / {cell['new']:,.{digits}f}"
+        return f"**{text}**" if cell["verdict"] else text
+
+    rows = [["Rule", "Acts in", "Changes", "Wait of its jobs", "Wait of all jobs", "Never started", "Lost work"]]
+    for line in lines:
+        cells = [pair(cell, digits) for cell, digits in zip(line["cells"], (2, 2, 1, 0), strict=False)] or ["-"] * 4
+        rows.append([f"`{line['rule']}`", str(line["acts"]), str(len(line["changed"])), *cells])
+    return rows
+
+
 STREAMS = ["backlog waits --only gang-*", "backlog waits --only gang-* --reserve-after Never"]
 SHARING = [f"queues philly DATA --seed {seed}" for seed in (42, 43, 44)]
 WEEK = "restarts"
@@ -197,6 +209,7 @@ TABLES = {
     "time-limits": Table(time_limits, [f"waits DATA --loads 90 --draws 1 --peers --max-runtime {limit}"
                                        for limit in ("Never", "24h")]),
     "causes": Table(causes, ["causes", "causes --hungry --seeds 64"]),
+    "rules": Table(rules, ["sites MUSTER --rules --json"]),
     "kueue-totals": Table(kueue.totals, ["kueue/run weeks DATA", "kueue/run weeks DATA --checkpoint-minutes 30",
                                          "kueue/run weeks DATA --set held-out"]),
     "kueue-teams": Table(kueue.sites, ["kueue/run weeks DATA"]),

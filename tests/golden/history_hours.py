@@ -150,7 +150,7 @@ class Hours(unittest.TestCase):
                 # A pod that arrives terminating has never started, so the log has no line for it.
                 stuck = {name for name, drawn in month.jobs.items() if drawn.kind.form == "stuck"}
                 objects = [o for o in month.objects if o["metadata"]["name"] not in stuck]
-                done, ended, running = lead(objects, month.teams, length + 9 * HOUR)
+                done, ended, running = lead(objects, month.queues, length + 9 * HOUR)
                 bindings = until_the_end(ended, running, length)
                 error = self.compare([done.stderr], bindings, 0, length)
                 part = (14 * DAY, 21 * DAY) if LONG else (2 * DAY, 3 * DAY)

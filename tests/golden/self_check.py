@@ -34,7 +34,7 @@ def write_load(name, seed, folder):
     (folder / "load.json").write_text("\n".join(map(json.dumps, load.objects)))
     command = [MUSTER, "simulate", "-f", str(folder / "load.json"), "--until", f"{end}s", "-o", "effects"]
     if load.teams:
-        (folder / "queues.yaml").write_text(json.dumps(load.teams))
+        (folder / "queues.yaml").write_text(json.dumps(load.teams if name == DAY else load.queues))
         command += ["--queues", str(folder / "queues.yaml")]
     (folder / "command").write_text(f"MST_CHECK_EACH_STEP=1 {shlex.join(command)}\n")
     return command

@@ -1,15 +1,20 @@
 """bench/sites reads the right figures from a run, and marks only what holds across the seeds."""
 
+import json
+import subprocess
 import sys
 from pathlib import Path
 from types import SimpleNamespace
 
+from builders import MUSTER
 from site_months import END, SITES, Job, Kind
 from timeline import HOUR, Case, Run, job, main, nodes, pod
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "bench"))
+BENCH = Path(__file__).resolve().parents[2] / "bench"
+sys.path.append(str(BENCH))
 from lib.marks import judge  # noqa: E402
-from lib.month_runs import Life, crowding, idle_hours, outcomes, read_lives  # noqa: E402
+from lib.month_runs import Life, Outcome, Result, crowding, idle_hours, outcomes, read_lives  # noqa: E402
+from lib.rule_effects import Pair, effect_of  # noqa: E402
 
 
 class Figures(Case):
@@ -33,12 +38,43 @@ class Figures(Case):
         lives = [Life("b", 0, begin, end, node=node) for node, begin, end in stays]
         assert crowding(month, lives) == 150
 
+    def test_work_is_not_lost_if_its_user_or_its_driver_ends_it(self):
+        kind = Kind("any", "job", 1, (), hours=1)
+        jobs = {"deleted": Job(kind, 1, 1, 3 * HOUR), "failed": Job(kind, 1, 1, 9 * HOUR), "spark": Job(kind, 1, 1),
+                "idle": Job(kind, 1, 1)}
+        lives = [Life(name, 0, 0, 3 * HOUR) for name in ("deleted", "failed", "spark")]
+        lives += [Life("spark", 0, 0, HOUR), Life("idle", 0, ended=3 * HOUR)]
+        lives += [Life(name, 0, 0, 3 * HOUR, succeeded=True, assists=True) for name in ("spark", "idle")]
+        got = {name: (o.lost, o.unstarted) for name, o in outcomes(SimpleNamespace(jobs=jobs), lives).items()}
+        assert got == {"deleted": (0, 0), "failed": (3, 0), "spark": (1, 0), "idle": (0, 1)}, got
+
     def test_marks(self):
         cases = [([5] * 7 + [9], "worse", 7), ([-9] + [-5] * 7, "better", 0), ([5] * 7, "", None),
                  ([0.5] * 16, "", None), ([0] * 15 + [900], "", None), ([9, -5] * 8, "", None)]
         for shifts, verdict, seed in cases:
             cell = judge("", "", {i: (10, 10 + shift) for i, shift in enumerate(shifts)}, 0.1)
             assert (cell.verdict, cell.seed) == (verdict, seed), (shifts, cell)
+
+
+class Rules(Case):
+    def test_only_changed_months_count(self):
+        def result(decisions, wait):
+            jobs = {"named": Outcome("small job", wait, 0, 10 * wait), "other": Outcome("gang", 1),
+                    "fill": Outcome("filler", 99, 1, 99)}
+            return Result(jobs, 0, 0, 0, decisions, {"rule": {"named"}})
+
+        effect = effect_of("rule", [Pair("filled", 1, result("a", 9), result("a", 9)),
+                                    Pair("filled", 2, result("b", 5), result("c", 3))])
+        self.assertEqual((effect.acts, effect.changed), (2, ["filled-2"]))
+        self.assertEqual([(cell.old, cell.new) for cell in effect.cells], [(5, 3), (3, 2), (1, 1), (50, 30)])
+
+    def test_a_month_runs_again_without_a_rule_and_one_that_is_not_reached_fails(self):
+        flags = "--sites", "serving", "--seeds", "1", "--json", "--rules", "own_pods_awaited", "lone_ray_head"
+        done = subprocess.run([sys.executable, BENCH / "sites", MUSTER, *flags], capture_output=True, text=True,
+                              check=False)
+        reached, missed = map(json.loads, done.stdout.splitlines())
+        self.assertEqual((reached["changed"], missed["acts"], done.returncode), (["serving-1"], 0, 1))
+        self.assertIn("no month reaches lone_ray_head;", done.stderr)
 
 
 if __name__ == "__main__":

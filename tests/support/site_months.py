@@ -1,12 +1,17 @@
-"""A seeded month at seven kinds of site, as a timeline for `muster simulate`. bench/sites compares builds on them."""
+"""A seeded month at several kinds of site, as a timeline for `muster simulate`. bench/sites compares builds on them."""
 
 import random
 import time
-from typing import Any, Literal, NamedTuple
+from collections.abc import Callable
+from functools import partial
+from typing import Literal, NamedTuple
 
+import site_workloads as forms
 from builders import GPU, make
 from random_timeline import START_S
+from site_workloads import USER, Manifest
 from timeline import CLASSES, HOUR, job, node, pod, service, team, times
+from volume_builders import ZONE
 
 DAY = 24 * HOUR
 MONTH, END = 30 * DAY, 37 * DAY  # Jobs arrive for a month, and get another week to start.
@@ -16,12 +21,19 @@ CORES = {GPU: 6, "cpu": 1}  # that a pod requests for each unit of its size
 REBOOT = 20 * 60
 COURSE = 4  # So many users copy the same mistake.
 FILLER_CLASS = make("PriorityClass", "filler", "scheduling.k8s.io/v1", value=-10, preemptionPolicy="Never")
-Manifest = dict[str, Any]
+CPU_NODE = "x"  # the model of a node without GPUs among nodes with them
+UNTIL_DELETED = ("elastic", "ray job", "ray cluster")  # Users delete these after a time, whatever they have done.
+WITH_MEMORY = (*UNTIL_DELETED, "spark")  # Their operators add requests for memory.
+CONVERSIONS: dict[str, Callable[[Manifest], Manifest]] = {
+    "elastic": forms.elastic, "spark": forms.spark,
+    "ray job": partial(forms.ray, autoscales=False), "ray cluster": partial(forms.ray, autoscales=True),
+    "ranks": partial(forms.indexed, meets=True), "tasks": partial(forms.indexed, meets=False)}
 
 
 class Kind(NamedTuple):
     name: str
-    form: Literal["job", "gang", "array", "shell", "service", "impatient", "elastic", "filler", "mistyped", "stuck"]
+    form: Literal["job", "gang", "array", "shell", "service", "impatient", "elastic", "filler", "mistyped", "stuck",
+                  "deployment", "ray job", "ray cluster", "spark", "ranks", "tasks", "inferred gang"]
     count: int  # in a month
     sizes: tuple[float, ...]  # of a pod, in the site's resource
     hours: float = 0  # the median run time; with 0, the pods never end
@@ -32,6 +44,10 @@ class Kind(NamedTuple):
     rushed: bool = False  # These jobs all come on the days before two deadlines.
     rounds: int = 1  # An array has so many tasks for each of `pods`.
     cpu_limit: int = 0  # of a pod, if above its request
+    grace: int = 30  # seconds
+    resubmitted: bool = False  # Its user deletes the job within an hour, and applies it again at once.
+    scales: bool = False  # An autoscaler removes replicas twice a day, for seconds or for hours.
+    storage: tuple[str, ...] = ()  # The pods share a new volume of one of these classes. The job is deleted after a day.
 
 
 class Site(NamedTuple):
@@ -45,6 +61,11 @@ class Site(NamedTuple):
     reboots: int = 0  # of each node
     user_limit: int = 0
     outages: int = 0  # So many nodes stop answering for hours. No node of such a site may fail, reboot or be upgraded.
+    away: int = REBOOT  # seconds, for each reboot
+    blinks: int = 0  # So often a node closes for seconds or minutes. The same condition applies.
+    zones: str = ""  # a letter for the zone of each node
+    pooled: bool = False  # Each team has its guarantee in one model, which it prefers. Fillers have their own queue.
+    min_runtime: str = ""  # of each team
 
 
 STUDENTS = tuple(f"student{i}" for i in range(12))
@@ -121,6 +142,51 @@ SITES = {
         MISTYPED,
         STUCK._replace(rank="filler"),
     ), outages=1),
+    "serving": Site("services that scale, and urgent jobs that are submitted again", "a" * 8, (
+        Kind("service that scales", "deployment", 2, (4, 8), pods=(2,), rank="high", scales=True),
+        Kind("slow to stop", "deployment", 1, (8,), pods=(2,), rank="high", scales=True, grace=120),
+        Kind("submitted again", "inferred gang", 20, (8,), 3, (2,), rank="high", grace=120, resubmitted=True),
+        Kind("small job", "job", 80, (1, 2, 4), 3),
+        Kind("whole node", "job", 50, (8,), 8),
+        Kind("gang", "gang", 20, (8,), 12, (2,)),
+    )),
+    "analytics": Site("Spark, sweeps and services of one team, without GPUs, on nodes that reboot", "a" * 5, (
+        Kind("endless service", "deployment", 3, (8, 16), pods=(2, 3)),
+        Kind("Spark application", "spark", 60, (8,), 2, (2, 4, 8)),
+        Kind("small job", "job", 100, (4, 8, 16), 2),
+        Kind("sweep", "array", 14, (16,), 4, (12, 16), rounds=5),
+    ), guarantees=(320,), resource="cpu", reboots=4),
+    "ray": Site("Ray in three zones, of which one has no GPUs, on nodes that reboot", "aaaaaax", (
+        Kind("RayJob in one zone", "ray job", 30, (8,), 20, (1, 2, 2)),
+        Kind("autoscaling Ray", "ray cluster", 20, (4, 8), 14, (2, 4)),
+        Kind("small job", "job", 80, (1, 2, 4), 3),
+        Kind("whole node", "job", 50, (8,), 6),
+    ), guarantees=(24, 24), reboots=6, zones="pppqqqr"),
+    "spot": Site("elastic jobs and gangs with a minimum run time, on nodes that are often away", "a" * 8, (
+        Kind("elastic with a head", "elastic", 20, (8,), 20, (4, 5, 6)),
+        Kind("elastic with ranks", "ranks", 10, (8,), 20, (4,)),
+        Kind("indexed sweep", "tasks", 12, (4, 8), 6, (4, 6)),
+        Kind("gang that repairs", "inferred gang", 20, (8,), 10, (2, 2, 3)),
+        Kind("large gang", "gang", 6, (8,), 4, (5, 6)),
+        Kind("small job", "job", 60, (1, 2, 4), 3),
+    ), guarantees=(32, 32), reboots=8, away=4 * HOUR, min_runtime="2h"),
+    "storage": Site("gangs with new shared volumes, in a small and a large zone", "a" * 8, (
+        Kind("slow file system", "inferred gang", 20, (4, 8), 4, (2, 3, 4), storage=("slow",)),
+        Kind("zonal volume", "inferred gang", 20, (8,), 4, (2, 3, 4), storage=("zonal", "zonal", "short")),
+        Kind("small job", "job", 100, (1, 2, 4), 3),
+        Kind("whole node", "job", 110, (8,), 10),
+    ), zones="pppqqqqq"),
+    "pools": Site("two teams with a pool each, and a queue for fillers", "aaabbb", (
+        Kind("small job", "job", 100, (1, 2, 4), 5),
+        Kind("whole node", "job", 110, (8,), 12),
+        Kind("gang", "gang", 20, (8,), 8, (2,)),
+        Kind("filler", "filler", 1, (8,), 24, (6,), rank="filler", rounds=100),
+    ), guarantees=(24, 24), pooled=True),
+    "flaky": Site("large gangs on nodes that close for seconds or minutes", "a" * 8, (
+        Kind("small job", "job", 120, (1, 2, 4), 4),
+        Kind("whole node", "job", 100, (8,), 10),
+        Kind("large gang", "gang", 12, (8,), 8, (6, 7, 8)),
+    ), blinks=60),
 }
 
 
@@ -128,25 +194,19 @@ class Job(NamedTuple):
     kind: Kind
     size: float
     pods: int
-
-
-def elastic(plain: Manifest) -> Manifest:
-    """Turns a Job into a PyTorchJob that needs its master and one worker."""
-    template, workers = plain["spec"]["template"], plain["spec"]["parallelism"] - 1
-    template["spec"]["containers"][0]["name"] = "pytorch"
-    roles = {"Master": {"replicas": 1, "template": template}, "Worker": {"replicas": workers, "template": template}}
-    spec = {"elasticPolicy": {"minReplicas": 1, "maxReplicas": workers}, "pytorchReplicaSpecs": roles}
-    return plain | {"apiVersion": "kubeflow.org/v1", "kind": "PyTorchJob", "spec": spec}
+    deleted: int = END  # by its user
 
 
 class Month:
-    """`jobs` is by name, with which the names of a job's pods begin. `uptimes` has when each node comes and goes."""
+    """`jobs` is by name, with which the names of a job's pods begin. `uptimes` has when each node comes and goes.
+
+    `queues` is the document for the flag --queues.
+    """
 
     def __init__(self, name: str, seed: int) -> None:
         self.site, self.rng = SITES[name], random.Random(f"{name}/{seed}")
-        self.teams = [team(f"team{i}", amount) for i, amount in enumerate(self.site.guarantees)]
-        if self.site.user_limit:
-            self.teams = [queue | {"userLimit": {GPU: self.site.user_limit}} for queue in self.teams]
+        self.teams = [self.queue(i, amount) for i, amount in enumerate(self.site.guarantees)]
+        self.teams += [team("fillers", priority=-1, maxRuntime="1m")] if self.site.pooled else []
         self.objects: list[Manifest] = [*CLASSES, FILLER_CLASS]
         self.jobs: dict[str, Job] = {}
         self.uptimes: list[tuple[int, int]] = []
@@ -157,16 +217,31 @@ class Month:
                     self.add_job(kind)
         self.rng = random.Random(f"{name}/{seed}/mishaps")
         self.add_mishaps()
+        if any(kind.storage for kind in self.site.kinds):
+            self.add_storage()
 
-    def add_node(self, name: str, begin: int, end: int, upgraded: bool) -> None:
-        o = node(name, begin, end if end < END else 0)
+    @property
+    def queues(self) -> Manifest | list[Manifest]:
+        return {"queues": {"poolLabel": "model", "list": self.teams}} if self.site.pooled else self.teams
+
+    def queue(self, index: int, guarantee: int) -> Manifest:
+        site, pools = self.site, sorted(set(self.site.nodes.upper()))
+        o: Manifest = team(f"team{index}", {site.resource: guarantee})
+        if site.pooled:
+            o |= {"guarantee": {f"{site.resource}@{pools[index]}": guarantee}, "pools": pools[index:] + pools[:index]}
+        o |= {"userLimit": {GPU: site.user_limit}} if site.user_limit else {}
+        return o | ({"minRuntime": site.min_runtime} if site.min_runtime else {})
+
+    def add_node(self, name: str, begin: int, end: int, upgraded: bool, zone: str = "") -> None:
+        o = node(name, begin, end if end < END else 0, labels={ZONE: zone} if zone else None)
         o["status"]["nodeInfo"] = {"kubeletVersion": "v1.37.2" if upgraded else "v1.36.3"}
-        if self.site.resource != GPU:
+        if self.site.resource != GPU or name[0] == CPU_NODE:
             del o["status"]["allocatable"][GPU]
-        if any(kind.form == "elastic" for kind in self.site.kinds):  # for the operator's init container
+        if any(kind.form in WITH_MEMORY for kind in self.site.kinds):
             o["status"]["allocatable"]["memory"] = "512Gi"
         self.objects.append(o)
-        self.uptimes.append((begin, end))
+        if name[0] != CPU_NODE:
+            self.uptimes.append((begin, end))
 
     def add_nodes(self) -> None:
         """A failed node is replaced within hours. The upgrade adds each new node before the old one goes.
@@ -186,16 +261,17 @@ class Month:
                 at = rng.choice(other_days) * DAY + rng.randrange(DAY)
                 swaps.append((at, at + rng.randint(600, 12 * HOUR), True))
             for day in rng.sample(other_days, site.reboots):
-                at = day * DAY + rng.randrange(DAY - REBOOT)
-                swaps.append((at, at + REBOOT, False))
+                at = day * DAY + rng.randrange(DAY - site.away)
+                swaps.append((at, at + site.away, False))
             begin = life = 0
             for end, following, is_new in [*sorted(swaps), (END, END, False)]:
-                self.add_node(f"{model}{i}-{life}", begin, end, site.upgrade and begin >= upgrade_day * DAY)
+                self.add_node(f"{model}{i}-{life}", begin, end, site.upgrade and begin >= upgrade_day * DAY,
+                              site.zones[i:i + 1])
                 begin, life = following, life + is_new
 
     def arrival(self, kind: Kind) -> int:
         """What never ends comes in the first days. Most other jobs come in working hours."""
-        if kind.form in ("shell", "service", "filler"):
+        if kind.form in ("shell", "service", "deployment", "filler"):
             return self.rng.randrange(1, 3 * DAY)
         hours = (9, 18) if self.rng.random() < 0.8 else (0, 24)
         day = self.rng.choice((8, 22) if kind.rushed else range(MONTH // DAY))
@@ -210,9 +286,12 @@ class Month:
         elif kind.form == "service":
             o = service("StatefulSet", name, drawn.pods, **how)
             o["spec"]["podManagementPolicy"] = "Parallel"
-        elif kind.form == "elastic":  # Its user deletes it after a time, however many workers it has had.
+        elif kind.form == "deployment":
+            o = service("Deployment", name, drawn.pods, **how)
+        elif kind.form in UNTIL_DELETED:
             o, seconds = job(name, drawn.pods, **how), int(kind.hours * HOUR * self.rng.lognormvariate(0, 0.5))
-            o["metadata"]["annotations"] = times(how["at"], delete=how["at"] + seconds)
+            o["metadata"]["annotations"] = times(how["at"])
+            self.delete(o, how["at"] + seconds)
         else:
             spread = 0.8 if kind.hours < 24 and kind.form != "array" else 0.3
             seconds = int(kind.hours * HOUR * self.rng.lognormvariate(0, spread))
@@ -226,6 +305,8 @@ class Month:
         if kind.form == "gang":
             o["spec"]["scheduling"] = {"schedulingPolicy": {"gang": {}}, "disruptionMode": {"all": {}}}
             o["metadata"]["annotations"] = times(how["at"]) | {"simulate.muster/follow-peers-after": "5s"}
+        if kind.form == "inferred gang":  # The survivors wait for a lost member's replacement.
+            o["metadata"]["annotations"]["scheduling.muster/gang"] = "true"
         return o
 
     def add_mishaps(self) -> None:
@@ -234,6 +315,7 @@ class Month:
             back = times(at + self.rng.randint(2 * HOUR, 12 * HOUR))
             self.objects.append(o | {"metadata": o["metadata"] | {"annotations": back}})
             o["metadata"]["annotations"]["simulate.muster/unreachable-at"] = f"{at}s"
+        self.add_blinks()
         for kind in self.site.kinds:
             if kind.form == "mistyped":
                 for _ in range(kind.count // COURSE):
@@ -241,6 +323,34 @@ class Month:
             elif kind.form == "stuck":
                 for _ in range(kind.count):
                     self.add_stuck_pod(kind)
+
+    def add_blinks(self) -> None:
+        nodes = [o for o in self.objects if o["kind"] == "Node"]
+        for at in sorted(self.rng.sample(range(HOUR, MONTH, 600), self.site.blinks)):
+            o, seconds = self.rng.choice(nodes), self.rng.choice((10, 20, 45, 120, 240, 480))
+            trouble = self.rng.choice(("unready", "cordoned", "without GPUs"))
+            self.objects += [forms.closed(o, trouble, at), forms.changed(o, times(at + seconds))]
+
+    def add_storage(self) -> None:
+        """Others use the slow class's filer too, so that it lacks room for a claim in about every tenth hour."""
+        self.objects += forms.storage_classes()
+        self.objects += [forms.free_space(at, self.rng.randint(700, 4000)) for at in range(0, END, HOUR)]
+
+    def add_scaling(self, o: Manifest) -> None:
+        replicas = o["spec"]["replicas"]
+        for begin in range(3 * DAY, MONTH, DAY // 2):
+            at, seconds = begin + self.rng.randrange(4 * HOUR), self.rng.choice((15, 60, 600, 2 * HOUR, 7 * HOUR))
+            self.objects += [forms.changed(o, times(at), replicas=replicas - 1), forms.changed(o, times(at + seconds))]
+
+    def delete(self, o: Manifest, at: int) -> None:
+        name = o["metadata"]["name"]
+        self.jobs[name] = self.jobs[name]._replace(deleted=at)
+        o["metadata"]["annotations"] |= times(delete=at)
+
+    def add_second_try(self, o: Manifest, at: int) -> None:
+        deleted = at + self.rng.randint(300, HOUR)
+        self.delete(o, deleted)
+        self.objects.append(forms.changed(o, times(deleted + self.rng.randint(2, 20))))
 
     def add_course(self, kind: Kind) -> None:
         """For 20 minutes, each pod of these Jobs fails to start. A later pod succeeds after a minute."""
@@ -279,9 +389,19 @@ class Month:
         how: Manifest = {"at": self.arrival(kind), "rank": kind.rank, "gpus": 0, "cpu": drawn.size}
         if self.site.resource == GPU:
             how |= {"gpus": drawn.size, "cpu": CORES[GPU] * drawn.size}
+        if kind.form not in ("shell", "impatient"):
+            how["grace"] = kind.grace
         if kind.models:
             how["nodeSelector"] = {"model": rng.choice(kind.models).upper()}
-        o = self.workload(f"team{len(self.jobs) % max(len(self.teams), 1)}/{name}", drawn, how)
+        owner = f"team{len(self.jobs) % max(len(self.site.guarantees), 1)}"
+        o = self.workload(f"{'fillers' if kind.form == 'filler' and self.site.pooled else owner}/{name}", drawn, how)
         meta = o["spec"].get("template", o)["metadata"]
-        meta["labels"] = meta.get("labels", {}) | {"scheduling.muster/user": rng.choice(kind.users)}
-        self.objects.append(elastic(o) if kind.form == "elastic" else o)
+        meta["labels"] = meta.get("labels", {}) | {USER: rng.choice(kind.users)}
+        if kind.storage:
+            self.objects.append(forms.add_volume(o, rng.choice(kind.storage), how["at"]))
+            self.delete(o, how["at"] + DAY)
+        self.objects.append(CONVERSIONS[kind.form](o) if kind.form in CONVERSIONS else o)
+        if kind.scales:
+            self.add_scaling(o)
+        if kind.resubmitted:
+            self.add_second_try(o, how["at"])
