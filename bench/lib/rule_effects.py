@@ -6,10 +6,9 @@ from pathlib import Path
 from statistics import mean
 from typing import NamedTuple
 
+from lib.marks import Cell, judge, text_of
+from lib.month_runs import Result, simulate
 from site_months import SITES
-
-from .marks import Cell, judge, text_of
-from .month_runs import Result, simulate
 
 ROWS = Path(__file__).resolve().parents[2] / "src/objects/rules/rules.def"
 RULES = re.findall(r"^MST_RULE\((\w+),", ROWS.read_text(), re.MULTILINE)

@@ -47,7 +47,7 @@ class Kind(NamedTuple):
     grace: int = 30  # seconds
     resubmitted: bool = False  # Its user deletes the job within an hour, and applies it again at once.
     scales: bool = False  # An autoscaler removes replicas twice a day, for seconds or for hours.
-    storage: tuple[str, ...] = ()  # The pods share a new volume of one of these classes. The job is deleted after a day.
+    storage: tuple[str, ...] = ()  # The pods share a new volume of one such class. The job is deleted after a day.
 
 
 class Site(NamedTuple):

@@ -36,7 +36,8 @@ def indexed(plain: Manifest, meets: bool) -> Manifest:
     plain["metadata"]["annotations"].pop("scheduling.muster/gang", None)
     spec |= {"completionMode": "Indexed", "backoffLimitPerIndex": 2 if meets else 99, "maxFailedIndexes": 0}
     spec["template"]["spec"] |= {"subdomain": name} if meets else {}
-    spec["template"]["metadata"]["labels"] |= {GANG + "name": name, GANG + "min-available": str(spec["parallelism"] // 2)}
+    labels = {GANG + "name": name, GANG + "min-available": str(spec["parallelism"] // 2)}
+    spec["template"]["metadata"]["labels"] |= labels
     return plain
 
 
