@@ -44,6 +44,7 @@ class Kind(NamedTuple):
     rushed: bool = False  # These jobs all come on the days before two deadlines.
     rounds: int = 1  # An array has so many tasks for each of `pods`.
     cpu_limit: int = 0  # of a pod, if above its request
+    owner: str = ""  # the team of all these jobs, which otherwise go to the teams in turn
     grace: int = 30  # seconds
     resubmitted: bool = False  # Its user deletes the job within an hour, and applies it again at once.
     scales: bool = False  # An autoscaler removes replicas twice a day, for seconds or for hours.
@@ -180,13 +181,25 @@ SITES = {
         Kind("small job", "job", 100, (1, 2, 4), 5),
         Kind("whole node", "job", 110, (8,), 12),
         Kind("gang", "gang", 20, (8,), 8, (2,)),
-        Kind("filler", "filler", 1, (8,), 24, (6,), rank="filler", rounds=100),
+        Kind("filler", "filler", 1, (8,), 24, (6,), rank="filler", rounds=100, owner="fillers"),
     ), guarantees=(24, 24), pooled=True),
     "flaky": Site("large gangs on nodes that close for seconds or minutes", "a" * 8, (
         Kind("small job", "job", 120, (1, 2, 4), 4),
         Kind("whole node", "job", 100, (8,), 10),
         Kind("large gang", "gang", 12, (8,), 8, (6, 7, 8)),
     ), blinks=60),
+    "repairs": Site("long gangs that lose members for hours, without queues", "a" * 8, (
+        Kind("gang that repairs", "inferred gang", 30, (8,), 20, (2, 3)),
+        Kind("large gang", "gang", 8, (8,), 4, (6, 7)),
+        Kind("elastic with ranks", "ranks", 8, (8,), 60, (4, 6)),
+        Kind("whole node", "job", 40, (8,), 6),
+    ), reboots=10, away=8 * HOUR),
+    "borrowing": Site("a team without a guarantee uses the nodes of one that needs them briefly", "a" * 5, (
+        Kind("borrowing gang", "inferred gang", 8, (8,), 60, (2, 4), owner="team0"),
+        Kind("borrowing notebook", "job", 200, (1,), 20, owner="team0"),
+        Kind("owner's test", "job", 300, (1, 2), 0.5, owner="team1"),
+        Kind("owner's gang", "gang", 30, (8,), 1, (3, 4), owner="team1"),
+    ), guarantees=(0, 40)),
 }
 
 
@@ -393,8 +406,8 @@ class Month:
             how["grace"] = kind.grace
         if kind.models:
             how["nodeSelector"] = {"model": rng.choice(kind.models).upper()}
-        owner = f"team{len(self.jobs) % max(len(self.site.guarantees), 1)}"
-        o = self.workload(f"{'fillers' if kind.form == 'filler' and self.site.pooled else owner}/{name}", drawn, how)
+        owner = kind.owner or f"team{len(self.jobs) % max(len(self.site.guarantees), 1)}"
+        o = self.workload(f"{owner}/{name}", drawn, how)
         meta = o["spec"].get("template", o)["metadata"]
         meta["labels"] = meta.get("labels", {}) | {USER: rng.choice(kind.users)}
         if kind.storage:
