@@ -15,7 +15,7 @@
  *     ... --only WORLD                      just the script of that name, or `muster`
  *     ... --jobs N                          in that many processes
  *     ... --with FEATURE                    in every seed; may be repeated
- *     ... --without FEATURE                 to narrow a failure down; may be repeated
+ *     ... --without FEATURE                 and without the scripts that use it; may be repeated
  *     ... --claims own                      no job shares a volume, as in past failures
  */
 #include <signal.h>
@@ -165,9 +165,18 @@ static void finish_run(struct sim *s, struct sim_outcome *outcome)
     sim_done(s);
 }
 
+/* A script cannot do without its features. */
+static bool is_left_out(int world)
+{
+    const struct sim_script *script = scripts[MST_MIN(world, (int)CONTEST)];
+    return script && (sim_script_features(script) & common.without);
+}
+
 static void run_seed(uint64_t seed, int world, struct sim_outcome *outcome)
 {
     static struct sim plain;
+    if (is_left_out(world))
+        return;
     const bool pries = one_in(seed, 1, 8);
     struct sim_options o = common;
     o.seed = running_seed = seed;
@@ -529,6 +538,11 @@ int main(int argc, char **argv)
             continue;
         fprintf(stderr, "test_engine_sim: invalid %s %s; see tests/sim/test_engine_sim.c\n",
                 argv[1], argv[2]);
+        return 2;
+    }
+    if (only >= 0 && is_left_out(only)) {
+        fprintf(stderr, "test_engine_sim: the script %s cannot run with%s\n", scripts[only]->name,
+                feature_flags);
         return 2;
     }
     return mst_test_main(argc, argv, common.script ? &tests[1] : tests, count);

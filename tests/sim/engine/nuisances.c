@@ -9,7 +9,7 @@ enum { CPU = 4000, FOUR_GPUS = 25, EIGHT_GPUS = 45, JOB = 1, TICK_S = 10, MINUTE
 static void configure(struct sim *s, struct mst_buf *args)
 {
     s->world.gpus = true;
-    s->world.queues.on = sim_chance(&s->world, 40) && !s->o.without;
+    s->world.queues.on = sim_chance(&s->world, 40);
     if (s->world.queues.on)
         mst_buf_text(args, "queues: {source: ConfigMap}, ");
     s->world.evicts_always = sim_chance(&s->world, 40);

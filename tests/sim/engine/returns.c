@@ -25,7 +25,7 @@ struct returns {
 static void configure(struct sim *s, struct mst_buf *args)
 {
     s->world.grows = s->world.gpus = true;
-    s->world.queues.on = sim_chance(&s->world, 50) && !s->o.without;
+    s->world.queues.on = sim_chance(&s->world, 50);
     if (s->world.queues.on)
         mst_buf_text(args, "queues: {source: ConfigMap}, ");
 }

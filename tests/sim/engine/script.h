@@ -17,6 +17,9 @@ struct sim_script {
     void (*configure)(struct sim *s, struct mst_buf *args);
 };
 
+/* Returns a bit for each of the script's features, as in sim_options.without. */
+uint64_t sim_script_features(const struct sim_script *script);
+
 #define SCENARIO(function) .name = #function, .run = function
 enum { SIM_SCENARIO_GANG = 5 };
 

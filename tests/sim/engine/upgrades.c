@@ -34,7 +34,7 @@ static void configure(struct sim *s, struct mst_buf *args)
 {
     s->world.grows = true;
     s->world.gpus = sim_chance(&s->world, 70);
-    s->world.queues.on = sim_chance(&s->world, 40) && !s->o.without;
+    s->world.queues.on = sim_chance(&s->world, 40);
     if (s->world.queues.on)
         mst_buf_text(args, "queues: {source: ConfigMap}, ");
 }
