@@ -50,4 +50,19 @@ static inline bool mst_rule_acts(struct mst_rules *rules, mst_rule rule, uint32_
     return true;
 }
 
+/* For a slow assertion that may ask for a rule, which would not act there in a release build. */
+#ifdef MST_SLOW_ASSERTS
+#define mst_assert_slow_muted(rules, condition)                                                    \
+    do {                                                                                           \
+        struct mst_rules *const rules_ = (rules);                                                  \
+        if (rules_)                                                                                \
+            rules_->muted++;                                                                       \
+        mst_assert(condition);                                                                     \
+        if (rules_)                                                                                \
+            rules_->muted--;                                                                       \
+    } while (0)
+#else
+#define mst_assert_slow_muted(rules, condition) mst_assert_slow(condition)
+#endif
+
 #endif
