@@ -14,7 +14,7 @@ jobs:
       matrix:
         # Together, `steps` are what .ci/run does without arguments. The benchmarks need the control plane.
         include:
-        - {name: tests, steps: tests lint docs alerts, release: clang fuzz}
+        - {name: tests, steps: tests decisions lint docs alerts, release: clang fuzz}
         - {name: cluster, steps: gcc plane e2e ui benchmarks, release: first-run}
         - {name: sanitizers, steps: gcc instrumented asan instructions, release: tsan asan-long}
     runs-on: ubuntu-24.04
