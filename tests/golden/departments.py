@@ -158,6 +158,15 @@ class Victims(Case):
         run = Run(node("x0"), node("y0"), *parts, teams=teams, pools=True)
         self.expect(run, new=[630])
 
+    def test_a_waiting_job_claims_from_a_sibling_in_the_one_pool_of_its_own_guarantee(self):
+        lab = {"name": "lab", "guarantee": {f"{GPU}@X": 8, f"{GPU}@Y": 16}}
+        teams = [team("a", {f"{GPU}@X": 8}, parent="lab"), team("b", parent="lab", minRuntime="11m"),
+                 team("c", {f"{GPU}@Y": 8}, parent="lab"), lab, team("z")]
+        running = pod("b/young", on="x0"), pod("c/stays", on="y0")
+        for new, start in (pod("a/new", at=60), 660), (members("a/new", 2, gpus=4, at=60), 661):
+            run = Run(node("x0"), node("y0"), *running, new, teams=teams, pools=True, until=HOUR)
+            self.expect(run, {"young": [660]}, new=[start])
+
     def test_a_job_starts_in_the_pool_in_which_it_has_evicted(self):
         teams = team("a", {f"{GPU}@X": 8}), team("b", {f"{GPU}@Y": 8}), team("c")
         cluster = [node(name) for name in ("x0", "y0", "y1")]

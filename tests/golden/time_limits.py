@@ -97,6 +97,15 @@ class OneTeam(Case):
         self.expect(run(1, gang("t/a", minimum=0)))
         self.expect(run(1, gang("t/a", minimum=1)))
 
+    def test_a_waiting_job_ends_a_covered_turn_in_the_one_pool_whose_guarantee_could_hold_it(self):
+        teams = team("t", {f"{GPU}@X": 12}, maxRuntime="1h"), team("u", {f"{GPU}@X": 4, f"{GPU}@Y": 8})
+        cluster = [node(name) for name in ("x0", "x1", "y0")]
+        own = pod("t/old", 4, on="x0"), pod("t/young", on="x1", at=3000)
+        others = pod("u/stays", on="y0"), pod("u/ends", 4, on="x0", run=4000), pod("u/waits", 4, on="x1", at=3100)
+        for new in pod("t/new", at=3700), members("t/new", 2, gpus=4, at=3700):
+            result = Run(cluster, *own, *others, new, teams=teams, pools=True, until=5000)
+            self.expect(result, {"old": [4005]}, new=[4005])
+
 
 class TwoTeams(Case):
     def contest(self, *teams):

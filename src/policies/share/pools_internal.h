@@ -39,6 +39,7 @@ struct mst_pod_pools {
 struct mst_pool_standing {
     uint64_t open, preempts;
     uint64_t rights[MST_RIGHTS_WITHIN_GUARANTEE + 1]; /* It has at least these. */
+    uint64_t strongest;    /* The job has the most rights, by the outermost level that differs. */
     uint64_t inner_rights; /* not a mask: the sum of its rights beyond level 0 */
 };
 
