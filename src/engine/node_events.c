@@ -116,6 +116,7 @@ void mst_engine_node_set(struct mst_engine *engine, const struct mst_object *obj
     MST_CALL_HOOKS(node_set, engine, row, node, !known);
     mst_nodes_facts(nodes, row, new_amounts, &after);
     if (known) {
+        MST_CALL_HOOKS(node_updated, engine, row, node, &before);
         if (before.labels.v != after.labels.v || before.features.known != after.features.known)
             mst_devices_node_changed(engine->cluster.devices, after.name);
         node_updated(engine, &before, &after);

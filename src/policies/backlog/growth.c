@@ -433,6 +433,14 @@ static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_n
     watch_leaders(engine);
     mst_openings_node_set(engine, row, node, added);
     engine->growth->devices_stale |= added; /* The slices may have come first. */
+    if (added)
+        mst_outages_node_added(engine, row, node);
+}
+
+static void node_removed(struct mst_engine *engine, uint32_t row)
+{
+    mst_openings_node_removed(engine, row);
+    mst_outages_node_removed(engine, row);
 }
 
 static void inventory_changed(struct mst_engine *engine, mst_kind kind)
@@ -455,6 +463,7 @@ static void done(struct mst_engine *engine)
 {
     mst_vec_done(&engine->growth->nodes);
     mst_vec_done(&engine->growth->lost);
+    mst_outages_done(engine);
     mst_free(engine->growth);
 }
 
@@ -475,7 +484,8 @@ const struct mst_policy mst_growth_policy = {
     .group_set = row_set,
     .group_removed = row_removed,
     .node_set = node_set,
-    .node_removed = mst_openings_node_removed,
+    .node_updated = mst_outages_node_updated,
+    .node_removed = node_removed,
     .closure_changed = mst_openings_closure_changed,
     .inventory_changed = inventory_changed,
     .take_over = mst_openings_count_devices,

@@ -1,11 +1,13 @@
 /*
- * reservation_choice.c - chooses among a waiter's plans: by pool, and whole or in part.
+ * reservation_choice.c - chooses among a waiter's plans: by pool, whole or in part, and with or
+ * without the nodes that have just closed.
  *
  * A gang that awaits new nodes takes a plan for only some members if that holds more free capacity.
  * Without a sign of an autoscaler, it gets older nodes only by the ordinary rules.
  *
  * Source: spec/reservations.md 3, 4.1.
  */
+#include "backlog/facts.h"
 #include "backlog/growth.h"
 #include "cluster/closing.h"
 #include "cluster/whatif.h"
@@ -42,6 +44,7 @@ static struct mst_str plan_in_time(const struct mst_plan_trial *trial, struct ms
 
 struct request {
     bool alone, partial, avoids_overdue;
+    bool reopens; /* The nodes that are expected back count as open. */
 };
 
 static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w, struct request how,
@@ -57,7 +60,11 @@ static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w,
         mst_pool_choose(engine, w->entity, pools.v[i]);
         mst_plan_trial_begin(&trial, engine, w, how.alone);
         trial.avoids_overdue = how.avoids_overdue;
+        struct mst_whatif whatif = { .cluster = &engine->cluster };
+        if (how.reopens)
+            mst_outages_suppose_over(engine, &whatif);
         reason = plan_in_time(&trial, w, how.partial, &plan);
+        mst_whatif_done(&whatif);
         mst_plan_trial_end(&trial);
         const bool better =
             !out->holds.n || (how.partial ? plan.holds.n > out->holds.n
@@ -72,10 +79,10 @@ static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w,
 }
 
 /* An overdue pod may never end, so only a job that has no other plan counts on it. */
-static struct mst_str plan_whole(struct mst_engine *engine, struct mst_waiter *w, bool alone,
-                                 struct mst_start_plan *out)
+static struct mst_str plan_whole(struct mst_engine *engine, struct mst_waiter *w,
+                                 struct request how, struct mst_start_plan *out)
 {
-    struct request how = { .alone = alone, .avoids_overdue = engine->cluster.overdue.n > 0 };
+    how.avoids_overdue = engine->cluster.overdue.n > 0;
     const struct mst_str reason = plan_once(engine, w, how, out);
     if (out->holds.n || !how.avoids_overdue)
         return reason;
@@ -100,6 +107,86 @@ uint32_t mst_start_plan_free_count(const struct mst_start_plan *plan)
         count += plan->holds.v[i].free;
     return count;
 }
+
+/* ---- nodes that have just closed ---- */
+
+/* Returns the start for which the job has reserved all its nodes, or 0 if it has not. */
+static int64_t reserved_start(const struct mst_engine *engine, const struct mst_waiter *w)
+{
+    if (mst_waiter_holds(w))
+        return w->reservation.plan.partial ? 0 : w->reservation.plan.start_ns;
+    if (!mst_waiter_has_reservation(w))
+        return 0;
+    const struct mst_reserved_message m = mst_reserved_message_of(&engine->cluster, w->entity);
+    return mst_message_time(m.prose, MST_SAYS_ESTIMATE, w->reservation.limit_ns);
+}
+
+static bool misses_start(const struct mst_engine *engine, const struct mst_start_plan *plan,
+                         int64_t start_ns)
+{
+    return !plan->holds.n || plan->start_ns > MST_MAX(start_ns, engine->now_ns) + MST_MINUTE_NS;
+}
+
+/* Marks the holds on closed nodes as not free. Returns when the first such node is due, or 0. */
+static int64_t mark_closed(const struct mst_engine *engine, struct mst_start_plan *plan)
+{
+    int64_t first_ns = 0;
+    MST_EACH_ITEM (hold, plan->holds) {
+        const int64_t end_ns = mst_outage_end(engine, hold->node);
+        if (!end_ns)
+            continue;
+        hold->free = false;
+        if (!first_ns || end_ns < first_ns)
+            first_ns = end_ns;
+    }
+    return first_ns;
+}
+
+/* Returns how many members the plan has on open nodes with room. */
+static uint32_t open_free_count(const struct mst_engine *engine, const struct mst_start_plan *plan)
+{
+    uint32_t count = 0;
+    MST_EACH_ITEM (hold, plan->holds)
+        count += hold->free && !mst_outage_end(engine, hold->node);
+    return count;
+}
+
+/* Replaces a plan that an outage has spoilt by one that expects the closed nodes back. */
+static void await_closed_nodes(struct mst_engine *engine, struct mst_waiter *w, bool alone,
+                               struct mst_start_plan *plan)
+{
+    if (!mst_outages_any(engine))
+        return;
+    const int64_t start_ns = reserved_start(engine, w);
+    if (!start_ns || !misses_start(engine, plan, start_ns))
+        return;
+    /* Nodes that close one after another share the time of the first. */
+    const int64_t earlier_ns = w->reservation.plan.outage_ns;
+    if (earlier_ns && earlier_ns <= engine->now_ns)
+        return;
+    const int64_t drain_ns = w->reservation.drain_ns;
+    struct mst_start_plan hopeful;
+    (void)plan_whole(engine, w, (struct request){ .alone = alone, .reopens = true }, &hopeful);
+    const int64_t end_ns = mark_closed(engine, &hopeful);
+    const bool helps = end_ns && misses_start(engine, plan, hopeful.start_ns);
+    /* If the outage lasted, the job would miss a free node that it had left to later jobs. */
+    const bool forgoes = open_free_count(engine, &hopeful) < open_free_count(engine, plan);
+    if (!helps || forgoes ||
+        !mst_rule_acts(engine->cluster.rules, MST_RULE_closed_node_awaited,
+                       hopeful.holds.v[0].pod)) {
+        w->reservation.drain_ns = drain_ns;
+        mst_vec_done(&hopeful.holds);
+        return;
+    }
+    hopeful.outage_ns = earlier_ns ? MST_MIN(earlier_ns, end_ns) : end_ns;
+    hopeful.review_ns = MST_MIN(hopeful.review_ns, hopeful.outage_ns);
+    hopeful.valid_ns = 0;      /* Time alone can change which plan is better. */
+    hopeful.immediate = false; /* A failed attempt does not show that waiting is futile. */
+    mst_vec_done(&plan->holds);
+    *plan = hopeful;
+}
+
+/* ---- new nodes ---- */
 
 /* Sets `kept` of the holds, and returns how many have it. */
 static uint32_t mark_kept(const struct mst_engine *engine, const struct mst_waiter *w,
@@ -136,7 +223,8 @@ static void plan_part(struct mst_engine *engine, struct mst_waiter *w, bool alon
 struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
                                     struct mst_start_plan *out)
 {
-    const struct mst_str reason = plan_whole(engine, w, alone, out);
+    const struct mst_str reason = plan_whole(engine, w, (struct request){ .alone = alone }, out);
+    await_closed_nodes(engine, w, alone, out);
     if (!w->kept.awaits_nodes || out->immediate)
         return reason;
     struct mst_start_plan part;

@@ -12,6 +12,7 @@
 struct mst_adapted_root;
 struct mst_failure;
 struct mst_group_try;
+struct mst_node_facts;
 struct mst_own_victims;
 struct mst_pod_no;
 struct mst_preemption;

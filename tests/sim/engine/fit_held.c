@@ -101,6 +101,15 @@ static bool is_followed(const struct sim *s, const struct sim_pod *p)
     return false;
 }
 
+/* A member keeps a node that has just got a taint, also from the pods that tolerate it. */
+static bool may_reserve_node(const struct sim *s, const struct sim_pod *member, int node)
+{
+    const struct sim_outage *outage = &s->outages[node];
+    struct sim_pod awaiting = *member;
+    awaiting.tolerates |= s->now < outage->until_ns && !outage->before.tainted;
+    return sim_welcome(&s->world, &awaiting, node);
+}
+
 bool sim_fits_beside_held(const struct sim *s, const struct sim_plan *plan, int pod, int node,
                           struct sim_load used)
 {
@@ -117,7 +126,7 @@ bool sim_fits_beside_held(const struct sim *s, const struct sim_plan *plan, int 
             continue;
         if (interferes(w, &w->pods[i], p))
             return false;
-        if (sim_welcome(w, &w->pods[i], node))
+        if (may_reserve_node(s, &w->pods[i], node))
             x.items[x.reserved++] = sim_load_of(w, &w->pods[i]);
     }
     x.count = x.reserved;

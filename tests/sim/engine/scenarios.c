@@ -179,6 +179,13 @@ static void lose_node_in_pause(struct sim *s, bool deleted)
     s->world.nodes[1].unschedulable = true;
     (deleted ? sim_remove_node : sim_send_node)(s, 1);
     sim_wait(s, 2 * SIM_SECOND);
+    if (s->engine->backlog->earliest_round_ns == end_ns)
+        sim_fail(s, "the pause outlasts the loss of a reserved node");
+    if (!deleted) {
+        if (!s->world.groups[GANG].reserves)
+            sim_fail(s, "the gang does not expect the cordoned node back");
+        sim_wait(s, 300 * SIM_SECOND);
+    }
     if (s->world.groups[GANG].reserves)
         sim_fail(s, "the gang reserves a node that it cannot use");
 }

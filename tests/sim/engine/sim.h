@@ -285,6 +285,10 @@ struct sim {
     bool has_rivals;
     int first_bound; /* the first pod + 1 that was bound since this was 0 */
     struct sim_node sent_nodes[SIM_NODES];
+    struct sim_outage {
+        int64_t until_ns;
+        struct sim_node before;
+    } outages[SIM_NODES]; /* check_reservations.c */
     unsigned sent_pools[SIM_POOLS];
     int64_t opened_s
         [SIM_NODES]; /* when the node last joined, lost a barrier or may have gained devices */

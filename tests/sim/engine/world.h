@@ -37,6 +37,7 @@ struct sim_node {
     int lost_gpus;
     int kubelet;   /* its patch release; 0: it shows no version */
     bool draining; /* The node has the condition DrainInProgress. */
+    bool blinks;   /* The node was cordoned for a short time (gen_blinks.c). */
 };
 
 struct sim_cond {
