@@ -131,6 +131,11 @@ self-check: deps-build deps-tests ## let the engine check itself on ordinary loa
 	@MUSTER=$(BUILD_PATH)/checked/muster PYTHONPATH=tests/support python3 -B tests/golden/self_check.py \
 		--from $(SEED) --days $(or $(DAYS),1000) --months $(or $(MONTHS),4) --jobs $(JOBS) $(ARGS)
 
+.PHONY: blinks
+blinks: release deps-tests ## disturb random sites for seconds, and count needless evictions and delays (SITES=900)
+	@MUSTER=$(BUILD_PATH)/release/muster PYTHONPATH=tests/support python3 -B tests/golden/blinks.py \
+		--from $(SEED) --sites $(or $(SITES),900) --jobs $(JOBS) $(ARGS)
+
 remedies: release deps-tests ## apply the remedies of muster explain and simulate them (SITUATIONS=1000)
 	@tests/remedies/remedy_check.py $(BUILD)/release/muster --count $(or $(SITUATIONS),1000)
 
