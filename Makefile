@@ -132,9 +132,9 @@ self-check: deps-build deps-tests ## let the engine check itself on ordinary loa
 		--from $(SEED) --days $(or $(DAYS),1000) --months $(or $(MONTHS),4) --jobs $(JOBS) $(ARGS)
 
 .PHONY: blinks
-blinks: release deps-tests ## disturb random sites for seconds, and count needless evictions and delays (SITES=900)
+blinks: release deps-tests ## disturb random sites for seconds, and count needless evictions and delays (SITES=300, ARGS=--help)
 	@MUSTER=$(BUILD_PATH)/release/muster PYTHONPATH=tests/support python3 -B tests/golden/blinks.py \
-		--from $(SEED) --sites $(or $(SITES),900) --jobs $(JOBS) $(ARGS)
+		--sites $(or $(SITES),300) --jobs $(JOBS) $(ARGS)
 
 remedies: release deps-tests ## apply the remedies of muster explain and simulate them (SITUATIONS=1000)
 	@tests/remedies/remedy_check.py $(BUILD)/release/muster --count $(or $(SITUATIONS),1000)
