@@ -343,8 +343,10 @@ static void test_writer_effects_from_answers(struct mst_test *t)
     rig_start(&c.rig, (struct mst_writer_options){ .answer = bind_next });
     c.left = 2;
     rig_want(&c.rig, rig_bind(1, "p", "n"));
-    for (uint32_t i = 0; i < 3; i++)
+    for (uint32_t i = 0; i < 3; i++) {
+        rig_wait(&c.rig, i + 1); /* The third pauses, as a repeat. */
         rig_reply(&c.rig, i, 404, "pods \"p\" not found");
+    }
     t_answers(t, &c.rig,
               "failed 1: pods \"p\" not found\nfailed 2: pods \"p\" not found\n"
               "failed 3: pods \"p\" not found\n");

@@ -301,8 +301,8 @@ static void run_seed(struct mst_test *t, uint64_t seed)
             meddle(w);
         else if (w->rig.client.open)
             answer_one(w);
-        else
-            mst_assert(event_base_loop(w->rig.loop, EVLOOP_NONBLOCK) >= 0);
+        else if (mst_map_count(&w->rig.writer->queues.by_object)) /* All that is left pauses. */
+            mst_assert(event_base_loop(w->rig.loop, EVLOOP_ONCE) == 0);
         check_open(w);
     }
     w->calm = true;
