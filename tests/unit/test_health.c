@@ -83,6 +83,41 @@ static void test_failed_release_is_retried(struct mst_test *t)
     host_free(h);
 }
 
+static void test_a_release_awaits_the_watch_of_a_binding(struct mst_test *t)
+{
+    for (int refused_first = 0; refused_first < 2; refused_first++) {
+        struct host *h = running_pair();
+        host_remove(h, MST_KIND_POD, "a");
+        host_wait(h, 60);
+        h->binds = refused_first ? HOST_BINDS_FAIL : HOST_BINDS_HANG;
+        host_add(h, (struct host_pod_spec){ .name = "c", .group = "g" });
+        host_wait(h, 5);
+        h->binds = HOST_BINDS_HANG;
+        host_wait(h, 15);
+        if (refused_first)
+            host_answer(h, h->last_bind.id, NULL);
+        host_wait(h, 30);
+        host_bind(h, "c", "n1");
+        host_wait(h, 60);
+        t_ok(t, !host_saw(h, "evict *"));
+        t_int(t, state_of(h), MST_HEALTH_RUNNING);
+        host_free(h);
+    }
+}
+
+static void test_a_binding_that_is_retried_delays_no_release(struct mst_test *t)
+{
+    struct host *h = running_pair();
+    host_remove(h, MST_KIND_POD, "a");
+    h->binds = HOST_BINDS_FAIL;
+    host_add(h, (struct host_pod_spec){ .name = "c", .group = "g" });
+    host_wait(h, 5);
+    h->binds = HOST_BINDS_HANG;
+    host_wait(h, 100);
+    t_ok(t, host_saw(h, "evict default/b *"));
+    host_free(h);
+}
+
 /* A new leader finds a gang that has been Broken for 40 s. */
 static void test_restart_continues_only_our_gangs(struct mst_test *t)
 {
@@ -115,4 +150,6 @@ static void test_restart_continues_only_our_gangs(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_watches_deliver_in_any_order), T(test_stale_watch_defers_both_decisions),
-              T(test_failed_release_is_retried), T(test_restart_continues_only_our_gangs))
+              T(test_failed_release_is_retried), T(test_a_release_awaits_the_watch_of_a_binding),
+              T(test_a_binding_that_is_retried_delays_no_release),
+              T(test_restart_continues_only_our_gangs))

@@ -74,6 +74,7 @@ static struct mst_str assigned_note(struct mst_engine *engine, const struct mst_
 
 static void bind_done(struct mst_engine *engine, const struct mst_bind *bind)
 {
+    engine->cluster.pods.v[bind->pod].bind_done = true;
     mst_count_bound(engine, bind->pod, bind->profile);
     mst_engine_mark_idle(engine, MST_PART_POST_BIND, bind->profile, MST_SUCCESS);
     mst_unreserve(&engine->held, bind->pod, false);

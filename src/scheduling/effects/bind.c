@@ -13,6 +13,7 @@ void mst_engine_bind(struct mst_engine *engine, uint32_t pod)
 {
     mst_cluster_assume(&engine->cluster, pod);
     engine->cluster.pods.v[pod].bind_sent = false;
+    engine->cluster.pods.v[pod].bind_done = false;
     mst_count_placed(engine, pod);
     MST_CALL_HOOKS(pod_assumed, engine, pod);
     mst_queue_pod_scheduled(engine->queue, pod);

@@ -12,8 +12,9 @@ mst_pod_state mst_pod_state_of(const struct mst_cluster *cluster, uint32_t pod)
     const struct mst_pod_row *p = &cluster->pods.v[pod];
     struct mst_member_facts facts = mst_member_presence(p);
     facts.gated = p->gates.n > 0;
-    facts.bound = p->assigned ||
-                  (p->assumed && !p->lost && !mst_str_is(p->scheduled.reason, "SchedulerError"));
+    /* A binding that has failed may be retried for good, so it counts once it is accepted. */
+    const bool will_bind = p->bind_done || !mst_str_is(p->scheduled.reason, "SchedulerError");
+    facts.bound = p->assigned || (p->assumed && !p->lost && will_bind);
     return mst_member_classify(facts);
 }
 
