@@ -65,6 +65,15 @@ struct mst_cfg_profile {
     uint32_t missing; /* MST_NEEDS_*: what plugins of the profile judge that this version lacks */
 };
 
+/* Returns the arguments of GangScheduling, or NULL. */
+static inline const struct mst_value *mst_cfg_gang_args(const struct mst_cfg_profile *profile)
+{
+    for (uint32_t i = 0; i < profile->plugin_count; i++)
+        if (profile->plugins[i].plugin->placement_feasible)
+            return profile->plugins[i].args;
+    return NULL;
+}
+
 /* Sections that no decision depends on: kept for hosts and for people. */
 struct mst_cfg_leader_election {
     bool elect;

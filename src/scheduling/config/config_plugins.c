@@ -11,6 +11,7 @@
  *             pkg/scheduler/framework/runtime/framework.go.
  */
 #include "config/config_internal.h"
+#include "config/evictions.h"
 
 /* ---- points ---- */
 
@@ -516,6 +517,12 @@ static void final_checks(const struct expansion *x, const uint32_t *counts)
                                        "scheduler name \"%.*s\"",
                                        MST_ARG(name))
                           .p);
+    const struct mst_value *evictions =
+        mst_value_at(args_of(x->raw, MST_STR("GangScheduling")), MST_EVICTIONS_FIELD);
+    if (evictions && !mst_cfg_gang_args(x->out)) /* Ignoring the list would delete pods. */
+        profile_error(x, evictions,
+                      "the argument evictions needs the plugin GangScheduling, which is off; "
+                      "enable it, or remove the argument and disable DefaultPreemption instead");
     if (counts[MST_CFG_PLACEMENT_GENERATE] > 1)
         profile_error(x, NULL,
                       mst_arena_printf(arena,

@@ -7,10 +7,6 @@
 #include "context/engine_marks.h"
 #include "dra/binding_waits.h"
 
-const char *const mst_eviction_reasons[MST_EVICTION_REASONS] = { "Priority", "Reclaim", "TimeLimit",
-                                                                 "Move",     "Release", "Restart",
-                                                                 "Rest" };
-
 void mst_stats_done(struct mst_stats *stats)
 {
     mst_queue_stats_done(&stats->queue);

@@ -11,6 +11,7 @@
 #ifndef MST_STATS_H
 #define MST_STATS_H
 
+#include "cluster/eviction_reasons.h"
 #include "context/protocol.h"
 #include "eval/batch.h"
 #include "framework/marks.h"
@@ -51,18 +52,6 @@ struct mst_stat_eviction {
     bool failed;
     int64_t ns;
 };
-
-typedef enum {
-    MST_EVICTED_PRIORITY,
-    MST_EVICTED_RECLAIM,
-    MST_EVICTED_TIME_LIMIT,
-    MST_EVICTED_MOVE,
-    MST_EVICTED_RELEASE,
-    MST_EVICTED_RESTART,
-    MST_EVICTED_REST, /* of a gang whose eviction an earlier leader began */
-} mst_eviction_reason;
-enum { MST_EVICTION_REASONS = MST_EVICTED_REST + 1 };
-extern const char *const mst_eviction_reasons[MST_EVICTION_REASONS];
 
 /* A job has started, or was evicted. */
 struct mst_stat_job {

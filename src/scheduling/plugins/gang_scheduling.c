@@ -10,6 +10,7 @@
 #include "cluster/split.h"
 #include "cluster/tree.h"
 #include "config/adapter_args.h"
+#include "config/evictions.h"
 #include "config/gang_options.h"
 #include "config/level_args.h"
 #include "config/plugin_args.h"
@@ -162,21 +163,12 @@ struct gang_args {
 
 static struct gang_args read_args(const struct mst_args_reader *r, const struct mst_value *args)
 {
-    static const char *const fields[] = { "searchBudget",
-                                          "attemptBudget",
-                                          MST_RESERVATION_FIELDS,
-                                          MST_GANG_OPTION_FIELDS,
-                                          "groups",
-                                          "topologyLevels",
-                                          "kueueWorkloads",
-                                          "volcanoGroupWait",
-                                          "gangKinds",
-                                          "gangEvidence",
-                                          MST_TRUST_FIELDS,
-                                          MST_LEVELS_FIELD,
-                                          "queues",
-                                          "apiVersion",
-                                          "kind" };
+    static const char *const fields[] = {
+        "searchBudget",      "attemptBudget", MST_RESERVATION_FIELDS, MST_GANG_OPTION_FIELDS,
+        MST_EVICTIONS_FIELD, "groups",        "topologyLevels",       "kueueWorkloads",
+        "volcanoGroupWait",  "gangKinds",     "gangEvidence",         MST_TRUST_FIELDS,
+        MST_LEVELS_FIELD,    "queues",        "apiVersion",           "kind"
+    };
     const struct mst_reading rd = mst_args_reading(r);
     struct mst_step_budgets out = MST_DEFAULT_BUDGETS;
     if (!args || !r->own_fields || !mst_cfg_object(&rd, args, r->path, fields, MST_COUNT(fields)))
@@ -205,6 +197,7 @@ static void check_args(const struct mst_args_reader *r, const struct mst_value *
                      MST_ARG(r->path));
     (void)read_args(r, args);
     (void)mst_gang_options_read(r, args);
+    (void)mst_evictions_read(r, args);
     (void)mst_adapter_args_read(r, args);
     (void)mst_queue_args_read(r, args);
 }
@@ -218,6 +211,7 @@ static void print_args(const struct mst_args_reader *r, const struct mst_value *
     mst_adapter_args_print(args, w);
     mst_reservation_args_print(&given.reservation, w);
     mst_gang_options_print(r, args, w);
+    mst_evictions_print(r, args, w);
     mst_queue_args_print(r, args, w);
     if (given.levels.named) {
         mst_jw_key(w, MST_LEVELS_FIELD);
