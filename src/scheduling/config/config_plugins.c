@@ -10,6 +10,7 @@
  *             pkg/scheduler/apis/config/v1/default_plugins.go,
  *             pkg/scheduler/framework/runtime/framework.go.
  */
+#include "codec/doc.h"
 #include "config/config_internal.h"
 #include "config/evictions.h"
 
