@@ -34,7 +34,9 @@ static uint64_t live_set(const struct sim *s, int group)
 void sim_note_edit(struct sim *s, int group)
 {
     struct sim_group *g = &s->world.groups[group];
-    const bool whole = sim_suffice(g, sim_members_of(s, group).live) && !g->health.set;
+    /* No lower minimum makes up for a lost leader. */
+    const bool is_led = !g->led || sim_has_leader(&s->world, group);
+    const bool whole = is_led && sim_suffice(g, sim_members_of(s, group).live) && !g->health.set;
     g->edits++;
     /* The scheduler needs a moment to see that a gang has made up for a loss, or can bear it. */
     const bool seen = s->now >= g->changed_ns + 2 * SIM_SECOND;

@@ -96,7 +96,7 @@ static bool suffices(const struct sim *s, int victim)
              ? !(sim_candidates_for(s, s->attempted, sim_request_of(w, &w->pods[s->attempted])) >>
                      victim &
                  1)
-             : v->priority >= preemptor_priority(s)) ||
+             : v->priority >= preemptor_priority(s) || !sim_evicts_for(w, MST_EVICTED_PRIORITY)) ||
         sim_parent(w, v->group) != SIM_NONE ||
         (v->group != SIM_NONE && (w->groups[v->group].whole || surplus_of(s, victim) < 1)))
         return false;
@@ -170,6 +170,8 @@ static bool yields_to_restart(const struct sim *s, const struct sim_pod *victim)
     MST_EACH_ITEM (h, s->holds)
         lacks |= group != SIM_NONE && h->group == sim_job_of(&s->world, group) && !h->move &&
                  h->node == SIM_NONE;
+    if (!sim_evicts_for(&s->world, MST_EVICTED_RESTART))
+        return false;
     return lacks && victim->owned && (s->world.evicts_always || has_new_node(s, victim));
 }
 
@@ -208,10 +210,13 @@ static void effect(struct sim *s, const struct mst_effect *e)
         return;
     }
     s->counts[SIM_COUNT_EXPIRED] += sim_has_expired(s, pod);
-    if (victim_priority(w, p) - (sim_has_expired(s, pod) || yields_to_restart(s, p)) >=
-            preemptor_priority(s) &&
-        !is_of_rival(s, pod) && !follows_evicted_gang(s, pod))
+    const bool gives_way = sim_has_expired(s, pod) || yields_to_restart(s, p);
+    const bool by_priority = !is_of_rival(s, pod) && !follows_evicted_gang(s, pod);
+    if (by_priority && victim_priority(w, p) - gives_way >= preemptor_priority(s))
         sim_fail(s, "p%d is evicted for p%d, whose priority is no higher", pod, s->attempted);
+    if (by_priority && !gives_way && !sim_evicts_for(w, MST_EVICTED_PRIORITY))
+        sim_fail(s, "p%d is evicted for p%d, although evictions does not allow Priority", pod,
+                 s->attempted);
     /* With the gate off, victims are evicted before the nomination. */
     if (s->config.gates.on[MST_GATE_SchedulerAsyncPreemption] && !is_nominated(s))
         sim_fail(s, "p%d is evicted for p%d, which has no nomination", pod, s->attempted);

@@ -63,7 +63,8 @@ bool sim_hold_yields(const struct sim *s, const struct sim_hold *h, int pod)
 {
     const struct sim_world *w = &s->world;
     const struct sim_pod *p = &w->pods[pod], *m;
-    const bool outranks = sim_least_priority(w, p) > h->priority;
+    const bool outranks =
+        sim_least_priority(w, p) > h->priority && sim_evicts_for(w, MST_EVICTED_PRIORITY);
     for (int i = 0; i < SIM_PODS; i++)
         if (w->pods[i].live && sim_together(w, i, pod) &&
             (w->pods[i].never || s->attempts[i].suspended))
@@ -107,7 +108,8 @@ bool sim_hold_may_yield(const struct sim *s, const struct sim_hold *h, int pod)
     for (int i = 0; i < SIM_PODS && h->group != SIM_NONE; i++)
         expired |= w->pods[i].live && w->pods[i].group == h->group && sim_has_expired(s, i);
     if (!sim_may_be_rivals(p, &held))
-        return p->priority + expired > h->priority;
+        return (expired || sim_evicts_for(w, MST_EVICTED_PRIORITY)) &&
+               p->priority + expired > h->priority;
     if (own == SIM_NONE || leaf == SIM_NONE)
         return true;
     if ((w->queues.reclaim == SIM_RECLAIM_NEVER && !expired) ||

@@ -322,7 +322,11 @@ uint64_t sim_candidates_for(const struct sim *s, int pod, struct sim_range claim
     const struct sim_plan plan = sim_plan_of(s, false);
     const unsigned shared = sim_shared_by(w, pod);
     struct sim_books b = sim_books_of(s, &plan, pod);
-    struct sim_amounts needed = usage_up_to(s, &b, pod);
+    const bool by_priority = sim_evicts_for(w, MST_EVICTED_PRIORITY);
+    /* A job needs unused guarantee if the teammates that it outranks stay. */
+    struct sim_amounts needed = by_priority ? usage_up_to(s, &b, pod) : b.usage[leaf].high;
+    if (!by_priority)
+        sim_amounts_add(&needed, b.placeholders[leaf], 1);
     sim_amounts_add(&needed, claim.high, 1);
     const bool reversed = w->queues.reversed >> leaf & 1;
     const bool guaranteed =
@@ -339,7 +343,7 @@ uint64_t sim_candidates_for(const struct sim *s, int pod, struct sim_range claim
                            sim_is_within(needed, w->queues.v[leaf].guarantee, shared));
     uint64_t found = 0;
     for (int i = 0; i < SIM_PODS; i++)
-        if (sim_leaf_of(&w->pods[i]) == leaf && is_exposed(s, i) &&
+        if (by_priority && sim_leaf_of(&w->pods[i]) == leaf && is_exposed(s, i) &&
             rank_of(s, i).priority_high < sim_least_priority(w, p) &&
             (entitled || !rank_of(s, i).reclaimed))
             found |= UINT64_C(1) << i;

@@ -436,6 +436,11 @@ struct sim_group *sim_group_of(struct sim *s, const struct mst_effect *e);
 bool sim_is_release(const struct mst_effect *e);
 bool sim_is_move(const struct mst_effect *e);
 
+static inline bool sim_evicts_for(const struct sim_world *w, mst_eviction_reason reason)
+{
+    return !(w->left_out >> reason & 1);
+}
+
 static inline bool sim_is_for_rank_zero(const struct mst_effect *e)
 {
     return mst_str_contains(e->condition.message, MST_SAYS_FOR_RANK_ZERO);

@@ -347,6 +347,7 @@ struct sim_world {
     bool survival;      /* See survival.c. */
     bool gpus;          /* see sim_gpus */
     bool evicts_always; /* evictForRestart: Always */
+    unsigned left_out;  /* a bit for each mst_eviction_reason that `evictions` forbids */
     bool nvidia;        /* see sim_cards_are_gpus */
     bool success_watch; /* succeeded pods arrive as they do in the daemon */
     struct sim_group composites[SIM_COMPOSITES];
