@@ -221,7 +221,7 @@ class Plan(Case):
         planned = risk["expectedEviction"]
         assert run.evictions == {"train": [HOUR + planned["inSeconds"]]}, planned
         assert (planned["byNamespace"], planned["byJob"], planned["pods"]) == ("b", "job/fit", 2)
-        assert "eviction expected in 2h1m; borrows\n" in ask(text, "jobs", "-n", "a")
+        assert "eviction expected in 2h1m, for job/b/fit; borrows\n" in ask(text, "jobs", "-n", "a")
         member = next(o["metadata"]["name"] for o in json.loads(text)["items"]
                       if o["kind"] == "Pod" and o["metadata"]["name"].startswith("train"))
         for target in "job/train", f"pod/{member}":

@@ -194,6 +194,7 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
             mst_doctor_check_group(&d, s);
     }
     mst_doctor_check_evictions(&d);
+    mst_doctor_check_fillers(&d);
     mst_doctor_check_autoscalers(&d);
     mst_doctor_check_devices(&d);
     mst_doctor_check_disks(&d);

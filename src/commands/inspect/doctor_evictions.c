@@ -59,11 +59,12 @@ static struct evictors find_evictors(const struct doctor *d)
 static bool is_evictable(const struct doctor *d, const struct evictors *e, uint32_t pod)
 {
     const struct mst_pod_row *p = &d->cluster->pods.v[pod];
-    if (p->movable_owner && !p->non_preemptible)
+    const struct mst_eviction_list list = d->cluster->evictions;
+    if (p->movable_owner && !p->non_preemptible && mst_evicts_for_reason(list, MST_EVICTED_MOVE))
         return true;
     if (!p->known_profile || d->run->engine->frameworks[p->profile].preempts_pods == MST_ROW_NONE)
         return false;
-    bool exposed = p->priority < e->priority;
+    bool exposed = p->priority < e->priority && mst_evicts_for_reason(list, MST_EVICTED_PRIORITY);
     const uint32_t leaf = e->ledger ? mst_ledger_charge(e->ledger, pod).leaf : MST_TEAM_NONE;
     if (leaf != MST_TEAM_NONE) {
         const struct mst_team *team = &e->ledger->tree->teams.v[leaf];

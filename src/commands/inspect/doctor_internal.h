@@ -137,6 +137,8 @@ void mst_doctor_check_devices(struct doctor *d);
 void mst_doctor_check_disks(struct doctor *d);
 /* doctor_evictions.c */
 void mst_doctor_check_evictions(struct doctor *d);
+/* doctor_fillers.c */
+void mst_doctor_check_fillers(struct doctor *d);
 /* doctor_fields.c */
 void mst_doctor_check_fields(struct doctor *d);
 /* doctor_groups.c */

@@ -107,8 +107,7 @@ static void check_preemption(struct mst_preflight *p)
                                   "waits with priority %d while %s runs with %d; muster may evict "
                                   "running jobs for it, which Volcano by default does not",
                                   high->priority, low->name.p, low->priority),
-               "to keep them running, disable DefaultPreemption under multiPoint in profile "
-               "volcano");
+               "to keep them running, leave Priority out of the chart's scheduling.evictions");
 }
 
 void mst_preflight_check_volcano(struct mst_preflight *p)

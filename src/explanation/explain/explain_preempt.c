@@ -6,6 +6,7 @@
  * Source:     the oracle's mode `preempt`; spec/preemption.md.
  */
 #include "cluster/aside.h"
+#include "cluster/victims.h"
 #include "context/context.h"
 #include "cycle/pool_passes.h"
 #include "cycle/preview.h"
@@ -259,6 +260,7 @@ static void rehearse(struct look *l, struct mst_preview *preview)
     else
         fill_pod(l, preview->entity.row, &r);
     mst_vec_done(&trials);
+    l->out->setting = mst_setting_against(l->placer->cluster, MST_EVICTED_PRIORITY, l->arena);
     if (r.binds)
         l->out->result = MST_PREEMPT_SCHEDULED;
     if (r.evicts) {

@@ -3,6 +3,7 @@
  *
  * Invariants: no advice names another queue, a label or more nodes as a way past a bound.
  */
+#include "cluster/victims.h"
 #include "config/queue_args.h"
 #include "context/context.h"
 #include "explain/explain_internal.h"
@@ -126,7 +127,8 @@ void mst_explain_team_amounts(struct mst_engine *engine, struct mst_ref entity,
         return;
     const struct mst_share_report report = mst_share_report(engine, &arena);
     t->place = mst_share_position(engine, mst_whole_of(mst_engine_cluster(engine), entity));
-    t->reclaims = mst_config_queues(engine->config).reclaim != MST_RECLAIM_NEVER;
+    t->reclaims = mst_config_queues(engine->config).reclaim != MST_RECLAIM_NEVER &&
+                  mst_some_profile_preempts(mst_engine_cluster(engine));
     for (uint32_t r = 0; r < report.resources.n; r++)
         for (uint32_t i = 0;
              mst_str_eq(report.resources.v[r].name, resource) && i < report.queues.n; i++)

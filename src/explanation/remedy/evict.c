@@ -265,6 +265,6 @@ void mst_remedy_evict(struct mst_advisor *a, const struct mst_draft *base,
     if (victims.n)
         (void)mst_advisor_try(a, base, stop_edit(a, base, s, victims));
     offer_wait(a, base, s, victims);
-    if (chosen.victims.n && a->steps > 0)
+    if (chosen.victims.n && a->steps > 0 && !mst_spares_lower(a->cluster))
         offer_priority(a, base, chosen);
 }

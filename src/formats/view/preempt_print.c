@@ -111,8 +111,12 @@ static void print_head(const struct mst_preempt_answer *a, bool colours, struct 
     case MST_PREEMPT_SCHEDULED: mst_buf_text(out, "schedulable without preemption\n"); break;
     case MST_PREEMPT_GATED: mst_buf_text(out, "gated\n"); break;
     case MST_PREEMPT_UNSCHEDULABLE:
-        mst_buf_text(out, a->never ? "does not fit, and its preemptionPolicy is Never\n"
-                                   : "does not fit, and preemption does not help\n");
+        if (a->never)
+            mst_buf_text(out, "does not fit, and its preemptionPolicy is Never\n");
+        else if (a->setting)
+            mst_buf_printf(out, "does not fit, and %s\n", a->setting);
+        else
+            mst_buf_text(out, "does not fit, and preemption does not help\n");
         break;
     case MST_PREEMPT_PREEMPTING:
         mst_buf_printf(out, "%u %s would be evicted\n", a->chosen.pods.n,
