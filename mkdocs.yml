@@ -40,6 +40,7 @@ nav:
   - guide/terms.md
 - For administrators:
   - guide/evaluate.md
+  - guide/pilot.md
   - guide/install.md
   - guide/teams.md
   - guide/launchers.md
