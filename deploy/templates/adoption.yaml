@@ -4,11 +4,7 @@
 failurePolicy: Fail
 reinvocationPolicy: Never
 matchConstraints:
-  namespaceSelector:
-    matchLabels: {scheduling.muster/adopt: "true"}
-  objectSelector:
-    matchExpressions:
-    - {key: scheduling.muster/adopt, operator: NotIn, values: ["false"]}
+  {{- include "muster.adoptedObjects" . | nindent 2 }}
   resourceRules:
   - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}
 matchConditions:
@@ -45,9 +41,5 @@ mutations:
   {{- else if semverCompare "<1.36.0-0" .Capabilities.KubeVersion.Version }}
     {{- fail (printf "adoptNamespaces needs Kubernetes v1.36 or later, not %s; for helm template, pass --kube-version" .Capabilities.KubeVersion.Version) }}
   {{- end }}
-  {{- range $kind, $spec := dict "MutatingAdmissionPolicy" (include "muster.adoption" . | fromYaml)
-        "MutatingAdmissionPolicyBinding" (dict "policyName" "muster-adopt") }}
-    {{- $object := dict "apiVersion" "admissionregistration.k8s.io/v1" "kind" $kind "metadata" (dict "name" "muster-adopt") "spec" $spec }}
-    {{- include "muster.object" (list $ $object "") }}
-  {{- end }}
+  {{- include "muster.admissionPolicy" (list . "muster-adopt" (include "muster.adoption" .)) }}
 {{- end }}

@@ -470,6 +470,21 @@ static bool plan_one(struct mst_scenario *scenario, struct mst_workload_doc *w,
     return true;
 }
 
+/* The policy sees only new Jobs. A Job's rules are immutable, so an update keeps what it got. */
+static void shield(struct mst_scenario *scenario, struct mst_workload_doc *w,
+                   const struct mst_workload_doc *previous)
+{
+    const struct mst_workload_kind *kind = w->plan.kind;
+    const bool is_job = kind == mst_workload_kind_of(MST_STR("batch/v1"), MST_STR("Job"));
+    const bool is_cron_job = kind == mst_workload_kind_of(MST_STR("batch/v1"), MST_STR("CronJob"));
+    if (is_job && previous && previous->delete_ns > w->arrive_ns)
+        w->shielded = previous->shielded && !mst_value_at(w->plan.source, "spec.podFailurePolicy");
+    else if (is_cron_job || (is_job && w->origin == MST_DOC_WRITTEN))
+        w->shielded = mst_admission_shields(&scenario->admission, w->plan.source);
+    if (w->shielded)
+        w->plan.source = mst_admission_shield(w->plan.source, &scenario->arena);
+}
+
 static void plan_all(struct mst_scenario *scenario, struct mst_plan_options *options,
                      struct mst_diags *diags)
 {
@@ -481,7 +496,9 @@ static void plan_all(struct mst_scenario *scenario, struct mst_plan_options *opt
         diags->file = w->file;
         diags->object = mst_workload_label(scenario->syms, &w->plan, &diags->arena);
         const bool seen = mst_map_get(&latest, diags->object, &previous);
-        identify(scenario, w, seen ? &scenario->workloads.v[previous] : NULL, diags);
+        const struct mst_workload_doc *before = seen ? &scenario->workloads.v[previous] : NULL;
+        identify(scenario, w, before, diags);
+        shield(scenario, w, before);
         mst_map_set(&latest, diags->object, i);
         w->settled = w->origin == MST_DOC_LISTED || (w->origin == MST_DOC_STORED && status &&
                                                      scenario->has_stored_pods && !w->arrive_ns);

@@ -17,8 +17,9 @@ struct mst_workload_doc {
     struct mst_str file;
     int64_t arrive_ns, delete_ns;
     struct mst_faults faults;
-    uint32_t id;  /* shared by all versions of the workload; below scenario->workload_count */
-    bool settled; /* the input has the pods that a real controller made for it */
+    uint32_t id;   /* shared by all versions of the workload; below scenario->workload_count */
+    bool settled;  /* the input has the pods that a real controller made for it */
+    bool shielded; /* The chart's surviveEvictions has changed it. */
     struct mst_str invalid; /* It is stored, and this error keeps it from being expanded. */
 };
 

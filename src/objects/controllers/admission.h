@@ -1,5 +1,5 @@
 /*
- * admission.h - the admission plugins RuntimeClass and LimitRanger, and the chart's adoption.
+ * admission.h - the admission plugins RuntimeClass and LimitRanger, and the chart's policies.
  *
  * They edit the manifest, so that output and recordings show the pod as a server would store it.
  *
@@ -19,6 +19,8 @@ struct mst_admission {
     struct mst_map missing; /* RuntimeClasses that a warning has named */
     struct mst_installation installation;
     struct mst_map adopted; /* It holds the names of the adopted namespaces. */
+    struct mst_opt_bool
+        shields_jobs; /* If the values of --config say so, that overrides the installation. */
 };
 
 void mst_admission_done(struct mst_admission *admission);
@@ -35,5 +37,10 @@ struct mst_str mst_admission_scheduler(const struct mst_admission *admission,
 /* Edits a decoded pod before it is defaulted. False, with an error, when it is refused. */
 bool mst_admission_mutate(struct mst_admission *admission, struct mst_api *api,
                           struct mst_object *pod);
+/* Returns whether surviveEvictions changes this new Job, or the Jobs of this CronJob. */
+bool mst_admission_shields(const struct mst_admission *admission, const struct mst_value *workload);
+/* Returns the Job or CronJob with that change. */
+const struct mst_value *mst_admission_shield(const struct mst_value *workload,
+                                             struct mst_arena *arena);
 
 #endif

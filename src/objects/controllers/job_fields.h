@@ -8,6 +8,8 @@
 
 #include "codec/tape.h"
 
+enum { MST_JOB_BACKOFF_LIMIT = 6 }; /* A Job has this backoffLimit by default. */
+
 #define MST_JOB_FIELDS                                                                             \
     "parallelism completions activeDeadlineSeconds podFailurePolicy successPolicy backoffLimit "   \
     "backoffLimitPerIndex maxFailedIndexes selector manualSelector template "                      \
