@@ -102,6 +102,26 @@ tolerations: []
 # Default: prefer different nodes. The chart adds Linux and the architectures to what you set.
 affinity: {}
 podAnnotations: {}
+# Labels for every object and pod, and for the pods alone. No selector gets them.
+commonLabels: {}
+podLabels: {}
+# Added to the pods of the scheduler and the forecast, as in a pod's spec.
+extraEnv: []
+  # - {name: NO_PROXY, value: .svc}
+extraVolumes: []
+  # - {name: tls, secret: {secretName: muster-tls}}
+extraVolumeMounts: []
+  # To serve this certificate, set extraArgs to
+  # [--tls-cert-file=/etc/tls/tls.crt, --tls-private-key-file=/etc/tls/tls.key].
+  # - {name: tls, mountPath: /etc/tls, readOnly: true}
+# Denies those pods all other traffic.
+networkPolicy:
+  enabled: false
+  # The peers that may reach the scheduler's port. Default: with monitoring, the namespace of its account.
+  metricsFrom: []
+  # Egress rules. They must allow the API server, and any proxy or extender.
+  # Default: the ports 53, 443 and 6443 of any address.
+  egress: []
 # Replaces the pods' securityContext. Default: runAsNonRoot, the seccomp profile RuntimeDefault,
 # and, except on OpenShift, user and group 65532.
 podSecurityContext: {}
@@ -129,3 +149,8 @@ monitoring:
   labels: {}
   # The account that may read /metrics.
   serviceAccount: {namespace: monitoring, name: prometheus-k8s}
+  # A Secret in the release's namespace with that account's token, such as {name: scraper, key: token}.
+  # By default, Prometheus reads its own token from a file, which OpenShift refuses.
+  tokenSecret: {}
+  # The ServiceMonitor's tlsConfig. By default, it does not check muster's certificate.
+  tlsConfig: {}

@@ -58,6 +58,9 @@ empty, because a right to create cannot be limited to names.
 {{- end }}
 {{- $_ := set $container "command" (list "muster" "forecast") }}
 {{- $_ = set $container "args" $args }}
+{{- with $root.Values.extraEnv }}
+  {{- $_ := set $container "env" . }}
+{{- end }}
 {{- $_ = set $container "resources" ($values.resources | default $container.resources) }}
 
 {{- /* Selectors for the scheduler's pods must not match this one. */}}

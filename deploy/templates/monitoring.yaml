@@ -8,6 +8,15 @@
       {{- range $object.subjects }}
         {{- $_ := mergeOverwrite . $.Values.monitoring.serviceAccount }}
       {{- end }}
+      {{- range $endpoint := ($object.spec | default dict).endpoints }}
+        {{- with $.Values.monitoring.tokenSecret }}
+          {{- $_ := unset $endpoint "bearerTokenFile" }}
+          {{- $_ = set $endpoint "authorization" (dict "credentials" (dict "name" .name "key" (.key | default "token"))) }}
+        {{- end }}
+        {{- with $.Values.monitoring.tlsConfig }}
+          {{- $_ := set $endpoint "tlsConfig" . }}
+        {{- end }}
+      {{- end }}
       {{- include "muster.object" (list $ $object $.Release.Namespace) }}
     {{- end }}
   {{- end }}

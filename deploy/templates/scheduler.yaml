@@ -17,9 +17,16 @@
 {{- $_ = set $container "image" (include "muster.image" (merge (deepCopy .Values.image) (dict "tag" .Chart.AppVersion))) }}
 {{- $_ = set $container "imagePullPolicy" .Values.image.pullPolicy }}
 {{- $_ = set $container "resources" .Values.resources }}
+{{- range $key, $extra := dict "env" .Values.extraEnv "volumeMounts" .Values.extraVolumeMounts }}
+  {{- $_ := set $container $key (concat (get $container $key) ($extra | default list)) }}
+{{- end }}
+{{- $_ = set $pod.spec "volumes" (concat $pod.spec.volumes (.Values.extraVolumes | default list)) }}
 
 {{- $_ = set $deployment.spec "replicas" .Values.replicas }}
 {{- $_ = set $pod.metadata "annotations" (merge (dict "checksum/config" (sha256sum $config)) (include "muster.strings" .Values.podAnnotations | fromJson)) }}
+{{- range list .Values.commonLabels .Values.podLabels }}
+  {{- $_ := mergeOverwrite $pod.metadata.labels (include "muster.strings" . | fromJson) }}
+{{- end }}
 {{- if .Values.adoptNamespaces }}
   {{- /* muster cannot schedule its own first pod. */}}
   {{- $_ := set $pod.metadata.labels "scheduling.muster/adopt" "false" }}
