@@ -1,5 +1,6 @@
 {{- /* base/deployment.yaml with the values applied, its configuration and its disruption budget. */}}
 {{- if include "muster.enabled" . }}
+{{- include "muster.checkArgs" . }}
 {{- $config := include "muster.config" . }}
 {{- $deployment := .Files.Get "base/deployment.yaml" | fromYaml }}
 {{- $pod := $deployment.spec.template }}

@@ -78,7 +78,11 @@ def helm_scheduling(env):
     with open(os.path.join(os.path.dirname(__file__), "..", "..", "deploy", "values.schema.json")) as f:
         schema = json.load(f)["properties"]["scheduling"]["properties"]
     by_type = {"string": "20s", "boolean": False, "integer": 5000, "array": [], "object": {}}
-    wanted = {key: rule["enum"][-1] if "enum" in rule else by_type[rule["type"]] for key, rule in schema.items()}
+
+    def example(rule):
+        kinds = rule.get("type", "string")
+        return rule["enum"][-2] if "enum" in rule else by_type[kinds if isinstance(kinds, str) else kinds[0]]
+    wanted = {key: example(rule) for key, rule in schema.items()}
     wanted["attemptBudget"] = 30000000
     older = [{"name": "GangScheduling", "args": {"protectFromScaleDown": True, "compactLevels": ["a"]}}]
     output = helm(env, "template", *chart(env), f"--set-json=scheduling={json.dumps(wanted)}",

@@ -155,11 +155,16 @@ def check_arguments(source: dict[str, str]) -> None:
     compare("arguments", set(listed), set(code))
     for name in sorted(listed.keys() & code.keys()):
         check_default(name, listed[name], code, source)
-    schema = json.loads((ROOT / "deploy/values.schema.json").read_text())["properties"]
+    whole = json.loads((ROOT / "deploy/values.schema.json").read_text())
+    schema = whole["properties"]
     chart = {*schema["scheduling"]["properties"], *schema["tenants"]["properties"], "queues",
              *(f"queues.{key}" for key in schema["queues"]["properties"] if key != "list")}
     compare("keys of values.schema.json", chart,
             {name.split(".", 1)[1] for name in code if name.startswith("GangScheduling.")})
+    given = {f"{name.removesuffix('Args')}.{key}": rule for name, args in whole["definitions"].items()
+             if name.endswith("Args") for key, rule in args["properties"].items() if key not in ("apiVersion", "kind")}
+    fields = {f"{name}.{field}" for name, rule in given.items() for field in rule.get("properties", ())}
+    compare("pluginConfig in values.schema.json", {*given, *fields}, set(code), fields)
 
 
 # ---- labels, conditions and Events ----
