@@ -36,6 +36,8 @@ extraArgs: []
 # How gangs are scheduled. The keys are the arguments of GangScheduling (docs/arguments.md), apart
 # from those under tenants and queues below. They override the same keys in pluginConfig.
 scheduling: {}
+  # muster deletes pods only for these reasons. With [], it deletes none, and loses the right to.
+  # evictions: [Priority, Reclaim, TimeLimit, Restart, Move, Release]
   # A job that has waited this long reserves nodes. Never turns reservations off.
   # reserveAfter: 5m
   # Large jobs wait at most this long before they reserve nodes whose jobs have no known end.

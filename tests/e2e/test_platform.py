@@ -4,7 +4,7 @@ import ssl
 from pathlib import Path
 
 from harness import procs
-from harness.charts import NAMESPACE, chart, helm, own_pod, release
+from harness.charts import NAMESPACE, chart, helm, own_pod, release, rendered
 from harness.process_pods import PodProcess
 from harness.tap import test
 from test_adoption import begin
@@ -12,17 +12,6 @@ from test_adoption import begin
 ENV = [{"name": "NO_PROXY", "value": ".svc"}]
 VOLUME, MOUNT = {"name": "tls", "configMap": {"name": "tls"}}, {"name": "tls", "mountPath": "/etc/tls"}
 MONITORED = {"monitoring": {"enabled": True}, "forecast": {"enabled": True}}
-
-
-def rendered(env, values: dict) -> dict[str, dict]:
-    """The objects by KIND/NAME."""
-    file = Path(env.plane.path("values.json"))
-    file.write_text(json.dumps(values))
-    manifests = Path(env.plane.path("rendered.yaml"))
-    manifests.write_text(helm(env, "template", *chart(env), "-f", str(file)))
-    text = env.plane.kubectl("patch", "--local", "-f", str(manifests), "--type=merge", "-p={}", "-o=json")
-    objects = json.loads("[" + text.replace("\n}\n{", "\n},\n{") + "]")
-    return {f"{one['kind']}/{one['metadata']['name']}": one for one in objects}
 
 
 @test("labels reach every object and pod but no selector; environment and volumes reach both Deployments")
@@ -41,10 +30,12 @@ def platform_pods(env) -> None:
         [container], [old] = pod["spec"]["containers"], before["spec"]["containers"]
         assert container["env"] == old.get("env", []) + ENV
         assert container["volumeMounts"] == [*old["volumeMounts"], MOUNT]
-    for value, word in {r"podLabels.app\.kubernetes\.io/name=x": "app.kubernetes.io/name", "extraEnv[0].value=x": "name",
-                        "extraEnv[0].name=A,extraEnv[0].value=1": "string", "extraVolumes[0].name=config": "extraVolumes",
-                        "extraVolumeMounts[0].name=a": "mountPath", "monitoring.tokenSecret.key=k": "name",
-                        "networkPolicy.ingress=x": "ingress", "surviveEvictions=true": "adoptNamespaces"}.items():
+    for value, word in {
+        r"podLabels.app\.kubernetes\.io/name=x": "app.kubernetes.io/name", "extraEnv[0].value=x": "name",
+        "extraEnv[0].name=A,extraEnv[0].value=1": "string", "extraVolumes[0].name=config": "extraVolumes",
+        "extraVolumeMounts[0].name=a": "mountPath", "monitoring.tokenSecret.key=k": "name",
+        "networkPolicy.ingress=x": "ingress", "surviveEvictions=true": "adoptNamespaces",
+    }.items():
         output = helm(env, "template", *chart(env, value), check=False)
         assert "Error" in output and word in output, (value, output[:500])
 
@@ -75,7 +66,8 @@ def platform_network(env) -> None:
 @test("the ServiceMonitor takes its token from a Secret, and can check the certificate")
 def platform_monitor(env) -> None:
     def endpoint(**values: object) -> dict:
-        return rendered(env, {"monitoring": {"enabled": True, **values}})["ServiceMonitor/muster"]["spec"]["endpoints"][0]
+        objects = rendered(env, {"monitoring": {"enabled": True, **values}})
+        return objects["ServiceMonitor/muster"]["spec"]["endpoints"][0]
 
     assert "bearerTokenFile" in endpoint()
     given = endpoint(tokenSecret={"name": "scraper"}, tlsConfig={"serverName": "muster"})

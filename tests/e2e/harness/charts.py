@@ -1,5 +1,6 @@
 """Runs the helm of $HELM, PATH or conda-forge on the chart in deploy/."""
 import contextlib
+import json
 import os
 import shutil
 from pathlib import Path
@@ -25,6 +26,17 @@ def helm(env, *arguments, **options):
 def chart(env, *values):
     return [os.path.join(env.root, "deploy"), "--set=image.repository=example.com/muster",
             *(f"--set={value}" for value in values)]
+
+
+def rendered(env, values: dict) -> dict[str, dict]:
+    """The objects by KIND/NAME."""
+    file = Path(env.plane.path("values.json"))
+    file.write_text(json.dumps(values))
+    manifests = Path(env.plane.path("rendered.yaml"))
+    manifests.write_text(helm(env, "template", *chart(env), "-f", str(file)))
+    text = env.plane.kubectl("patch", "--local", "-f", str(manifests), "--type=merge", "-p={}", "-o=json")
+    objects = json.loads("[" + text.replace("\n}\n{", "\n},\n{") + "]")
+    return {f"{one['kind']}/{one['metadata']['name']}": one for one in objects}
 
 
 @contextlib.contextmanager
