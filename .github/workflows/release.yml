@@ -34,7 +34,7 @@ jobs:
         make dist-source
         MUSTER=$(echo build/dist/*/muster) sh tests/golden/stored.sh
         mkdir build/assets
-        cp build/release/muster_*.deb build/dist/*muster-*.tar.gz build/assets
+        cp build/release/muster_*.deb build/dist/*muster-*.tar.gz build/dist/*.spdx.json build/assets
         tar -cf "build/assets/glibc-source-$(dpkg --print-architecture).tar" --transform 's|.*/||' build/dist/glibc_*
     - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
       with:
@@ -111,7 +111,7 @@ jobs:
       run: |
         tools/release/krew-manifest "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME" \
           build/assets/krew-*.tar.gz >build/assets/muster.yaml
-        (cd build/assets && sha256sum -- *.deb *.tgz *.tar.gz *.tar *.yaml >SHA256SUMS)
+        (cd build/assets && sha256sum -- *.deb *.tgz *.tar.gz *.tar *.yaml *.json >SHA256SUMS)
         gh release create "$GITHUB_REF_NAME" build/assets/* --verify-tag --title "muster $(cat VERSION)" --notes "
         Before you upgrade, read the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md).
 
