@@ -90,11 +90,13 @@ def no_evictions_component(env) -> None:
         return {entry["name"]: entry["args"] for entry in config["profiles"][0]["pluginConfig"]}
 
     for overlay in sorted(path.name for path in Path(env.root, "deploy/overlays").iterdir()):
+        has_map = overlay == "dedicated-nodes"
+        component = f"{deploy}/components/no-evictions" + ("/merged" if has_map else "")
         (folder / "kustomization.yaml").write_text(json.dumps({
-            "resources": [f"{deploy}/overlays/{overlay}"], "components": [f"{deploy}/components/no-evictions"]}))
+            "resources": [f"{deploy}/overlays/{overlay}"], "components": [component]}))
         try:
             env.deploy(overlay)
-            wanted, data = shown(), env.api.get(INSTALLATION).get("data", {})
+            wanted, data = shown(), env.api.get(INSTALLATION)["data"] if has_map else {}
             env.deploy("careful", env.plane.path("own"))
             got = shown()
             assert got["GangScheduling"].pop("evictions") == [], overlay

@@ -14,9 +14,6 @@ configMapGenerator:
 - name: muster-config
   files:
   - scheduler.yaml
-# Components record here what the commands should know.
-- name: muster-installation
-  options: {disableNameSuffixHash: true}
 patches:
 - target: {kind: Role, name: muster}
   patch: |-

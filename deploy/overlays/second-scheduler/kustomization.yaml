@@ -9,6 +9,3 @@ configMapGenerator:
 - name: muster-config
   files:
   - scheduler.yaml
-# Components record here what the commands should know.
-- name: muster-installation
-  options: {disableNameSuffixHash: true}

@@ -11,9 +11,6 @@ configMapGenerator:
 - name: muster-config
   files:
   - scheduler.yaml
-# Components record here what the commands should know.
-- name: muster-installation
-  options: {disableNameSuffixHash: true}
 - name: muster-queues
   files:
   - queues.yaml
