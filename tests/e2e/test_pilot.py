@@ -7,14 +7,12 @@ from pathlib import Path
 
 from harness import audit, procs, walk
 from harness.charts import helm_program
-from harness.hollow import node_object
 from harness.process_pods import PodProcess
 from harness.tap import Skip, test
 
 PAGE = Path(__file__).resolve().parents[2] / "docs/guide/pilot.md"
 GPU = "nvidia.com/gpu"
 TEAMS = "vision", "speech"
-NODES = [f"gpu-{i}" for i in range(4)]
 
 
 class Reader:
@@ -99,9 +97,9 @@ def site(env):
         undo.callback(env.deploy, "second-scheduler")
         undo.callback(procs.run, ["helm", "uninstall", "--ignore-not-found", "muster", "-n", "kube-system"], env=reader.variables)
         undo.callback(env.plane.kubectl, "-n", "kube-system", "delete", "configmap", "muster-queue-usage", "--ignore-not-found")
-        for name in NODES:
-            env.hollow.add_node(node_object(name, "64", "256Gi", {}, {GPU: "8"}))
-            undo.callback(env.hollow.remove_node, name)
+        for name in env.hollow.add_nodes(4, "pilot", extended={GPU: "8"}):
+            undo.callback(env.api.delete, f"/api/v1/nodes/{name}")
+            undo.callback(env.hollow.nodes.remove, name)
         for team in TEAMS:
             env.api.create("/api/v1/namespaces", {"metadata": {"name": team}})
             undo.callback(env.plane.kubectl, "-n", team, "delete", "jobs,pods", "--all", "--force", "--grace-period=0")
