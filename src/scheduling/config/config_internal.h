@@ -71,6 +71,19 @@ bool mst_cfg_plugin_known(const struct mst_registry *registry, struct mst_str na
 /* Removed from Kubernetes: refused with words of its own. */
 bool mst_cfg_plugin_removed(struct mst_str name);
 
+/* Returns the known name of which this one may be a misspelling, or NULL. */
+const char *mst_cfg_plugin_similar(const struct mst_registry *registry, struct mst_str name);
+
+/* ---- entries under `disabled` (config_disabled.c) ---- */
+
+/* Warns of unknown names; `path` is that of the set. */
+void mst_cfg_check_disabled_names(const struct mst_reading *rd, const struct mst_registry *registry,
+                                  const struct mst_cfg_set *set, struct mst_str path);
+/* Warns of preemption that is off only for single pods. The configuration must be valid. */
+void mst_cfg_check_disabled_preemption(const struct mst_reading *rd,
+                                       const struct mst_config *config,
+                                       const struct mst_cfg_raw *raws);
+
 /* ---- packing (config_packing.c) ---- */
 
 /* Before the merge: disables packing at the points for which the profile has scores of its own. */

@@ -10,6 +10,7 @@
  *             pkg/scheduler/apis/config/v1/default_plugins.go,
  *             pkg/scheduler/framework/runtime/framework.go.
  */
+#include "api/api.h"
 #include "codec/doc.h"
 #include "config/config_internal.h"
 #include "config/evictions.h"
@@ -158,6 +159,22 @@ static const struct mst_plugin *find_linked(const struct mst_registry *registry,
 bool mst_cfg_plugin_known(const struct mst_registry *registry, struct mst_str name)
 {
     return find_in_tree(name) || find_linked(registry, name);
+}
+
+const char *mst_cfg_plugin_similar(const struct mst_registry *registry, struct mst_str name)
+{
+    enum { TYPOS_MAX = 3 };
+    const char *similar = NULL;
+    uint32_t fewest = TYPOS_MAX + 1;
+    for (size_t i = 0; i < MST_COUNT(in_tree) + registry->n; i++) {
+        const char *known =
+            i < MST_COUNT(in_tree) ? in_tree[i].name : registry->v[i - MST_COUNT(in_tree)]->name;
+        const uint32_t typos = mst_edit_distance(name, mst_str_of(known), TYPOS_MAX);
+        if (typos < fewest)
+            similar = known;
+        fewest = MST_MIN(fewest, typos);
+    }
+    return similar;
 }
 
 bool mst_cfg_plugin_removed(struct mst_str name)
