@@ -39,7 +39,7 @@ struct mst_team_drafts {
      */
     struct mst_diags *diags;
     mst_sym top; /* Unless it is MST_SYM_NONE, this is the parent of the queues that name none. */
-    bool node_groups; /* The pools are Volcano's node groups. */
+    bool own_pools; /* The pools are the source's: Volcano's node groups, or KAI's node pools. */
     MST_VEC(struct mst_team_draft) list;
     struct mst_arena arena;
 };
@@ -82,7 +82,7 @@ void mst_team_read_pools(struct mst_team_input in, bool allowed);
 void mst_team_ignore(struct mst_team_drafts *drafts, struct mst_team_draft *draft,
                      struct mst_str what);
 
-/* Adds the draft of a foreign Queue, given as {spec, state, namespaces}. */
+/* Adds the draft of a foreign Queue, given as write_queue in store.c writes it. */
 void mst_team_read_volcano(struct mst_team_drafts *drafts, struct mst_str name,
                            const struct mst_value *queue);
 void mst_team_read_kai(struct mst_team_drafts *drafts, struct mst_str name,

@@ -24,6 +24,10 @@
 #define MST_ANN_JOB_CAP "scheduling.muster/max-running-jobs"
 #define MST_TIME_LIMIT_MIN_NS (60 * MST_NS_PER_S)
 #define MST_LABEL_NODE_GROUP "volcano.sh/nodegroup-name"
+#define MST_LABEL_KAI_POOL "kai.scheduler/node-pool"
+/* On Volcano's Queues; they are only reported as ignored. */
+#define MST_ANN_HIERARCHY "volcano.sh/hierarchy"
+#define MST_ANN_HIERARCHY_WEIGHTS "volcano.sh/hierarchy-weights"
 #define MST_TEAM_DEFAULT "default"
 #define MST_DEVICE_CLASS_PREFIX "deviceclass/"
 #define MST_TEAM_RESOURCES                                                                         \

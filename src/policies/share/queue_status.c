@@ -66,6 +66,13 @@ static void publish(struct mst_engine *engine)
     mst_effect_queue_usage(engine, history.n ? history : MST_STR_NONE, copy);
 }
 
+/* Until now, the Queues of Volcano and KAI were still arriving one by one. */
+static void take_over(struct mst_engine *engine)
+{
+    mst_team_store_log_edits(mst_share_store(engine), engine->log);
+    publish(engine);
+}
+
 static void poll(struct mst_engine *engine)
 {
     struct mst_queue_status *s = engine->queue_status;
@@ -119,7 +126,7 @@ const struct mst_policy mst_queue_status_policy = {
     .init = init,
     .done = done,
     .other_object = other_object,
-    .take_over = publish,
+    .take_over = take_over,
     .poll = poll,
     .deadline = deadline,
 };
