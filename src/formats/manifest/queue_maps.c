@@ -4,20 +4,28 @@
 #include "manifest/queue_maps.h"
 
 #include "api/queue_objects.h"
-#include "codec/doc.h"
 
 #define FLAG_NAMESPACE "muster-simulate"
 
 typedef enum { RANK_OTHER, RANK_SCHEDULER, RANK_WRITTEN, RANK_FLAG } rank;
 
+struct mst_doc *mst_queue_map_of(struct mst_str ns, struct mst_str text, struct mst_arena *arena)
+{
+    struct mst_doc *map = mst_doc_new(arena, MST_OBJECT);
+    mst_doc_set_str(arena, map, "apiVersion", MST_STR("v1"));
+    mst_doc_set_str(arena, map, "kind", MST_STR("ConfigMap"));
+    struct mst_doc *meta = mst_doc_at(arena, map, "metadata", MST_OBJECT);
+    mst_doc_set_str(arena, meta, "name", MST_STR(MST_QUEUES_NAME));
+    mst_doc_set_str(arena, meta, "namespace", ns);
+    mst_doc_set_str(arena, mst_doc_at(arena, map, "data", MST_OBJECT), MST_QUEUES_KEY, text);
+    return map;
+}
+
 void mst_queue_maps_add(struct mst_scenario *scenario, struct mst_str path, struct mst_str text)
 {
     MST_AUTO(mst_buf) json = { 0 };
-    mst_buf_text(&json, "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":"
-                        "\"" MST_QUEUES_NAME "\",\"namespace\":\"" FLAG_NAMESPACE "\"},"
-                        "\"data\":{\"" MST_QUEUES_KEY "\":");
-    mst_jw_str(&(struct mst_json_writer){ .out = &json }, text);
-    mst_buf_text(&json, "}}");
+    mst_doc_write(mst_queue_map_of(MST_STR(FLAG_NAMESPACE), text, &scenario->arena),
+                  &(struct mst_json_writer){ .out = &json });
     const struct mst_file file = { .path = path,
                                    .text = mst_arena_str(&scenario->arena, mst_buf_span(&json)),
                                    .json = true };

@@ -7,8 +7,11 @@
 #ifndef MST_QUEUE_MAPS_H
 #define MST_QUEUE_MAPS_H
 
+#include "codec/doc.h"
 #include "manifest/scenario.h"
 
+/* Returns the ConfigMap muster-queues with this queues.yaml. Both texts are borrowed. */
+struct mst_doc *mst_queue_map_of(struct mst_str ns, struct mst_str text, struct mst_arena *arena);
 /* Before mst_scenario_load: adds a ConfigMap with this queues.yaml. `path` is borrowed. */
 void mst_queue_maps_add(struct mst_scenario *scenario, struct mst_str path, struct mst_str text);
 /* Before chaining: drops those that do not count, with a warning unless they are replaced. */

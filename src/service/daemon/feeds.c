@@ -11,6 +11,7 @@
 #include "api/queue_objects.h"
 #include "api/refusal.h"
 #include "client/backoff.h"
+#include "manifest/queue_maps.h"
 #include "manifest/scenario.h"
 
 #define NAMED(name) "fieldSelector=metadata.name%3D" name
@@ -242,6 +243,26 @@ static void start_config_maps(struct mst_feeds *feeds)
     start_query(feeds, MST_KIND_CONFIG_MAP, NULL, NAMED(MST_QUEUE_USAGE_NAME))->optional = true;
 }
 
+static bool set_given(void *ctx, struct mst_object *object)
+{
+    const struct mst_feeds *feeds = ctx;
+    feeds->options.set(feeds->options.ctx, object);
+    return true;
+}
+
+/* The list arrives as the ConfigMap would, so that a recording has it too. */
+static void feed_queue_list(struct mst_feeds *feeds)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_diags) diags = { 0 };
+    struct mst_api api = feeds->api;
+    api.arena = &arena;
+    api.diags = &diags;
+    const struct mst_doc *map =
+        mst_queue_map_of(feeds->options.queues_namespace, feeds->options.queue_list, &arena);
+    (void)mst_api_decode(&api, mst_doc_tape(map, &arena), set_given, feeds);
+}
+
 bool mst_feeds_wants(const struct mst_gates *gates, mst_kind kind)
 {
     if (kind == MST_KIND_POD_GROUP)
@@ -375,7 +396,9 @@ struct mst_feeds *mst_feeds_new(const struct mst_feeds_options *options)
         mst_feeds_watch_failed(feeds);
     if (options->quotas) /* every server has them, whatever discovery says */
         start(feeds, MST_KIND_RESOURCE_QUOTA, NULL);
-    if (options->queues != MST_KIND_UNKNOWN)
+    if (options->queue_list.n)
+        feed_queue_list(feeds);
+    else if (options->queues != MST_KIND_UNKNOWN)
         start_config_maps(feeds);
     mst_feeds_discovered(feeds, &options->served);
     return feeds;

@@ -27,7 +27,8 @@ struct mst_feeds_options {
     bool followers;    /* as mst_config_charges_followers */
     mst_kind queues;   /* of the source of team queues; MST_KIND_UNKNOWN: they are off */
     struct mst_str queues_namespace; /* of their ConfigMaps; borrowed */
-    bool whole; /* JSON with every field: somebody else will be shown the objects */
+    struct mst_str queue_list; /* Unless it is empty, this queues.yaml replaces both of them. */
+    bool whole;                /* JSON with every field: somebody else will be shown the objects */
     uint64_t seed;
     void (*set)(void *ctx, const struct mst_object *object);
     void (*gone)(void *ctx, const struct mst_object *object);

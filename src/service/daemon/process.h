@@ -24,6 +24,7 @@ struct mst_process_options {
     double qps;
     int32_t burst;
     double events_qps;
+    struct mst_str queue_list; /* as in mst_feeds_options */
     bool dry_run, random_ties;
     uint64_t seed;
     struct mst_recorder *recorder;

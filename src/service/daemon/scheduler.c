@@ -467,6 +467,7 @@ static void make_feeds(struct mst_scheduler *s)
         .followers = mst_config_charges_followers(s->options.config, s->options.syms),
         .queues = mst_team_source_kind(mst_config_queues(s->options.config).source),
         .queues_namespace = s->options.config->leader.ns,
+        .queue_list = s->options.queue_list,
         .whole = s->calls != NULL || mst_config_provisions(s->options.config),
         .seed = s->options.seed,
         .set = on_set,

@@ -28,7 +28,8 @@ struct mst_scheduler_options {
     const struct mst_registry *registry;
     const struct mst_log *log;
     struct mst_served_apis served;
-    const char *hostname; /* for Events */
+    const char *hostname;      /* for Events */
+    struct mst_str queue_list; /* as in mst_feeds_options */
     bool dry_run;
     bool random_ties;
     uint64_t seed;
