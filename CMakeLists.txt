@@ -343,6 +343,7 @@ foreach(kept "muster.bash;muster;bash-completion/completions" "_muster;_muster;z
     install(FILES docs/completion/${file} DESTINATION ${CMAKE_INSTALL_DATADIR}/${dir} RENAME ${as})
   endif()
 endforeach()
+install(PROGRAMS tools/kueue-to-values DESTINATION ${CMAKE_INSTALL_DATADIR}/muster)
 install(DIRECTORY examples DESTINATION ${CMAKE_INSTALL_DOCDIR} MESSAGE_NEVER)
 foreach(file LICENSE README.md)
   if(EXISTS ${PROJECT_SOURCE_DIR}/${file})

@@ -2,11 +2,12 @@
 
 import dumps
 from builders import GPU, make
-from guide_pages import Practice, edited, findings, read, sample
-from timeline import CLASSES, HOUR, Case, Run, job, main, node, pod, team
+from guide_pages import Practice, findings, read, sample
+from timeline import HOUR, Case, job, main, pod
 
 VOLCANO = "switch.md", "Switch from Volcano"
 KUEUE = "switch.md", "Switch from Kueue"
+TEAMS = "queues: {list: [{name: vision, namespaces: [vision]}]}"
 PREFIX = "kueue.x-k8s.io/"
 
 
@@ -37,60 +38,6 @@ class Volcano(Case):
         self.assertEqual([self.reclaimed("capacity", spec, s) for s in ("", f"{key}: {value}")], [2, 8])
 
 
-class KueueQuotas(Case):
-    """Each row of the table has a test, which expects what Kueue would admit."""
-
-    def nodes_of(self, values, *teams):
-        jobs = [job(f"{name}/{name}-{i}", at=turn * HOUR, schedulerName="muster")
-                for turn, name in enumerate(teams) for i in range(16)]
-        run = Practice(values, jobs, hours=len(teams))
-        return [len(run.bound[name]) - len(run.evicted[name]) for name in teams]
-
-    def reclaiming(self, policy):
-        (setting,) = read(KUEUE, rf"reclaimWithinCohort: {policy}`.*?`queues.(.*?)`")
-        return edited(sample(KUEUE), "list:", f"{setting}\n  list:")
-
-    def test_teams_borrow_and_lend_up_to_kueues_limits(self):
-        quota, borrowed, lent = map(int, read(KUEUE, r"(?:Quota|Limit)` of (\d+)"))
-        self.assertEqual(self.nodes_of(sample(KUEUE), "vision"), [(quota + borrowed) / 8])
-        self.assertEqual(self.nodes_of(sample(KUEUE), "speech"), [(quota + lent) / 8])
-
-    def test_reclaim(self):
-        for policy, expected in ("Any", [6, 6]), ("Never", [9, 3]):
-            self.assertEqual(self.nodes_of(self.reclaiming(policy), "vision", "speech"), expected)
-
-    def test_a_queue_outside_the_only_cohort_neither_lends_nor_borrows(self):
-        never = self.reclaiming("Never")
-        self.assertEqual(self.nodes_of(never, "vision", "speech", "prod"), [9, 3, 4])
-        self.assertEqual(self.nodes_of(never, "prod"), [4])
-        without_limit = edited(never, "    limit: {nvidia.com/gpu: 96}\n", "")
-        self.assertEqual(self.nodes_of(without_limit, "vision", "speech", "prod"), [9, 7, 0])
-
-    def test_a_team_without_a_quota_of_gpus_gets_none(self):
-        (amount,) = read(KUEUE, r"no quota for a resource[^|]*\| a `limit` of (\d+)")
-        for limit, expected in (f"{{cpu: 99, {GPU}: {amount}}}", 0), ("{cpu: 99}", 14):
-            values = sample(KUEUE) + f"  - {{name: data, namespaces: [data], limit: {limit}}}\n"
-            self.assertEqual(self.nodes_of(values, "data"), [expected])
-
-    def test_a_team_tries_only_its_flavors_and_in_their_order(self):
-        (field,) = read(KUEUE, r"its list of ResourceFlavors \| its \[`(\w+)`")
-        jobs = [job(f"vision/j{i}", at=i) for i in range(3)]
-        run = Run(node("a"), node("b"), node("c"), jobs, teams=[team("vision", **{field: ["C", "A"]})], pools=True)
-        self.assertEqual(run.nodes, {"j0": ["c"], "j1": ["a"]})
-
-    def test_a_quota_of_one_flavor(self):
-        teams = [team("vision", {f"{GPU}@A": 8}), team("speech", {f"{GPU}@B": 8})]
-        run = Run(node("a"), node("b"), job("speech/first", on="a"), job("speech/second", at=9),
-                  job("vision/owner", at=HOUR), teams=teams, pools=True, until=2 * HOUR)
-        self.expect(run, {"first": [HOUR]}, owner=[HOUR + 30])
-
-    def test_a_higher_priority_evicts_within_its_queue(self):
-        jobs = [job(f"prod/low-{i}", schedulerName="muster") for i in range(4)]
-        urgent = job("prod/urgent", at=HOUR, rank="high", schedulerName="muster")
-        run = Practice(self.reclaiming("Never"), CLASSES, jobs, urgent, hours=2)
-        self.assertEqual((run.evicted["low"], run.bound["urgent"]), ([HOUR], [HOUR + 30]))
-
-
 class KueueMarkers(Case):
     def marked(self, key="priority-class", **fields):
         o = job("vision/train", 2, schedulerName="muster")
@@ -105,7 +52,7 @@ class KueueMarkers(Case):
                 with self.subTest(key=key, stored=stored):
                     o = self.marked(key)
                     o["metadata"] |= stored
-                    (found,) = findings("marker", sample(KUEUE), o)
+                    (found,) = findings("marker", TEAMS, o)
                     self.assertEqual((found["level"], found["object"]), ("warning", "Job vision/train"))
                     self.assertRegex(found["message"], f"{PREFIX}{key} (has no effect without Kueue|is not simulated)")
 
@@ -120,7 +67,7 @@ class KueueMarkers(Case):
         self.assertEqual(findings("marker", "", self.marked("queue-name")), [])
         bare = pod("vision/p", schedulerName="muster")
         bare["metadata"]["labels"] = {PREFIX + "queue-name": "q", PREFIX + "priority-class": "urgent"}
-        (found,) = findings("marker", sample(KUEUE), bare)
+        (found,) = findings("marker", TEAMS, bare)
         self.assertIn("priorityClassName", found["remedy"])
 
 

@@ -1,0 +1,102 @@
+"""KAI's node pools and aliases of levels carry over, and what a foreign Queue loses is reported."""
+
+import json
+import unittest
+from pathlib import Path
+from typing import Any
+
+from builders import make, muster
+from guide_pages import edited, findings, inputs, read, sample
+from timeline import main, node, pod
+
+Json = dict[str, Any]
+KAI = "switch.md", "Switch from KAI"
+POOL = "kai.scheduler/node-pool"
+NODES = [node(f"{name}{i}", labels={POOL: pool} if pool else {})
+         for name, pool in (("a", "prod"), ("b", "research"), ("c", "")) for i in range(2)]
+
+
+def kai_queue(name: str, pool: str = "", at: int = 0, **spec: object) -> Json:
+    resources = {key: {"quota": -1, "limit": -1, "overQuotaWeight": 1} for key in ("gpu", "cpu", "memory")}
+    queue: Json = make("Queue", name, "scheduling.run.ai/v2", at, spec={"resources": resources, **spec})
+    queue["metadata"]["labels"] = {POOL: pool} if pool else {}
+    return queue
+
+
+def gang(name: str, size: int = 2, **spec: object) -> list[Json]:
+    members = [pod(f"{name}-{i}", schedulerName="kai-scheduler") for i in range(size)]
+    for member in members:
+        member["metadata"]["annotations"]["pod-group-name"] = name
+    group = make("PodGroup", name, "scheduling.run.ai/v2alpha2", spec={"queue": "lab", "minMember": size, **spec})
+    return [group, *members]
+
+
+def effects(values: str, *parts: object) -> str:
+    return str(muster("simulate", *inputs(values, *parts), "--until", "1h", "-o", "effects"))
+
+
+def nodes_of(values: str, *parts: object) -> list[str]:
+    return sorted(e["node"] for e in map(json.loads, effects(values, *parts).splitlines()) if e.get("op") == "bind")
+
+
+def with_pools() -> str:
+    (label,) = read(KAI, r"`queues.poolLabel` to `(.*?)`")
+    return str(edited(sample(KAI), "source: KAI", f"source: KAI\n  poolLabel: {label}"))
+
+
+class Pools(unittest.TestCase):
+    def test_a_queue_uses_only_its_pool(self) -> None:
+        for pool, expected in ("research", ["b0", "b1"]), ("", ["c0", "c1"]), ("empty", []):
+            self.assertEqual(nodes_of(with_pools(), NODES, kai_queue("lab", pool), gang("x"), gang("y")), expected)
+
+    def test_a_leaf_goes_by_its_own_label(self) -> None:
+        queues = [kai_queue("top"), kai_queue("lab", "research", parentQueue="top")]
+        self.assertEqual(nodes_of(with_pools(), NODES, queues, gang("x")), ["b0", "b1"])
+
+    def test_a_new_label_moves_the_queue(self) -> None:
+        queues = [kai_queue("lab", "empty"), kai_queue("lab", "prod", at=60)]
+        self.assertEqual(nodes_of(with_pools(), NODES, queues, gang("x")), ["a0", "a1"])
+
+    def test_without_that_pool_label_all_nodes_are_used_with_a_warning(self) -> None:
+        objects = [*NODES, kai_queue("lab", "research"), kai_queue("plain"), *gang("x", 6)]
+        text = f"ignored: label {POOL} (unless poolLabel is that label)"
+        for values in sample(KAI), with_pools().replace(POOL, "model"):
+            self.assertEqual(len(nodes_of(values, objects)), 6)
+            (event,) = [line for line in effects(values, objects).splitlines() if "QueuePartlySupported" in line]
+            self.assertIn(text, event)
+            (found,) = findings("queue-ignored", values, objects)
+            self.assertEqual((found["level"], found["object"], found["message"]), ("warning", "queue lab", text))
+        (checked,) = json.loads(muster("config", "check", "in.yaml", "-o", "json"))
+        self.assertEqual((checked["level"], checked["message"]), ("warning", f'queue "lab": {text}'))
+        self.assertNotIn("QueuePartlySupported", effects(with_pools(), objects))
+        self.assertEqual(findings("queue-ignored", with_pools(), objects), [])
+
+
+class Aliases(unittest.TestCase):
+    def test_topology_levels_translates_an_alias(self) -> None:
+        (levels,) = read(KAI, r"`scheduling.(topologyLevels: .*?)`")
+        values = sample(KAI) + f"scheduling:\n  {levels}\n"
+        racks = [node(f"n{i}", labels={"example.com/rack": rack}) for i, rack in enumerate("abcb")]
+        for key, level, given, expected in (("required", "rack", values, ["n1", "n3"]),
+                                            ("preferred", "rack", values, ["n1", "n3"]),
+                                            ("required", "example.com/rack", values, ["n1", "n3"]),
+                                            ("required", "rack", sample(KAI), [])):
+            members = gang("x", topologyConstraint={"topology": "t", f"{key}TopologyLevel": level})
+            self.assertEqual(nodes_of(given, racks, kai_queue("lab"), members), expected)
+
+
+class Hierarchy(unittest.TestCase):
+    def test_volcanos_annotations_are_reported_as_ignored(self) -> None:
+        queue = make("Queue", "major", "scheduling.volcano.sh/v1beta1")
+        queue["metadata"]["annotations"] = {"volcano.sh/hierarchy": "root/major", "volcano.sh/hierarchy-weights": "1/3"}
+        text = ("ignored: annotation volcano.sh/hierarchy (use spec.parent), "
+                "annotation volcano.sh/hierarchy-weights (use spec.weight)")
+        Path("queue.yaml").write_text(json.dumps(queue))
+        (checked,) = json.loads(muster("config", "check", "queue.yaml", "-o", "json"))
+        self.assertEqual((checked["level"], checked["message"]), ("warning", f'queue "major": {text}'))
+        values = "queues: {source: Volcano}"
+        self.assertIn(text, effects(values, node("a"), queue, pod("p", schedulerName="muster")))
+        self.assertEqual([one["message"] for one in findings("queue-ignored", values, node("a"), queue)], [text])
+
+
+main()
