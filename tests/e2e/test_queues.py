@@ -135,8 +135,9 @@ def queues_leader_killed(env: Env) -> None:
         set_queues(env, a={"guarantee": nodes(5)}, b={"guarantee": nodes(5)})
 
         def rule(method: str, path: str) -> dict[str, int] | None:
-            """Only two of the five victims can be deleted."""
-            stuck = method == "DELETE" and path.split("?")[0].endswith(("second-2", "second-3", "second-4"))
+            """The rehearsal passes, but only two of the five victims can then be deleted."""
+            deletes = method == "DELETE" and "dryRun=All" not in path
+            stuck = deletes and path.split("?")[0].endswith(("second-2", "second-3", "second-4"))
             return {"status": 503} if stuck else None
         proxy = FaultProxy(env.plane, rule)
         env.proxies.append(proxy)
