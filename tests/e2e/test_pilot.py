@@ -1,7 +1,6 @@
 """docs/guide/pilot.md, executed as it is written, beside jobs that run and wait."""
 import contextlib
 import os
-import re
 import subprocess
 from pathlib import Path
 
@@ -64,10 +63,9 @@ def submit(env, namespace, name):
     """The gang needs two of the four nodes."""
     container = {"name": "c", "image": "pause", "resources": {"limits": {GPU: "8"}}}
     spec = {"schedulerName": "muster", "restartPolicy": "Never", "containers": [container]}
-    ignore = {"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget", "status": "True"}]}
     env.api.create(f"/apis/batch/v1/namespaces/{namespace}/jobs", {
         "metadata": {"name": name, "annotations": {"scheduling.muster/gang": "true"}},
-        "spec": {"parallelism": 2, "completions": 2, "podFailurePolicy": {"rules": [ignore]}, "template": {"spec": spec}}})
+        "spec": {"parallelism": 2, "completions": 2, "backoffLimit": 99, "template": {"spec": spec}}})
 
 
 def pods_of(env, namespace, name):
@@ -112,7 +110,7 @@ def dry_run(env, reader):
     log = env.plane.path("pilot-dry-run.log")
     program = procs.Program("dry run", ["bash", "-c", "exec " + reader.take("sh")], log, reader.variables, cwd=reader.folder).start()
     try:
-        procs.until("the dry run has decided", 60, lambda: re.search(r'"Job started".*job/base', program.tail(200)))
+        procs.until("the dry run has decided", 60, lambda: 'would bind the pod" pod="vision/base' in program.tail(200))
     finally:
         program.stop()
     assert not any(p["spec"].get("nodeName") for p in pods_of(env, "vision", "base"))
