@@ -221,7 +221,7 @@ def gang_state_on_an_older_server(outer):
         assert request["metadata"]["ownerReferences"][0]["kind"] == "Pod", request
         explanation = ask(env, "explain", "pg/big")
         outer.note(explanation)
-        assert "for this gang" in explanation and request["metadata"]["name"] in explanation, explanation
+        assert "for this job" in explanation and request["metadata"]["name"] in explanation, explanation
         assert "estimatedStart" in json.loads(ask(env, "status", "-o", "json"))["groups"][0]
         env.api.delete(f"{pods}/done-0", grace=0)
         add_pod(env, "big", "late", {})

@@ -93,7 +93,7 @@ expect 0 "phase Pending: waits for Volcano's scheduler" status -f "$resnet"
 
 trainer=$examples/trainer-coscheduling.yaml
 for target in podgroup.scheduling.x-k8s.io/llm-sft pg/llm-sft pg/coscheduling:llm-sft; do
-    expect 3 'trainjob/llm-sft (gang, minCount 4)' explain -f "$trainer" "$target"
+    expect 3 'trainjob/llm-sft (4 pods at once)' explain -f "$trainer" "$target"
 done
 expect 2 '"llm-sft" in namespace' explain -f "$trainer" podgroup.scheduling.volcano.sh/llm-sft
 expect 3 'trainjob/llm-sft' explain -f "$trainer" --preemption
@@ -183,7 +183,7 @@ echo 'profiles: [{pluginConfig: [{name: GangScheduling, args: {kueueWorkloads: t
 admitted 7 >in.yaml
 expect 3 'pods: 6 bound' simulate -f in.yaml
 expect 3 'pods: 0 bound' simulate -f in.yaml --config config.yaml
-expect 3 'kueue:w+main (gang, minCount 7)' explain -f in.yaml --config config.yaml
+expect 3 'kueue:w+main (7 pods at once)' explain -f in.yaml --config config.yaml
 admitted 6 'simulate.muster/arrive-at: 1m, simulate.muster/delete-at: 2m' >in.yaml
 expect 3 'waiting for workload.kueue.x-k8s.io/w' simulate -f in.yaml --config config.yaml --until 30s
 expect 0 'pods: 6 bound' simulate -f in.yaml --config config.yaml

@@ -132,10 +132,10 @@ saw "$EVICT" ''
 racks 'no further victim for a rack' bba
 saw "$EVICT" 0
 { rack a 2; rack b 2; for n in n1a n1b n2a n2b; do single "low$n" 4 "nodeName: $n" "$RUN: 30m"; done; job 2; } >in.yaml
-expect 3 'reserved n1a, n2a for this gang' simulate -f in.yaml --until 10m --explain
+expect 3 'reserved n1a, n2a for this job' simulate -f in.yaml --until 10m --explain
 
 { rack a 2; rack b 2; for n in n1a n1b n2a n2b; do single "low$n" 4 "nodeName: $n" "$RUN: 30m"; done; job 2 "$(prefers $RACK b)"; } >in.yaml
-expect 3 'reserved n1b, n2b for this gang' simulate -f in.yaml --until 10m --explain
+expect 3 'reserved n1b, n2b for this job' simulate -f in.yaml --until 10m --explain
 HIGH='priorityClassName: high'
 { rack a 2; rack b 2; fill n1a n1b; urgent 2; single long 4 "nodeName: n2a, $HIGH"; single short 4 "nodeName: n2b, $HIGH" "$RUN: 10s"; } >in.yaml
 racks 'a preemptor keeps the nodes that it has cleared' ab

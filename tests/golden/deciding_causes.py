@@ -87,7 +87,7 @@ class Order(Case):
 
 class Nodes(Case):
     def test_a_reservation_is_blamed_only_by_a_job_that_would_fit(self):
-        for size, cause in (1, "capacity reserved"), (2, "behind older jobs"):
+        for size, cause in (1, "reserved for another job"), (2, "behind older jobs"):
             got = Answer(nodes(3), task("a/run", 2), task("a/x", 3, at=5), task("a/fit", size, at=900, hours=9))
             assert got.cause == cause, got.cause
 

@@ -69,19 +69,19 @@ run 3 'rayjob/w+g ' explain -o wide
     object trainer.kubeflow.org/v1alpha1 ClusterTrainingRuntime 'name: r' \
         "spec: {template: {spec: {replicatedJobs: [{name: node, template: {spec: {parallelism: 3, completions: 3, $template}}}]}}}"
 } >in.yaml
-run 3 'trainjob/w (gang' explain
+run 3 'trainjob/w (' explain
 object batch.volcano.sh/v1alpha1 Job 'name: w, namespace: team' \
     "spec: {schedulerName: default-scheduler, tasks: [{name: t, replicas: 3, $template}]}" >in.yaml
-run 3 'vcjob/team/w (gang' explain vcjob/team/w
+run 3 'vcjob/team/w (' explain vcjob/team/w
 run 3 'vcjob/team/w: ' doctor vcjob/team/w
 run 3 'vcjob/team/w ' simulate
 
 # One of a job's groups has a suffix, and can be asked for.
 object jobset.x-k8s.io/v1alpha2 JobSet 'name: w' \
     "spec: {replicatedJobs: [{name: a, replicas: 2, template: {spec: {parallelism: 2, completions: 2, $native, $template}}}]}" >in.yaml
-run 3 'jobset/w+a-1 (gang' explain jobset/w+a-1
-absent 'jobset/w+a-0 (gang'
-run 0 'jobset/w+a-0 (gang' explain jobset/w+a-0
+run 3 'jobset/w+a-1 (' explain jobset/w+a-1
+absent 'jobset/w+a-0 ('
+run 0 'jobset/w+a-0 (' explain jobset/w+a-0
 run 2 'no JobSet "w+a-2"' explain jobset/w+a-2
 run 3 'jobset/w+a-1: ' doctor jobset/w+a-1
 run 2 'no group, pod or workload' doctor jobset/other
@@ -109,7 +109,7 @@ run 2 'invalid argument' doctor job/
     object batch/v1 Job 'name: w' \
         "spec: {parallelism: 3, template: {spec: {restartPolicy: Never, schedulingGroup: {podGroupName: mine}, $container}}}"
 } >in.yaml
-run 3 'PodGroup default/mine (gang' explain
+run 3 'PodGroup default/mine (' explain
 run 3 '"name":"mine","job":"job/w"' explain -o json
 object v1 Pod 'name: other' "spec: {schedulingGroup: {podGroupName: mine}, $container}" >>in.yaml
 run 3 '"name": "mine"' status -o json

@@ -94,12 +94,12 @@ expect 3 'pods: 4 bound' simulate --context all
 printf '%s\n' 'apiVersion: scheduling.k8s.io/v1beta1' 'kind: PodGroup' \
     'metadata: {name: train}' 'spec: {schedulingPolicy: {gang: {minCount: 1}}, priorityClassName: high}' \
     >"$work/change.yaml"
-expect 3 'PodGroup default/train (gang, minCount 1): ' explain --context all -f "$work/change.yaml" podgroup/train
+expect 3 'PodGroup default/train (at least 1 pod): ' explain --context all -f "$work/change.yaml" podgroup/train
 for i in 4 5 6; do
     printf '%s\n' 'apiVersion: v1' 'kind: Node' "metadata: {name: gpu-$i}" \
         'status: {allocatable: {cpu: "16", memory: 64Gi, pods: "110", nvidia.com/gpu: "8"}}' --- >>"$work/more.yaml"
 done
-expect 3 'PodGroup default/train (gang, minCount 4): pending: it would fit with the added nodes' \
+expect 3 'PodGroup default/train (4 pods at once): pending: it would fit with the added nodes' \
     explain --context all -f "$work/more.yaml" podgroup/train
 
 # Without a configuration every scheduler that pods name counts as one with the default plugins.
@@ -184,7 +184,7 @@ program=$work/kubectl-muster
 expect 0 'usage: kubectl muster COMMAND'
 expect 0 'usage: kubectl muster COMMAND' --help
 expect 3 'PodGroup team-a/half' explain podgroup/half -n team-a
-expect 3 'PodGroup default/train (gang, minCount 4): pending: it would fit with the added nodes' explain -f "$work/more.yaml" podgroup/train
+expect 3 'PodGroup default/train (4 pods at once): pending: it would fit with the added nodes' explain -f "$work/more.yaml" podgroup/train
 expect 3 'pods: 4 bound' simulate
 expect 2 'unknown command "--nope"' --nope
 program=$work/kubectl_complete-muster

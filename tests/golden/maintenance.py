@@ -212,7 +212,7 @@ class Explain(Case):
     def test_names_the_time_and_a_run_time_that_works(self):
         text = self.explain(closing(), lasting("x", LONG))
         assert "a closes for maintenance at 2026-06-01T02:00:00Z, before the job would end" in text, text
-        assert "at most 109m" in text, text  # That leaves ten minutes to submit it.
+        assert "if it ends within 109m" in text, text  # That leaves ten minutes to submit it.
         self.expect(Run(closing(), lasting("x", 109 * 60, at=600)), x=[600])
 
     def test_snapshot_is_judged_at_its_own_time(self):

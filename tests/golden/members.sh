@@ -243,7 +243,7 @@ expect 0 Degraded simulate -f in.yaml --until 1s
 ended Succeeded >in.yaml
 expect 3 'not attempted yet' status -f in.yaml
 expect 0 '0 blockers' doctor -f in.yaml
-expect 0 '(gang, minCount 2)' explain podgroup/g -f in.yaml -o wide
+expect 0 '(2 pods at once)' explain podgroup/g -f in.yaml -o wide
 check 'explain names the success' grep -q '1 succeeded' out
 absent remedy
 

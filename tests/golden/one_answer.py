@@ -309,8 +309,8 @@ class Causes(unittest.TestCase):
         c = Cluster(nodes(2), with_settings([team("a", 8), team("b", 8)], protectCovered=True), *running,
                     job("a/fit", MINUTE))
         answer = c.answer("a/fit")
-        assert rows(c)["job/fit"]["cause"] == answer["shortCause"] == "covered jobs are protected", answer
-        assert c.explain("a/fit").count("job/b/old0, job/b/old1, which a guarantee covers (protectCovered)") == 1
+        assert rows(c)["job/fit"]["cause"] == answer["shortCause"] == "guaranteed jobs are protected", answer
+        assert c.explain("a/fit").count("job/b/old0, job/b/old1, which a guarantee protects (protectCovered)") == 1
 
 
 class OwnQueue(unittest.TestCase):

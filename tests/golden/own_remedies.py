@@ -29,7 +29,7 @@ class Guarantee(unittest.TestCase):
         shell = job("blue/shell", 3 * HOUR, on=[0], gpus=2, deadline=30 * HOUR)
         answer = lent(by("ann", shell + gang(2))).answer("blue/big")
         first = answer["fixes"][0]
-        assert f"({GPU}: 2 used + 16 requested > 16)" in answer["rules"][0], answer
+        assert f"is guaranteed 16 {GPU} and uses 2, so a job of 16 more must wait" in answer["rules"][0], answer
         assert (first["changes"][0]["jobs"], first["startsInSeconds"]) == (["job/shell"], 60), first
         assert "-n blue job/shell" in first["commands"][0] and answer["start"]["seconds"] > 6 * HOUR, answer
         assert lent(gang(2)).waits() == [("big", 0)]

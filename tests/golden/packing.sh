@@ -258,7 +258,7 @@ uses 4 1
     for i in 1 2 3 4; do pod "g$i" "cpu: 8, $gpu: 2" "$member"; done
 } >in.yaml
 "$MUSTER" simulate -f in.yaml --until 10m -o json >state.json || [ $? -eq 3 ]
-expect 3 'reserved n1 for this gang' explain -f state.json podgroup/g
+expect 3 'reserved n1 for this job' explain -f state.json podgroup/g
 
 # ---- DRA ----
 

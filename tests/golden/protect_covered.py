@@ -116,7 +116,7 @@ class Owner(Case):
     def test_explain_names_the_protected_job(self):
         text = dump(Run(settled(), teams=TEAMS, queues=ON), CLAIM + 900)
         said = " ".join(ask(text, "explain", "-nred", "pod/claim").split())
-        assert "it waits for pod/blue/old0, which a guarantee covers (protectCovered)" in said, said
+        assert "it waits for pod/blue/old0, which a guarantee protects (protectCovered)" in said, said
         assert "reclaim Guarantee, protectCovered" in ask(text, "top", "queues")
 
 

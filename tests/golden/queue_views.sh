@@ -115,7 +115,7 @@ run 3 'reclaim is off' explain --reclaim Never -o wide
 has "borrowed $GPU: 8 by vision" 'add 1 node'
 absent 'evicts pod/extra'
 { cat running.yaml; gang big serving - -; } >in.yaml
-run 3 'the guarantee of queue serving does not cover it' explain
+run 3 'team serving is guaranteed' explain
 run 3 'this job would borrow, so it cannot reclaim' explain -o wide
 
 cat >bounds.yaml <<EOF

@@ -101,7 +101,7 @@ class Facts(Case):
     def test_nodes(self):
         text = dump(reserved_nodes(), 900)
         assert messages(text)[0].endswith(" at most [nodes n0 n1]"), messages(text)
-        assert "for this gang" in ask(text, "explain", "-n", "a", "job/first", "-o", "wide")
+        assert "for this job" in ask(text, "explain", "-n", "a", "job/first", "-o", "wide")
         assert "[nodes" not in ask(text, "status", "-A", "-o", "wide")
 
     def test_unequal_members(self):
@@ -137,7 +137,7 @@ class Facts(Case):
 
             def answers(instead, text=text, fact=fact):
                 changed = text.replace(fact, instead)
-                return forecast(changed), "for this gang" in ask(changed, "explain", "-n", "a", "-o", "wide")
+                return forecast(changed), "for this job" in ask(changed, "explain", "-n", "a", "-o", "wide")
 
             without = answers("")
             for instead in damage:

@@ -294,7 +294,7 @@ for form in labels coscheduling volcano; do
     saw 'muster/Reserved' '300 485 1200'
     state 10m
     expect 3 estimatedStart status -f state.yaml -o json
-    expect 3 'for this gang' explain -f state.yaml
+    expect 3 'for this job' explain -f state.yaml
 
     args 'provisioningClassName: atomic.example.com, provisioningTimeout: 1h'
     { trio 2; node n3 "$AT: 3m"; } >in.yaml

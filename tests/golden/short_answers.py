@@ -85,7 +85,7 @@ class Explain(unittest.TestCase):
             cluster = busy(1, *urgent)
             text = cluster.explain("a/w0")
             self.assertEqual(text.count("nomination of"), 2 if count == 2 else 0, text)
-            self.assertEqual(f"capacity for {count} other jobs" in text, count == 3, text)
+            self.assertEqual(f"nodes are kept for {count} other jobs" in text, count == 3, text)
             self.assertEqual(cluster.explain("a/w0", "-o", "wide").count("nomination of"), count)
             held = [h["resources"][GPU] for h in cluster.answer("a/w0")["held"] if h["type"] == "nomination"]
             self.assertEqual(held, [16] * count)
@@ -95,7 +95,7 @@ class Explain(unittest.TestCase):
         run = timeline.Run(timeline.nodes(40), timeline.job("full", 40, run=9 * HOUR), *gangs)
         cluster = Cluster(json.loads(run.at(600, "-o", "json"))["items"])
         text = cluster.explain("w3")
-        self.assertIn("for this gang\n  held     capacity for 3 other jobs", text)
+        self.assertIn("for this job\n  held     nodes are kept for 3 other jobs", text)
         self.assertEqual(text.count("  reserved "), 1)
         self.assertEqual(len(cluster.answer("w3")["held"]), 4)
 

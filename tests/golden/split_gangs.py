@@ -65,7 +65,7 @@ class Hidden(Case):
     def test_a_job_that_does_not_fit(self):
         for name, o in forms().items():
             with self.subTest(name):
-                self.check(Run(nodes(1), o, until=60), 60, "(gang, minCount 2): 1 of 2 required pods fit",
+                self.check(Run(nodes(1), o, until=60), 60, "(2 pods at once): 1 of 2 required pods fit",
                            "minCount (2) cannot be satisfied: 1 would fit, 0 remaining")
 
     def test_rank_zero_below_workers_that_have_a_topology(self):
@@ -73,7 +73,7 @@ class Hidden(Case):
         o["metadata"]["annotations"]["scheduling.muster/topology-key"] = "model"
         o["spec"]["elasticPolicy"]["minReplicas"] = 2
         o["spec"]["pytorchReplicaSpecs"]["Master"] = role(1, gpus=0)
-        self.check(Run(nodes(1), o, until=60), 60, "(gang, minCount 3)", "minCount (3) cannot be satisfied")
+        self.check(Run(nodes(1), o, until=60), 60, "(3 pods at once)", "minCount (3) cannot be satisfied")
 
     def test_a_job_that_evicts_another_and_has_spare_pods_waiting(self):
         for name, o in forms(at=60, rank="high").items():
@@ -88,7 +88,7 @@ class Hidden(Case):
 
     def test_a_gang_of_any_one_worker_beside_a_pod_without_gpus(self):
         pods = members("j", 1, [0], gpus=0) + members("j", 1, [1, 2], gpus=16)
-        self.check(Run(nodes(1), pods, until=60), 60, "(gang, minCount 1)")
+        self.check(Run(nodes(1), pods, until=60), 60, "(at least 1 pod)")
 
     def test_a_missing_rank_zero_is_named(self):
         items = Run(node("c", gpus=0), indexed(), until=1).snapshot(1)

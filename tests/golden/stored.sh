@@ -17,8 +17,10 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 3 of 18 steps differ" simulate --replay "$recording" ;;
     *0.4.0-hold*) # Each waiting member had an Event, and workloads had none.
         expect 1 "replayed to the end: 4 of 44 steps differ" simulate --replay "$recording" ;;
-    *0.6.0-reclaim*) # Its Events WaitingToStart had a time and other causes, and its Event Evicted no run time.
-        expect 1 "replayed to the end: 14 of 195 steps differ" simulate --replay "$recording" ;;
+    *0.6.0-reclaim*) # Its Events WaitingToStart had a time and other causes, its Event Evicted no run time, and Reserved other words.
+        expect 1 "replayed to the end: 17 of 195 steps differ" simulate --replay "$recording" ;;
+    *0.9.0-shrunk*) # Its Event Reserved had the words of the condition.
+        expect 1 "replayed to the end: 1 of 63 steps differ" simulate --replay "$recording" ;;
     *0.8.0-elastic*) # Its Event Evicted had no run time.
         expect 1 "replayed to the end: 1 of 49 steps differ" simulate --replay "$recording" ;;
     *) expect 0 "same effects" simulate --replay "$recording" ;;
@@ -32,8 +34,8 @@ for snapshot in "$stored"/*snapshot.yaml; do
 done
 
 # The conditions of a reservation, the queues, and the ConfigMap muster-queue-usage.
-expect 3 'reserved node-0, node-1 for this gang' explain -f "$stored/v4-reservation.yaml" job/train
-expect 3 'reserved n0, n1 for this gang' explain -f "$stored/0.5.0-reservation.yaml" -n a job/first
+expect 3 'reserved node-0, node-1 for this job' explain -f "$stored/v4-reservation.yaml" job/train
+expect 3 'reserved n0, n1 for this job' explain -f "$stored/0.5.0-reservation.yaml" -n a job/first
 expect 0 'reclaim Share' top queues -f "$stored/v4-queues.yaml" -f "$stored/v4-queue-usage.json" \
     --scheduler-namespace muster-simulate
 check "the guarantee is read" grep -Eq 'vision .* 32 +16 ' out
@@ -55,7 +57,7 @@ expect 3 'n1 just became usable: no backfill until 2026-06-01T00:20:00Z' explain
 check "the cap is read" grep -q 'running 1, maxRunningJobs 1' out
 
 # Here the evicted job/old has a reservation with facts in brackets, and newer pods than job/young.
-expect 3 'reserved n0, n1 for this gang' explain -o wide -f "$stored/0.6.0-reservation.yaml" -n a job/old
+expect 3 'reserved n0, n1 for this job' explain -o wide -f "$stored/0.6.0-reservation.yaml" -n a job/old
 expect 0 'behind older jobs' jobs -f "$stored/0.6.0-reservation.yaml"
 check "the job keeps its age" grep -Eq 'job/old .* 1/2 +5h ' out
 
@@ -83,7 +85,7 @@ expect 0 '5 jobs, 24.10 GPU hours' history -f "$stored/0.8.0-decisions.log" --un
 check "the found job keeps its past" grep -Eq 'labels:grow .* 17.33 +1 +Unfinished' out
 
 # Here a reclaim has taken two of a gang's four members, and a job has reserved all nodes.
-expect 3 'reserved n0, n1, n2, n3 for this gang' explain -f "$stored/0.9.0-shrunk.yaml" -n b job/big
+expect 3 'reserved n0, n1, n2, n3 for this job' explain -f "$stored/0.9.0-shrunk.yaml" -n b job/big
 expect 0 '3 jobs, 69.33 GPU hours' history -f "$stored/0.9.0-decisions.log"
 
 # The line of its end alone tells that the gang had 16 GPUs for its last two hours.

@@ -48,7 +48,7 @@ static void test_explanation_text(struct mst_test *t)
     fill(&e, &c, &r, names, &fix);
     mst_explanation_print(&e, false, &out);
     t_str(t, mst_buf_span(&out),
-          "PodGroup default/g (gang, minCount 5): not enough cpu\n"
+          "PodGroup default/g (5 pods at once): not enough cpu\n"
           "  remedy   lower minCount from 5 to 2\n"
           "  members  5 known, 0 scheduled, 5 queued; 2 of the queued would fit now\n"
           "  pods     5 x cpu 2: a, b, c, d, e\n"

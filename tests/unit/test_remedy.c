@@ -219,7 +219,7 @@ static void test_backfill(struct mst_test *t)
                     .name = "p", .cpu = "2", .more = "activeDeadlineSeconds: 9000" });
     host_run(h);
     explain(h, "p", NULL, &e);
-    t_str(t, e.short_cause, "capacity reserved");
+    t_str(t, e.short_cause, "reserved for another job");
     t_str(t, e.fixes.v[0].manifest, "activeDeadlineSeconds: 3000\n");
     host_wait(h, 600); /* the margin */
     host_add(h, (struct host_pod_spec){

@@ -57,7 +57,7 @@ static void test_report_explains_what_waits(struct mst_test *t)
                         MEMBER("m-0", "g", "1") MEMBER("m-1", "g", "1") MEMBER("m-2", "g", "1"));
     report_print(&r, false, true);
     mst_buf_char(&r.out, 0);
-    t_ok(t, strstr(r.out.p, "PodGroup default/g (gang, minCount 3): ") != NULL);
+    t_ok(t, strstr(r.out.p, "PodGroup default/g (3 pods at once): ") != NULL);
     t_ok(t, strstr(r.out.p, "shrink the job from 3 to 2") != NULL);
     t_ok(t, strstr(r.out.p, "Pod default/big: ") != NULL);
     t_ok(t, strstr(r.out.p, "Pod default/m-0: ") == NULL); /* its group speaks for it */

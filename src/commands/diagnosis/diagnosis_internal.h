@@ -136,7 +136,7 @@ void mst_note_rules(struct mst_diagnosis *d, struct mst_ref entity, const struct
 bool mst_borrowers_are_protected(struct mst_diagnosis *d, struct mst_ref job,
                                  const struct mst_share_verdict *v);
 /* The short cause of a job that protectCovered keeps from reclaiming. */
-#define MST_CAUSE_COVERED "covered jobs are protected"
+#define MST_CAUSE_COVERED "guaranteed jobs are protected"
 /* Names the covered jobs that the job may not evict, or returns an absent span. */
 struct mst_str mst_shielded_text(struct mst_diagnosis *d, struct mst_ref job,
                                  const struct mst_start *start, struct mst_arena *arena);

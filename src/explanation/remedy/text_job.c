@@ -357,7 +357,8 @@ void mst_write_own_queue(struct mst_writing *w, struct mst_change *c)
 void mst_write_runtime(struct mst_writing *w, struct mst_change *c)
 {
     const long long minutes = c->amount / 60;
-    MST_WRITE(w, "declare a run time of at most %lldm, if true, to end before the nodes are needed",
+    MST_WRITE(w,
+              "if it ends within %lldm, declare that; it can then run before the nodes are needed",
               minutes);
     if (w->edit->enforced)
         mst_buf_printf(&w->manifest, "activeDeadlineSeconds: %lld\n", (long long)c->amount);

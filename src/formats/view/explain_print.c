@@ -65,10 +65,12 @@ static void print_head(const struct mst_explanation *e, bool brief, bool colours
     mst_buf_printf(&title, "%.*s %.*s/%.*s", MST_ARG(kind_name(e)), MST_ARG(e->ns),
                    MST_ARG(e->name));
     mst_styled(out, colours, MST_STYLE_BOLD, mst_buf_span(&title));
-    if (e->kind != MST_ENTITY_POD && e->policy == MST_POLICY_GANG)
-        mst_buf_printf(out, " (gang, %s %lld)", minimum_name(e), (long long)e->min_count);
-    else if (e->policy == MST_POLICY_BASIC)
-        mst_buf_printf(out, " (%s)", policy_name(e->policy));
+    const bool is_gang = e->kind != MST_ENTITY_POD && e->policy == MST_POLICY_GANG;
+    const char *member = e->kind == MST_ENTITY_COMPOSITE ? "group" : "pod";
+    if (is_gang && e->min_count == 1)
+        mst_buf_printf(out, " (at least 1 %s)", member);
+    else if (is_gang)
+        mst_buf_printf(out, " (%lld %ss at once)", (long long)e->min_count, member);
     mst_buf_text(out, ": ");
     mst_styled(out, colours, MST_STYLE_PLAIN, e->cause);
     mst_buf_char(out, '\n');
@@ -254,7 +256,7 @@ static void print_reserved(const struct mst_reservation_view *r, bool colours, s
     mst_explain_label(out, colours, "reserved");
     mst_explain_names(out, &r->nodes);
     if (r->own)
-        mst_buf_printf(out, " for this %s\n", r->pod ? "pod" : "gang");
+        mst_buf_printf(out, " for this %s\n", r->pod ? "pod" : "job");
     else
         mst_buf_printf(out, " for %s%.*s\n", r->pod ? "pod " : "", MST_ARG(r->group));
 }

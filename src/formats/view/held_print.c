@@ -103,7 +103,7 @@ void mst_explanation_held_print(const struct mst_explanation *e, bool colours, s
 {
     if (e->unlisted_holders) {
         mst_explain_label(out, colours, "held");
-        mst_buf_printf(out, "capacity for %u other jobs; -o wide has the details\n",
+        mst_buf_printf(out, "nodes are kept for %u other jobs; -o wide has the details\n",
                        e->unlisted_holders);
     }
     uint32_t n = 0;
