@@ -144,6 +144,32 @@ class Reasons(Case):
         self.expect(run, small=[60])
 
 
+class WholeGangs(Case):
+    """Some members go only because their gang does."""
+
+    def test_an_exempt_member_is_reclaimed_with_its_gang(self):
+        first, second, launcher = *members("b/g", 3, [1, 2]), *members("b/g", 3, [3], gpus=0, schedulerName="other")
+        gang = [running(first, "n0"), running(second, "n1"), running(launcher, "n0")]
+        for how in {}, {"evictions": ["Reclaim"]}:
+            run = Run(nodes(2), gang, job("a/owner", at=HOUR), teams=[team("a", 8), team("b")], **how)
+            self.assertEqual(reasons_of(run), {"Reclaim"})
+            self.assertEqual(run.text.count('"op":"delete"'), 3)
+            self.assertNotIn("higher priority", run.text)
+
+    def test_a_member_without_a_retry_protects_its_gang_from_a_restart(self):
+        def situation(retries, **how):
+            parts = job("w", at=9 * HOUR), job("l", at=9 * HOUR, gpus=0)
+            parts[1]["spec"]["backoffLimit"] = retries
+            for o in parts:
+                o["spec"]["template"]["metadata"]["labels"] = {GANG + "name": "young", GANG + "min-available": "2"}
+            cluster = [node("n0"), node("n1", delete=10 * HOUR), node("m0", at=8 * HOUR)]
+            return Run(cluster, job("train", 2), *parts, **how)
+
+        for how in {}, {"evictions": ["Restart"]}:
+            self.assertEqual(reasons_of(situation(0, **how)), set())
+            self.assertEqual(reasons_of(situation(9, **how)), {"Restart"})
+
+
 class RisingPriorities(Case):
     """Team a is guaranteed one node of four, and submits three jobs of rising priority."""
 
@@ -255,6 +281,10 @@ class Commands(Case):
             text = self.ask("explain", "job/owner", "-n", "a")
             self.assertIn(f"borrowers are not evicted ({says.format('Reclaim')})", text)
             self.assertNotIn("may reclaim", text)
+
+    def test_top_names_the_setting(self):
+        self.cluster(by_reclaim, evictions=[])
+        self.assertIn("reclaim Never (the setting evictions lacks Reclaim)", self.ask("top", "queues"))
 
     def test_they_skip_a_reason_of_a_newer_release(self):
         self.cluster(by_reclaim, evictions=["Weather", "Reclaim"])

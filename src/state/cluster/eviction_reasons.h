@@ -15,7 +15,7 @@ typedef enum {
     MST_EVICTED_MOVE,
     MST_EVICTED_RELEASE,
     MST_EVICTED_RESTART,
-    MST_EVICTED_REST, /* of a gang whose eviction an earlier leader began */
+    MST_EVICTED_REST, /* of a gang whose eviction began earlier, as under another leader */
 } mst_eviction_reason;
 enum { MST_EVICTION_REASONS = MST_EVICTED_REST + 1 };
 extern const char *const mst_eviction_reasons[MST_EVICTION_REASONS];
