@@ -25,7 +25,7 @@ class Reader:
         (self.folder / "bin/muster").symlink_to(env.command[0])
         path = [str(self.folder / "bin"), env.binaries, os.path.dirname(helm_program(env.binaries)), os.environ["PATH"]]
         self.variables = os.environ | {"PATH": os.pathsep.join(path), "KUBECONFIG": env.plane.kubeconfig}
-        self.blocks = [(language, text) for _, language, text in walk.blocks(PAGE)]
+        self.blocks = [(language, text) for _, language, text in walk.blocks(PAGE) if language != "console"]
 
     def take(self, language):
         found, text = self.blocks.pop(0)
@@ -113,6 +113,7 @@ def dry_run(env, reader):
         procs.until("the dry run has decided", 60, lambda: 'would bind the pod" pod="vision/base' in program.tail(200))
     finally:
         program.stop()
+    assert "jobs are held" not in program.tail(200)
     assert not any(p["spec"].get("nodeName") for p in pods_of(env, "vision", "base"))
 
 

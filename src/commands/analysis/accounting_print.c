@@ -156,7 +156,7 @@ static void put_notes(const struct printer *p)
     if (trace->format == MST_TRACE_OBJECTS) {
         note(p, "Objects lack the jobs and pods that were deleted, and so most evictions. A job "
                 "without a queue label has its namespace as its team.");
-        note(p, "For full figures, give muster's log to --trace.");
+        note(p, "For full figures, give muster's log to -f.");
     }
     if (trace->jobs.n)
         note_missing_columns(p);

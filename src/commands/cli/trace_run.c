@@ -208,7 +208,8 @@ static void warn_of_no_moves(const struct replay *r)
     }
     if (marked || configured)
         mst_print_error("muster simulate: warning: no job is moved unless a run has both --movable "
-                        "and consolidateAfter in the GangScheduling arguments of its --config\n");
+                        "and consolidateAfter in the GangScheduling arguments of its --config, "
+                        "whose evictions must allow Move\n");
 }
 
 static int load(struct replay *r, struct variant *v)

@@ -16,8 +16,12 @@ struct mst_queues_view mst_queues_view_of(struct mst_engine *engine,
     if (!mst_share_is_on(engine))
         return (struct mst_queues_view){ 0 };
     const struct mst_queue_args args = mst_config_queues(config);
-    return (struct mst_queues_view){ args.source, args.reclaim, mst_share_report(engine, arena),
-                                     mst_pools_warning(engine, arena), args.protects_covered };
+    return (struct mst_queues_view){ args.source,
+                                     args.reclaim,
+                                     mst_share_report(engine, arena),
+                                     mst_pools_warning(engine, arena),
+                                     args.protects_covered,
+                                     mst_config_evictions(config) };
 }
 
 /* ---- the table ---- */
@@ -211,6 +215,8 @@ void mst_queues_print(const struct mst_queues_view *view, struct mst_queues_prin
     const uint32_t hidden = report->queues.n ? print_table(report, how, out) : 0;
     mst_buf_printf(out, "queues: source %s, reclaim %s", mst_team_source_name(view->source),
                    mst_reclaim_mode_name(view->reclaim));
+    if (!mst_evicts_for_reason(view->evictions, MST_EVICTED_RECLAIM))
+        mst_buf_text(out, " (the setting evictions lacks Reclaim)");
     if (view->protects_covered)
         mst_buf_printf(out, ", protectCovered");
     if (hidden)

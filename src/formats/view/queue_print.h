@@ -5,6 +5,7 @@
 #define MST_QUEUE_PRINT_H
 
 #include "codec/json.h"
+#include "config/evictions.h"
 #include "config/queue_args.h"
 #include "explain/explain.h"
 
@@ -15,6 +16,7 @@ struct mst_queues_view {
     struct mst_share_report report;
     struct mst_str warning;
     bool protects_covered;
+    struct mst_eviction_list evictions;
 };
 struct mst_queues_view mst_queues_view_of(struct mst_engine *engine,
                                           const struct mst_config *config, struct mst_arena *arena);

@@ -287,7 +287,7 @@ static struct mst_reflector *reflector_of(const struct mst_feeds *feeds, mst_kin
 static bool is_referred_to(const struct mst_feeds *feeds, mst_kind kind)
 {
     if (kind == feeds->options.queues)
-        return true;
+        return !feeds->options.queue_list.n;
     if (mst_kind_is_owner(kind))
         return feeds->options.adapters >> MST_ADAPTER_OWNER & 1;
     for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
