@@ -193,7 +193,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
     /* Without an attempt it follows from an answer, and its victim or preemptor may be gone. */
     if (e->kind != MST_EFFECT_EVICT || s->attempted == SIM_NONE)
         return;
-    if (sim_is_move(e)) /* A rehearsed move follows the attempt of its step; see check_moves.c. */
+    /* These can follow the rehearsal of an attempt in its step, and have checks of their own. */
+    if (sim_is_move(e) || sim_is_release(e))
         return;
     const int pod = sim_index(e->name);
     const struct sim_pod *p = &w->pods[pod];
