@@ -174,7 +174,8 @@ def siblings_in_reading(env):
 
 @test("a job that hangs the scheduler is set aside after one abort")
 def hang_in_trial(env):
-    lease = ["--leader-elect-lease-duration=4s", "--leader-elect-renew-deadline=3s", "--leader-elect-retry-period=500ms"]
+    lease = ["--leader-elect-lease-duration=4s", "--leader-elect-renew-deadline=3s",
+             "--leader-elect-retry-period=500ms"]
     scheduler, = start_faulty(env, 1, lease)
     submit_job(env, "bad", "hang")
     scheduler.wait_logged("Scheduling loop is stalled", 90)

@@ -45,7 +45,8 @@ class Reader:
         return done.stdout
 
     def ask(self, *words):
-        return subprocess.run(["muster", *words], env=self.variables, text=True, capture_output=True, check=False).stdout
+        done = subprocess.run(["muster", *words], env=self.variables, text=True, capture_output=True, check=False)
+        return " ".join(done.stdout.split())
 
     def roll_out(self):
         self.stop()
@@ -73,12 +74,14 @@ def pods_of(env, namespace, name):
 
 
 def await_start(env, namespace, name):
-    procs.until(f"{name} runs", 60, lambda: [p["status"]["phase"] for p in pods_of(env, namespace, name)] == ["Running"] * 2)
+    procs.until(f"{name} runs", 60,
+                lambda: [p["status"]["phase"] for p in pods_of(env, namespace, name)] == ["Running"] * 2)
 
 
 def await_refusal(env, namespace, name):
     procs.until(f"{name} was tried", 60, lambda: any(
-        c.get("reason") == "Unschedulable" for p in pods_of(env, namespace, name) for c in p["status"].get("conditions", [])))
+        c.get("reason") == "Unschedulable"
+        for p in pods_of(env, namespace, name) for c in p["status"].get("conditions", [])))
 
 
 def deletions(env):
@@ -93,8 +96,10 @@ def site(env):
     reader = Reader(env)
     with contextlib.ExitStack() as undo:
         undo.callback(env.deploy, "second-scheduler")
-        undo.callback(procs.run, ["helm", "uninstall", "--ignore-not-found", "muster", "-n", "kube-system"], env=reader.variables)
-        undo.callback(env.plane.kubectl, "-n", "kube-system", "delete", "configmap", "muster-queue-usage", "--ignore-not-found")
+        undo.callback(procs.run, ["helm", "uninstall", "--ignore-not-found", "muster", "-n", "kube-system"],
+                      env=reader.variables)
+        undo.callback(env.plane.kubectl, "-n", "kube-system", "delete", "configmap", "muster-queue-usage",
+                      "--ignore-not-found")
         for name in env.hollow.add_nodes(4, "pilot", extended={GPU: "8"}):
             undo.callback(env.api.delete, f"/api/v1/nodes/{name}")
             undo.callback(env.hollow.nodes.remove, name)
@@ -108,7 +113,8 @@ def site(env):
 def dry_run(env, reader):
     submit(env, "vision", "base")
     log = env.plane.path("pilot-dry-run.log")
-    program = procs.Program("dry run", ["bash", "-c", "exec " + reader.take("sh")], log, reader.variables, cwd=reader.folder).start()
+    command = ["bash", "-c", "exec " + reader.take("sh")]
+    program = procs.Program("dry run", command, log, reader.variables, cwd=reader.folder).start()
     try:
         procs.until("the dry run has decided", 60, lambda: 'would bind the pod" pod="vision/base' in program.tail(200))
     finally:
@@ -122,7 +128,8 @@ def pilot(env):
     if env.stand_in:
         raise Skip("kube-scheduler has no list of evictions")
     with site(env) as reader:
-        (reader.folder / "values.yaml").write_text(reader.take("yaml").replace("REGISTRY", "example.com") + "replicas: 0\n")
+        values = reader.take("yaml").replace("REGISTRY", "example.com")
+        (reader.folder / "values.yaml").write_text(values + "replicas: 0\n")
         reader.type()
         dry_run(env, reader)
 
@@ -134,7 +141,7 @@ def pilot(env):
         submit(env, "speech", "asr")
         await_refusal(env, "speech", "asr")
         assert "evict" not in reader.ask("jobs", "-A")
-        assert "the setting evictions lacks Reclaim" in " ".join(reader.ask("explain", "-n", "speech", "job/asr").split())
+        assert "the setting evictions lacks Reclaim" in reader.ask("explain", "-n", "speech", "job/asr")
 
         reader.type()
         reader.type()

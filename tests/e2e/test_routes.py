@@ -10,7 +10,8 @@ from harness.tap import Skip, test
 GPU = "nvidia.com/gpu"
 CLASSES = "/apis/scheduling.k8s.io/v1/priorityclasses"
 NODES = 2
-ROUTES = ("/healthz", "/livez?verbose", "/readyz?verbose", "/metrics", "/metrics/slis", "/metrics/resources", "/configz")
+ROUTES = ("/healthz", "/livez?verbose", "/readyz?verbose", "/metrics", "/metrics/slis", "/metrics/resources",
+          "/configz")
 
 
 def gates_of(env, profile):

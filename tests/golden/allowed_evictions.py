@@ -59,7 +59,8 @@ def by_rank_zero(**how):
 
 def by_move(**how):
     sweep = job("sweep", at=60, gpus=2, notes={"scheduling.muster/movable": "true"})
-    sweep["spec"]["podFailurePolicy"] = {"rules": [{"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget"}]}]}
+    ignore = {"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget"}]}
+    sweep["spec"]["podFailurePolicy"] = {"rules": [ignore]}
     others = job("prep", gpus=6, run=900), job("serve", at=120, gpus=4), job("whole", at=1200)
     return Run(nodes(2), sweep, *others, consolidateAfter="1m", **how)
 
@@ -248,7 +249,8 @@ class Commands(Case):
 
     def cluster(self, situation, **data):
         items = json.loads(dump(situation(evictions=[]), 3 * HOUR))["items"]
-        published = make("ConfigMap", "kube-system/muster-installation", data={k: json.dumps(v) for k, v in data.items()})
+        texts = {key: json.dumps(value) for key, value in data.items()}
+        published = make("ConfigMap", "kube-system/muster-installation", data=texts)
         Path("dump.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": [*items, published]}))
 
     def ask(self, *args):
@@ -257,7 +259,8 @@ class Commands(Case):
 
     def promises(self, *flags):
         answers = (self.ask(*args, *flags) for args in (("jobs", "-A", "-o", "wide"), ("forecast", "-A")))
-        return re.findall(r"eviction expected|would evict|(?:may|can) evict it|is evicted|time limit", " ".join(answers))
+        words = r"eviction expected|would evict|(?:may|can) evict it|is evicted|time limit"
+        return re.findall(words, " ".join(answers))
 
     def test_they_promise_only_what_can_happen(self):
         for situation in by_priority, by_reclaim, by_time_limit:
@@ -275,7 +278,8 @@ class Commands(Case):
             self.cluster(by_priority, **data)
             self.assertIn(f"jobs of lower priority are not evicted ({says.format('Priority')})",
                           self.ask("explain", "job/urgent"))
-            self.assertIn(f"does not fit, and {says.format('Priority')}", self.ask("explain", "job/urgent", "--preemption"))
+            self.assertIn(f"does not fit, and {says.format('Priority')}",
+                          self.ask("explain", "job/urgent", "--preemption"))
             self.assertNotIn("priorityClassName", self.ask("explain", "job/urgent"))
             self.cluster(by_reclaim, **data)
             text = self.ask("explain", "job/owner", "-n", "a")

@@ -101,7 +101,8 @@ class Same(unittest.TestCase):
             answer, after = jobs(server), rows(server)
             assert answer["publishedAt"] == map_of(server)["data"]["time"] and 280 < answer["ageSeconds"] < 320, answer
             assert 280 < before["next"]["startsInSeconds"] - after["next"]["startsInSeconds"] < 320
-            assert after["train"]["risk"]["summary"] == "eviction expected in 1h55m, for job/b/fit; borrows" and same(server)
+            assert after["train"]["risk"]["summary"] == "eviction expected in 1h55m, for job/b/fit; borrows"
+            assert same(server)
             assert re.fullmatch(r"muster: states are live; places, starts and risks are [45]m\w* old; --fresh .*\n",
                                 muster(server, "jobs", "-n", "a").stderr)
 

@@ -102,7 +102,8 @@ class Redaction(unittest.TestCase):
 
     def test_a_url_loses_its_query_and_user_info(self):
         pull = 'Back-off pulling image "r.example/a:7": Get "https://{}layers.example/79?{}": i/o timeout'
-        given, wanted = pull.format("ann:KEY@", "X-Amz-Security-Token=KEY&X-Amz-Signature=KEY"), pull.format("[...]@", "[...]")
+        given = pull.format("ann:KEY@", "X-Amz-Security-Token=KEY&X-Amz-Signature=KEY")
+        wanted = pull.format("[...]@", "[...]")
         items = [bound(waits("ImagePullBackOff", given)), bound(waits("ErrImagePull", given)),
                  event("Pod/p", "FailedScheduling", given), event("Pod/p", "Nominated", given, source="karpenter"),
                  pod(status={"conditions": [{"type": "PodScheduled", "message": given}]})]

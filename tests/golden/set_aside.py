@@ -8,7 +8,8 @@ from timeline import Case, main, node, pod
 
 UNTIL = "and has set it aside until 2030-01-01T00:15:00Z"
 MESSAGES = [f"muster crashed while it {verb} this job, {UNTIL}" for verb in ("worked on", "read")]
-MESSAGES += [text.replace("job, and has set it", "job or others whose names differ only in the final digits, and has set them all")
+MESSAGES += [text.replace("job, and has set it",
+                          "job or others whose names differ only in the final digits, and has set them all")
              for text in MESSAGES]
 
 
