@@ -253,11 +253,11 @@ static void name_user(const struct editing *x, mst_labels *labels)
     *labels = all;
 }
 
-/* Admission gives a pod without a class the global default, which is the lowest of several. */
-static void take_default_class(const struct editing *x, struct mst_pod_spec *spec)
+/* The global default is the lowest of several. */
+void mst_take_default_class(const struct mst_scenario *scenario, struct mst_pod_spec *spec)
 {
     const struct mst_priority_class *class = NULL;
-    MST_EACH_ITEM (doc, x->scenario->docs) {
+    MST_EACH_ITEM (doc, scenario->docs) {
         const struct mst_priority_class *other = &doc->object.u.priority_class;
         if (doc->object.kind != MST_KIND_PRIORITY_CLASS || !other->global_default)
             continue;
@@ -278,7 +278,7 @@ static void use_own_queue(const struct editing *x, struct mst_pod *pod)
             kept.v[kept.n++] = *label;
     pod->meta.labels = kept;
     if (drops_class(x->fix))
-        take_default_class(x, &pod->spec);
+        mst_take_default_class(x->scenario, &pod->spec);
 }
 
 static void resubmit(const struct editing *x, const struct mst_cluster *c, struct mst_ref job)

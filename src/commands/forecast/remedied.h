@@ -17,6 +17,9 @@
 int64_t mst_remedied_wait(struct mst_run *run, const struct mst_start *job,
                           const struct mst_fix *fix, const struct mst_starts_options *options);
 
+/* Gives the spec what admission gives a pod that names no PriorityClass. */
+void mst_take_default_class(const struct mst_scenario *scenario, struct mst_pod_spec *spec);
+
 /* Returns a forecast in which no node is cordoned or has the taint of a fault. */
 struct mst_starts *mst_healed_starts(const struct mst_starts_options *options,
                                      struct mst_arena *arena);
