@@ -153,9 +153,9 @@ class Rules(unittest.TestCase):
         text = Cluster(*borrowed(8 * HOUR, minRuntime="30m"), written("blue/new")).explain("blue/new")
         assert "start    in about 30s" in text and "when job/red/b is evicted" in text, text
 
-    def test_min_runtime_is_named_with_its_end(self):
+    def test_min_runtime_is_named_with_its_price(self):
         text = Cluster(*borrowed(10 * MINUTE, minRuntime="30m"), job("blue/new", MINUTE)).explain("blue/new")
-        assert "minRuntime" in text and date(20 * MINUTE + 1) in text and "start    in about 21m" in text, text
+        assert "queue red (minRuntime); otherwise it would start in about 30s" in text and "start    in about 21m" in text, text
 
     def test_youngest_job_is_the_victim(self):
         c = Cluster(
@@ -171,7 +171,7 @@ class Rules(unittest.TestCase):
     def test_unreclaimable_borrower_is_named_and_no_command_stops_it(self):
         c = Cluster(*borrowed(8 * HOUR, reclaimable=False), job("blue/new", MINUTE))
         text = c.explain("blue/new")
-        assert "queue red keeps" in text and "reclaimable: false" in text and "kubectl patch" not in text, text
+        assert "no job of queue red (reclaimable)" in text and "kubectl patch" not in text, text
         assert "kubectl patch -n red" in c.explain("blue/new", "-o", "json")
 
     def test_other_queues_can_be_tried(self):

@@ -46,6 +46,7 @@ static void explain_one(struct mst_explaining *x, struct mst_ref entity)
     MST_AUTO(mst_arena) arena = { 0 };
     struct mst_explanation e = { 0 };
     mst_diagnosis_explain(&x->diagnosis, entity, &arena, &e);
+    mst_diagnosis_find_deciding(&x->diagnosis, entity, &arena, &e);
     if (!x->target.any && !x->shown) /* The first entry has the risk of the whole target. */
         note_risk(x,
                   x->target.workload ? running_members(x)

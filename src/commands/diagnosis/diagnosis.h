@@ -134,6 +134,10 @@ struct mst_diagnosis {
     } leaving;
     struct mst_sums *sums;
     int64_t trials_work; /* spent on forecasts of remedies */
+    struct {
+        int64_t work;
+        uint32_t trials;
+    } settings; /* spent on forecasts without a setting */
     mst_marker_findings markers;
     bool has_markers;
     bool attempted;
@@ -192,7 +196,10 @@ const struct mst_start *mst_diagnosis_start(struct mst_diagnosis *d, struct mst_
 /* mst_run_explain with the facts applied and out->situation set. After mst_diagnosis_attempt. */
 void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struct mst_arena *arena,
                            struct mst_explanation *out);
-/* The same without remedies and forecasts, which take most of the time. */
+/* After that, adds the settings that decide the wait to the rules. Runs a forecast for each. */
+void mst_diagnosis_find_deciding(struct mst_diagnosis *d, struct mst_ref entity,
+                                 struct mst_arena *arena, struct mst_explanation *e);
+/* mst_diagnosis_explain without remedies and forecasts, which take most of the time. */
 void mst_diagnosis_explain_cause(struct mst_diagnosis *d, struct mst_ref entity,
                                  struct mst_arena *arena, struct mst_explanation *out);
 /* For a hold that no pod or group of the engine stands for. Borrows the hold's texts. */

@@ -108,6 +108,9 @@ void mst_note_passing_start(struct mst_diagnosis *d, struct mst_ref entity, stru
 
 /* ---- order.c ---- */
 
+/* Returns the time before which a start is notably sooner: by a fifth of the wait. */
+int64_t mst_sooner_ns(const struct mst_diagnosis *d, const struct mst_start *own);
+
 /* O(pods + nodes + the jobs that start earlier). */
 struct mst_wait_outlook mst_outlook_for(struct mst_diagnosis *d, const struct mst_start *start,
                                         struct mst_arena *arena);
@@ -129,14 +132,19 @@ void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
 
 /* ---- rules.c ---- */
 
+static inline bool mst_lacks_room(const struct mst_explanation *e)
+{
+    return e->situation.layer == MST_LAYER_PLACEMENT && !e->feasible && !e->situation.evicts.n &&
+           !e->never_fits;
+}
+
+void mst_add_rule(struct mst_explanation *e, struct mst_str text, struct mst_arena *arena);
 /* `start` may be NULL. */
 void mst_note_rules(struct mst_diagnosis *d, struct mst_ref entity, const struct mst_start *start,
                     struct mst_arena *arena, struct mst_explanation *e);
 /* Returns whether reclaim: Never, reclaimable: false or a minRuntime protects some borrower. */
 bool mst_borrowers_are_protected(struct mst_diagnosis *d, struct mst_ref job,
                                  const struct mst_share_verdict *v);
-/* The short cause of a job that protectCovered keeps from reclaiming. */
-#define MST_CAUSE_COVERED "guaranteed jobs are protected"
 /* Names the covered jobs that the job may not evict, or returns an absent span. */
 struct mst_str mst_shielded_text(struct mst_diagnosis *d, struct mst_ref job,
                                  const struct mst_start *start, struct mst_arena *arena);

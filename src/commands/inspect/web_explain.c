@@ -152,10 +152,12 @@ void mst_web_explanation_json(struct mst_diagnosis *d, struct mst_web_subject su
     MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_buf) text = { 0 };
     struct mst_explanation e = { 0 };
-    if (subject.hold)
+    if (subject.hold) {
         mst_diagnosis_explain_hold(d, subject.hold, &e);
-    else
+    } else {
         mst_diagnosis_explain(d, subject.entity, &arena, &e);
+        mst_diagnosis_find_deciding(d, subject.entity, &arena, &e);
+    }
     const struct cause cause =
         cause_of(&e, subject.hold ? subject.hold : mst_hold_of_entity(d, subject.entity));
     mst_job_explanation_print(&e, &(struct mst_job_printing){ .scenario = scenario }, &text);

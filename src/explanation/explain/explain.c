@@ -522,10 +522,10 @@ static bool explain(struct mst_trial t, int64_t now_ns, struct mst_explanation *
     bool fits = false;
     for (uint32_t i = possible.n; i-- > 0;) {
         const struct mst_explanation e = look_at_pool(t, now_ns, possible.v[i], calls);
-        pools.v[i] =
-            (struct mst_pool_explanation){ mst_arena_str(t.arena,
-                                                         mst_pool_name(t.engine, possible.v[i])),
-                                           e.cause, e.feasible, e.team.verdict.entitled };
+        pools.v[i] = (struct mst_pool_explanation){
+            mst_arena_str(t.arena, mst_pool_name(t.engine, possible.v[i])), e.cause, e.feasible,
+            e.team.verdict.entitled, e.would_fit
+        };
         fits |= e.feasible;
         for (uint32_t k = 0; !fits && k < e.reservations.n; k++)
             best = e.reservations.v[k].own ? possible.v[i] : best;

@@ -90,6 +90,7 @@ struct mst_protected_pods {
 struct mst_pool_explanation {
     struct mst_str name, cause;
     bool fits, entitled;
+    uint32_t would_fit; /* of the queued pods */
 };
 typedef MST_LIST(struct mst_pool_explanation) mst_pool_explanations;
 
@@ -119,6 +120,7 @@ struct mst_explanation {
     uint32_t would_fit;   /* of the queued ones, tried in order */
     bool feasible;        /* an attempt now would succeed */
     bool never_fits;      /* An attempt would fail even if the job's nodes were empty. */
+    mst_blame blame;      /* of `cause` */
     struct mst_str state; /* "scheduled", "waiting for ...", "unschedulable", "in backoff for 3s" */
     struct mst_str cause, short_cause; /* one sentence, and a few words; `state` if none is known */
     struct mst_str message;            /* what the condition says or would say */
@@ -261,6 +263,7 @@ struct mst_eviction_plan {
     MST_LIST(struct mst_evictee) pods; /* most important first */
     uint32_t violations;               /* of disruption budgets */
     uint32_t group_disruptions; /* a group's: units that are groups, as upstream counts them */
+    struct mst_str spared;      /* Why the chosen plan is better; only other candidates have it. */
 };
 struct mst_preempt_refusal {
     struct mst_str node; /* "*": the pod may not preempt at all */
@@ -290,6 +293,7 @@ struct mst_preempt_answer {
     MST_LIST(struct mst_eviction_plan) candidates;
     mst_preempt_refusals rejected, hopeless;
     struct mst_eviction_plan chosen; /* when preempting */
+    mst_preempt_refusals spared;     /* by group: why it keeps running, with its name as `node` */
     struct mst_str message;          /* of the condition; when gated: why */
     /* its policy is Never; if it were not, `allowed` would go (with `what_if`), or nobody could */
     bool never, what_if;

@@ -37,6 +37,7 @@ static void find_remedies(const struct mst_trial *t, struct mst_preview *preview
     out->fixes = advice.fixes;
     out->fixes_omitted = advice.omitted;
     out->never_fits = advice.never_fits;
+    out->blame = advice.blame;
     out->fix_steps = advice.steps;
     out->cause = advice.cause;
     out->short_cause = advice.short_cause;

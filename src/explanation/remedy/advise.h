@@ -27,8 +27,9 @@ struct mst_advice {
     struct mst_str cause, short_cause; /* empty if none is known */
     mst_fixes fixes;                   /* with space for MST_FIXES_MAX */
     bool never_fits;                   /* The job would not fit even if its nodes were empty. */
-    bool omitted;                      /* A brief request has left out a search. */
-    int64_t steps;                     /* The trials took this many. */
+    mst_blame blame;
+    bool omitted;  /* A brief request has left out a search. */
+    int64_t steps; /* The trials took this many. */
 };
 
 /* No transaction may be open. */

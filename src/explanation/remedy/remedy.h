@@ -160,6 +160,13 @@ static inline bool mst_waiting_suffices(mst_fixes fixes)
     return false;
 }
 
+/* How much a cause says about why the job waits. */
+typedef enum {
+    MST_BLAME_NAMED,    /* a mistake, a fault, a limit or one of the job's own constraints */
+    MST_BLAME_OTHERS,   /* only that other jobs come first, or keep what they have */
+    MST_BLAME_CAPACITY, /* only that too little is free */
+} mst_blame;
+
 /* The short cause of each of several gangs of a workload that block each other. */
 #define MST_CAUSE_REPLICAS "replicas block each other"
 /* The short cause of a gang whose minimum counts pods that are created only after it runs. */

@@ -356,6 +356,7 @@ void mst_advise(const struct mst_advice_request *r, struct mst_advice *out)
         mst_fixes_sort(out->fixes, false);
     out->omitted = a.omitted;
     out->never_fits = a.never_fits;
+    out->blame = a.blame;
     out->steps = STEPS_MAX - a.steps;
     out->cause = mst_arena_str(r->arena, mst_buf_span(&a.cause));
     out->short_cause = mst_arena_str(r->arena, a.short_cause);

@@ -1,0 +1,83 @@
+/*
+ * deciding.c - names the settings without which a job would start a fifth sooner.
+ *
+ * Each costs a forecast, so only commands that print the rules of a job ask for this.
+ */
+#include "diagnosis/diagnosis_internal.h"
+#include "diagnosis/settings.h"
+#include "forecast/start_text.h"
+
+#define SETTINGS_WORK (MST_FORECAST_WORK / 2)
+
+/* On a large cluster, each trial costs most of what the command has cost so far. */
+enum { LARGE_TRIALS_MAX = 2, JOB_TRIALS_MAX = 16, LIST_TRIALS_MAX = 64 };
+
+static bool may_try(const struct mst_diagnosis *d)
+{
+    uint32_t most = d->options.run->limits_remedies ? LIST_TRIALS_MAX : JOB_TRIALS_MAX;
+    if (!mst_diagnosis_is_small(d))
+        most = LARGE_TRIALS_MAX;
+    return d->settings.trials < most && d->settings.work < SETTINGS_WORK;
+}
+
+/* Returns how soon the job must start for a setting to count, or MST_NEVER for any time. */
+static int64_t horizon_of(const struct mst_diagnosis *d, const struct mst_start *start)
+{
+    const struct mst_starts_summary summary = mst_starts_summary(d->starts);
+    if (start->at_ns != MST_NEVER)
+        return mst_sooner_ns(d, start) - summary.now_s * MST_NS_PER_S;
+    return summary.stopped_s ? (summary.stopped_s - summary.now_s) * 4 / 5 * MST_NS_PER_S
+                             : MST_NEVER;
+}
+
+static void try_without(struct mst_diagnosis *d, const struct mst_start *start,
+                        const struct mst_setting *setting, struct mst_arena *arena,
+                        struct mst_explanation *e)
+{
+    int64_t work = SETTINGS_WORK - d->settings.work;
+    const struct mst_starts_options options = {
+        .until_ns = horizon_of(d, start),
+        .work = &work,
+        .activity = mst_arena_printf(arena, "forecast without %s", setting->name).p,
+    };
+    const int64_t wait_s = mst_wait_without(d, start, setting, options);
+    d->settings.trials++;
+    d->settings.work = SETTINGS_WORK - work;
+    if (wait_s == MST_NEVER)
+        return;
+    const struct mst_str wait = mst_wait_text(wait_s, arena);
+    const bool now = mst_str_is(wait, "now");
+    mst_add_rule(e,
+                 mst_arena_printf(arena, "%s; otherwise it would start %s%s", setting->text.p,
+                                  now ? "at once" : "in about ", now ? "" : wait.p),
+                 arena);
+}
+
+void mst_diagnosis_find_deciding(struct mst_diagnosis *d, struct mst_ref entity,
+                                 struct mst_arena *arena, struct mst_explanation *e)
+{
+    if (e->blame == MST_BLAME_NAMED || !mst_lacks_room(e) || e->fixes_omitted)
+        return;
+    const struct mst_start *start = mst_diagnosis_start(d, entity);
+    if (!start || horizon_of(d, start) <= 0 || mst_starts_summary(d->starts).skips_extenders)
+        return;
+    const bool is_list = d->options.run->limits_remedies;
+    if (!is_list && mst_diagnosis_is_small(d))
+        d->settings.trials = 0;
+    mst_settings settings = { 0 };
+    mst_settings_find(d, start, arena, &settings);
+    const uint32_t rules = e->situation.rules.n;
+    mst_strs untried = { MST_NEW_N(arena, struct mst_str, settings.n), 0 };
+    MST_EACH_ITEM (setting, settings)
+        if (may_try(d))
+            try_without(d, start, setting, arena, e);
+        else
+            untried.v[untried.n++] = mst_str_of(setting->name);
+    if (untried.n && !is_list && e->situation.rules.n == rules)
+        mst_add_rule(e,
+                     mst_arena_printf(arena,
+                                      "to save time, it was not checked whether %s delay%s it",
+                                      mst_some_names(untried, arena), untried.n == 1 ? "s" : ""),
+                     arena);
+    mst_vec_done(&settings);
+}
