@@ -156,7 +156,8 @@ static void propose_for_team(struct mst_advisor *a, const struct mst_ledger *l)
             started |= a->cluster->pods.v[pod].assigned;
     if (!started)
         propose_own_queue(a, l->tree);
-    const int64_t minutes = mst_minutes_within(a->catalog->proposing.window_s);
+    const int64_t grace_s = a->cluster->pods.v[a->pending.v[0]].runtime.long_grace_s;
+    const int64_t minutes = mst_minutes_within(a->catalog->proposing.window_s - grace_s);
     if (minutes > 0 && !started)
         propose(a, (struct mst_edit){ MST_FIX_RUNTIME, .amount = minutes * 60, .enforced = true });
     for (uint32_t r = 0; r < l->counters.n; r++) {
