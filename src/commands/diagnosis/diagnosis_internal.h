@@ -86,6 +86,11 @@ void mst_note_rollout(struct mst_diagnosis *d, uint32_t pod, struct mst_arena *a
                       struct mst_explanation *e); /* rollouts.c */
 void mst_note_scale_up(const struct mst_diagnosis *d, struct mst_ref entity, uint32_t index,
                        struct mst_arena *arena, struct mst_explanation *e); /* scale_ups.c */
+void mst_note_refused_zone(const struct mst_diagnosis *d, const struct mst_pod *pod,
+                           struct mst_arena *arena, struct mst_explanation *e); /* refused_zone.c */
+void mst_note_split_pools(struct mst_arena *arena, struct mst_explanation *e); /* idle_capacity.c */
+void mst_note_exempt_holders(struct mst_diagnosis *d, struct mst_ref entity, mst_sym scheduler,
+                             struct mst_arena *arena, struct mst_explanation *e); /* likewise */
 /* Gives advice if autoscalers cannot see what the gang of that pod lacks. */
 void mst_note_unseen_demand(const struct mst_diagnosis *d, uint32_t index,
                             struct mst_explanation *e);

@@ -193,6 +193,14 @@ void mst_write_move_volume(struct mst_writing *w, struct mst_change *c)
 {
     MST_WRITE(w, "copy the data of the claim %s to a volume in %s=%s, and mount that", c->value.p,
               c->new_key.p, c->new_value.p);
+    const struct mst_stored *pvc =
+        mst_volumes_get(w->a->cluster, MST_VOL_PVC, MST_ADVICE(w->a, "%s/%s", w->ns.p, c->value.p));
+    /* The gang for which the scheduler has ordered the volume may never have written to it. */
+    if (pvc && mst_meta_annotation(&pvc->object.u.meta, MST_ANN_VOLUME_ORDERED).n)
+        MST_WRITE(
+            w,
+            "; if it is still empty, recreate the claim and the job with the nodeSelector %s: %s",
+            c->new_key.p, c->new_value.p);
     spec_fields(w, "spec.volumes", MST_NEEDS_VOLUMES);
 }
 
