@@ -146,6 +146,22 @@ class LostHead(Case):
         run = Run(*lost, *new, *hog, self.large_head("ray-x"), teams=[team("a", limit={"cpu": 50})])
         assert self.binds(run, "head") == self.binds(run, "worker") == [3 * HOUR + 1]
 
+    def test_explain_names_the_head_that_takes_the_room_of_a_worker(self):
+        cluster = ray()
+        for template, cpu in (cluster["spec"]["headGroupSpec"]["template"], 8), (cluster["spec"]["workerGroupSpecs"][0]["template"], 60):
+            template["spec"]["containers"][0]["resources"]["limits"]["cpu"] = cpu
+        lost = node("c0", gpus=0, delete=HOUR), node("n0", delete=HOUR)
+        new = node("n9", at=HOUR + 120), node("c1", gpus=0, at=HOUR + 240)
+        run = Run(*lost, *new, node("n1"), node("n2", at=5), pod("b/serve", cpu=60, at=10, on="n2", deadline=99 * HOUR), as_job(cluster))
+        assert self.binds(run, "worker") == []
+        items = json.loads(dump(run, 2 * HOUR))
+        head = next(o for o in items["items"] if o["kind"] == "Pod" and "head" in o["metadata"]["name"])
+        text = ask(json.dumps(items), "explain", "-n", "a", "rayjob/ray")
+        assert "delete its head" in text and f"kubectl delete -n a pod/{head['metadata']['name']}" in text, text
+        del head["spec"]["nodeName"], head["status"]
+        effects = map(json.loads, ask(json.dumps(items), "simulate", "-o", "effects").splitlines())
+        assert sorted(e["node"] for e in effects if e.get("op") == "bind") == ["c1", "n9"]
+
     def test_a_ray_job_outlives_the_drain(self):
         cluster = ray()
         o = make("RayJob", "a/ray", "ray.io/v1", spec={"entrypoint": "x", "rayClusterSpec": cluster["spec"]})

@@ -131,11 +131,12 @@ static void generate(struct mst_advisor *a, const struct mst_draft *base, struct
         bool needs_node; /* one without blocks */
     } generators[] = {
         { mst_remedy_backfill, false },     { mst_remedy_restart, true },
-        { mst_remedy_repair, false },       { mst_remedy_relax, false },
-        { mst_remedy_evict, true },         { mst_remedy_volumes, true },
-        { mst_remedy_add_nodes, true },     { mst_remedy_fewer_pods, false },
-        { mst_remedy_lower_request, true }, { mst_remedy_edit_claims, true },
-        { mst_remedy_no_gang, true },       { mst_remedy_device_plugin, true },
+        { mst_remedy_own_head, true },      { mst_remedy_repair, false },
+        { mst_remedy_relax, false },        { mst_remedy_evict, true },
+        { mst_remedy_volumes, true },       { mst_remedy_add_nodes, true },
+        { mst_remedy_fewer_pods, false },   { mst_remedy_lower_request, true },
+        { mst_remedy_edit_claims, true },   { mst_remedy_no_gang, true },
+        { mst_remedy_device_plugin, true },
     };
     for (size_t i = 0; i < MST_COUNT(generators) && a->steps > 0; i++) {
         mst_draft_load(a, base);
