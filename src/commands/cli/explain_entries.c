@@ -52,6 +52,8 @@ static void explain_one(struct mst_explaining *x, struct mst_ref entity)
                   x->target.workload ? running_members(x)
                                      : mst_running_pods_of(&x->diagnosis, entity, &arena),
                   &arena, &e.situation);
+    if (x->target.workload && !x->shown && !e.situation.pending)
+        mst_note_later_stage(&x->diagnosis, running_members(x), &arena, &e);
     const bool merged = x->merges && mst_str_is(e.short_cause, MST_CAUSE_REPLICAS);
     if (merged &&
         !mst_map_set(&x->deadlocks,
@@ -99,7 +101,8 @@ static void explain_running(struct mst_explaining *x)
     };
     e.state = e.cause = e.short_cause = MST_STR("scheduled");
     note_risk(x, pods, &x->arena, &e.situation);
-    const bool has_news = e.situation.risk.text.n || e.situation.evicted.n;
+    mst_note_later_stage(&x->diagnosis, pods, &x->arena, &e);
+    const bool has_news = e.situation.risk.text.n || e.situation.evicted.n || e.situation.rules.n;
     if (has_news || (x->json && pods.n)) /* JSON lacks the line that counts the pods. */
         mst_explaining_print(x, &e, &x->how);
 }

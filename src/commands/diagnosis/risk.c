@@ -8,6 +8,7 @@
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "manifest/job_names.h"
+#include "share/ledger.h"
 
 /* On 500 full nodes, this budget and the second load together cost about as much as the first. */
 #define BRIEF_WORK (MST_FORECAST_WORK / 1600)
@@ -16,8 +17,38 @@
 struct mst_running_pod {
     bool runs;
     uint32_t root;
+    struct mst_str other_pool; /* see struct mst_risk_facts */
     struct mst_hazards hazards;
 };
+
+/* `r` counts a resource in one pool. */
+static struct mst_str name_pools(struct mst_diagnosis *d, const struct mst_ledger *l, uint32_t leaf,
+                                 uint32_t r)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    mst_strs pools = { MST_NEW_N(&arena, struct mst_str, l->counters.n), 0 };
+    for (uint32_t k = 0; k < l->counters.n; k++)
+        if (l->counters.v[k].pool && l->counters.v[k].total == l->counters.v[r].total &&
+            l->accounts[leaf].of[k].guarantee)
+            pools.v[pools.n++] = mst_amount_pool(SYM_STR(d, l->counters.v[k].name));
+    if (!pools.n)
+        return MST_STR_NONE;
+    return mst_arena_printf(&d->running_arena,
+                            "it runs in pool %.*s, and its team's guarantee is only for %s",
+                            MST_ARG(mst_amount_pool(SYM_STR(d, l->counters.v[r].name))),
+                            mst_some_names(pools, &arena));
+}
+
+static struct mst_str other_pool_of(struct mst_diagnosis *d, uint32_t row)
+{
+    const struct mst_ledger *l = mst_ledger_of(d->options.run->engine);
+    const uint32_t leaf = mst_ledger_charge(l, row).leaf;
+    for (uint32_t r = 0; r < l->counters.n; r++)
+        if (l->counters.v[r].pool && mst_ledger_amounts(l, row)[r] &&
+            !l->accounts[leaf].of[r].guarantee)
+            return name_pools(d, l, leaf, r);
+    return MST_STR_NONE;
+}
 
 void mst_find_running(struct mst_diagnosis *d)
 {
@@ -38,6 +69,8 @@ void mst_find_running(struct mst_diagnosis *d)
             .root = p->group == MST_ROW_NONE ? mst_head_gang(c, row) : mst_pod_root(c, row),
             .hazards = mst_hazards_of_pod(survey, row, index),
         };
+        if (d->running.v[index].hazards.exposure.kind == MST_EXPOSED_BORROWED)
+            d->running.v[index].other_pool = other_pool_of(d, row);
     }
     mst_hazard_survey_free(survey);
 }
@@ -190,9 +223,13 @@ struct mst_risk_facts mst_risk_facts_of(struct mst_diagnosis *d, mst_served_pods
 {
     struct mst_risk_facts sum = { 0 };
     MST_AUTO(mst_map) closing_nodes = { 0 };
-    MST_EACH_ITEM (index, pods)
-        if (mst_runs_in_input(d, *index))
-            add_pod(&sum, &d->running.v[*index].hazards, &closing_nodes);
+    MST_EACH_ITEM (index, pods) {
+        if (!mst_runs_in_input(d, *index))
+            continue;
+        add_pod(&sum, &d->running.v[*index].hazards, &closing_nodes);
+        if (!sum.other_pool.n)
+            sum.other_pool = d->running.v[*index].other_pool;
+    }
     if (!sum.pods || !d->waiting_pods)
         return sum;
     if (published) {

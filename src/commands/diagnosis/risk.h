@@ -18,7 +18,8 @@ struct mst_risk_facts {
     uint32_t pods, most_exposed, closing_nodes;
     struct mst_hazards hazards;            /* the worst or earliest of each */
     struct mst_expected_eviction eviction; /* without `seconds` */
-    int64_t looked_until_s, published_s;   /* as in struct mst_risk */
+    struct mst_str other_pool; /* says that the guarantee is for other pools, or is absent */
+    int64_t looked_until_s, published_s; /* as in struct mst_risk */
 };
 
 /*
@@ -37,7 +38,10 @@ struct mst_risk mst_risk_describe(const struct mst_risk_facts *facts, int64_t no
 /* evictions.c: returns what the Events, or else a job's pods, show of its last eviction. */
 struct mst_str mst_past_eviction_of(const struct mst_diagnosis *d, mst_served_pods pods,
                                     struct mst_arena *arena);
-/* Adds both to an explanation. */
+/* later_stages.c: adds a rule if the JobSet of these pods has a stage that waits for them. */
+void mst_note_later_stage(struct mst_diagnosis *d, mst_served_pods pods, struct mst_arena *arena,
+                          struct mst_explanation *e);
+/* Adds the risk and the last eviction to an explanation. */
 void mst_note_risk(struct mst_diagnosis *d, mst_served_pods pods,
                    const struct mst_risk_facts *published, struct mst_arena *arena,
                    struct mst_situation *s);
