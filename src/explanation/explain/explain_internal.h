@@ -53,4 +53,17 @@ void mst_explain_add_amount(const struct mst_trial *t, uint32_t r, int64_t n, st
 /* Fills out->topology from the attempt of the whole entity. */
 void mst_explain_topology(const struct mst_trial *t, struct mst_explanation *out);
 
+/* ---- explain_spared.c ---- */
+
+struct mst_victims;
+struct mst_sparing {
+    const struct mst_cluster *cluster;
+    struct mst_ref preemptor;
+    const struct mst_victims *chosen;
+};
+/* For the victims on another node. */
+const char *mst_why_plan_is_spared(const struct mst_sparing *s, const struct mst_victims *plan);
+/* Returns each running group or standalone pod that loses nothing. O(pods). */
+mst_preempt_refusals mst_spared_jobs(const struct mst_sparing *s, struct mst_arena *arena);
+
 #endif

@@ -12,7 +12,7 @@
 #include "cycle/preview.h"
 #include "cycle/tree_cycle.h"
 #include "engine/engine.h"
-#include "explain/explain.h"
+#include "explain/explain_internal.h"
 
 #include "base/sort.h"
 #include "cluster/split.h"
@@ -22,6 +22,7 @@ struct look {
     const struct mst_placer *placer;
     struct mst_arena *arena; /* of the answer; what the attempt makes is in the engine's */
     struct mst_preempt_answer *out;
+    struct mst_sparing sparing; /* `chosen` is NULL unless the attempt evicts. */
 };
 
 /* ---- into the answer ---- */
@@ -94,6 +95,8 @@ static struct mst_eviction_plan plan_of(const struct look *l, const struct mst_v
     };
     for (uint32_t i = 0; i < victims->n; i++)
         plan.pods.v[i] = evictee_of(l, victims, i);
+    if (l->sparing.chosen && l->sparing.chosen->node != victims->node)
+        plan.spared = mst_str_of(mst_why_plan_is_spared(&l->sparing, victims));
     return plan;
 }
 
@@ -253,6 +256,9 @@ static void rehearse(struct look *l, struct mst_preview *preview)
     mst_preempt_trials trials = { 0 };
     struct mst_rehearsal r;
     mst_preview_rehearse(preview, &trials, &r);
+    if (r.evicts)
+        l->sparing =
+            (struct mst_sparing){ l->placer->cluster, preview->entity, &r.no.preemption.victims };
     if (!r.complete)
         l->out->message = keep(l, r.refusal);
     else if (mst_ref_is_group(preview->entity))
@@ -266,7 +272,10 @@ static void rehearse(struct look *l, struct mst_preview *preview)
     if (r.evicts) {
         l->out->result = MST_PREEMPT_PREEMPTING;
         l->out->chosen = plan_of(l, &r.no.preemption.victims);
+        if (mst_ref_is_group(preview->entity))
+            l->out->spared = mst_spared_jobs(&l->sparing, l->arena);
     }
+    l->sparing.chosen = NULL;
 }
 
 static void begin(const struct look *l, struct mst_ref entity)

@@ -27,6 +27,9 @@ void mst_scores_print(struct mst_str pod, const struct mst_pod_answer *answer, b
  */
 void mst_preempt_json(const struct mst_preempt_answer *answer, struct mst_buf *out);
 void mst_preempt_print(const struct mst_preempt_answer *answer, bool colours, struct mst_buf *out);
+/* Says why the other possible victims were passed over. */
+void mst_preempt_spared_print(const struct mst_preempt_answer *answer, bool colours,
+                              struct mst_buf *out);
 
 /* mst_explanation_print without the details about the queue, pods and nodes. */
 void mst_explanation_print_brief(const struct mst_explanation *e, bool colours,

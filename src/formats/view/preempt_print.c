@@ -283,3 +283,36 @@ void mst_preempt_print(const struct mst_preempt_answer *a, bool colours, struct 
         mst_buf_printf(out, "%.*s\n", MST_ARG(a->message));
     }
 }
+
+static void print_spared(const mst_preempt_refusals *list, bool colours, struct mst_buf *out)
+{
+    for (uint32_t i = 0; i < list->n; i++) {
+        if (said_before(list, i))
+            continue;
+        uint32_t n = 0;
+        mst_explain_label(out, colours, i ? "" : "spared");
+        for (uint32_t k = i; k < list->n; k++)
+            if (mst_str_eq(list->v[k].why, list->v[i].why) && ++n <= NAMES_SHOWN)
+                mst_buf_printf(out, "%s%.*s", n > 1 ? ", " : "", MST_ARG(list->v[k].node));
+        if (n > NAMES_SHOWN)
+            mst_buf_printf(out, " and %u more", n - NAMES_SHOWN);
+        mst_buf_printf(out, ": %.*s\n", MST_ARG(list->v[i].why));
+    }
+}
+
+void mst_preempt_spared_print(const struct mst_preempt_answer *a, bool colours, struct mst_buf *out)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    mst_preempt_refusals nodes = { MST_NEW_N(&arena, struct mst_preempt_refusal, a->candidates.n),
+                                   0 };
+    MST_EACH_ITEM (plan, a->candidates)
+        if (plan->spared.n)
+            nodes.v[nodes.n++] = (struct mst_preempt_refusal){
+                mst_arena_printf(&arena, "%.*s on %.*s",
+                                 MST_ARG(plan->pods.n ? plan->pods.v->pod : MST_STR("nothing")),
+                                 MST_ARG(plan->node)),
+                plan->spared
+            };
+    print_spared(&nodes, colours, out);
+    print_spared(&a->spared, colours, out);
+}
