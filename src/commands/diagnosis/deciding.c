@@ -10,13 +10,11 @@
 #define SETTINGS_WORK (MST_FORECAST_WORK / 2)
 
 /* On a large cluster, each trial costs most of what the command has cost so far. */
-enum { LARGE_TRIALS_MAX = 2, JOB_TRIALS_MAX = 16, LIST_TRIALS_MAX = 64 };
+enum { LARGE_TRIALS_MAX = 2, SMALL_TRIALS_MAX = 64 };
 
 static bool may_try(const struct mst_diagnosis *d)
 {
-    uint32_t most = d->options.run->limits_remedies ? LIST_TRIALS_MAX : JOB_TRIALS_MAX;
-    if (!mst_diagnosis_is_small(d))
-        most = LARGE_TRIALS_MAX;
+    const uint32_t most = mst_diagnosis_is_small(d) ? SMALL_TRIALS_MAX : LARGE_TRIALS_MAX;
     return d->settings.trials < most && d->settings.work < SETTINGS_WORK;
 }
 
@@ -53,6 +51,11 @@ static void try_without(struct mst_diagnosis *d, const struct mst_start *start,
                  arena);
 }
 
+void mst_diagnosis_renew_trials(struct mst_diagnosis *d)
+{
+    d->settings.work = d->settings.trials = 0;
+}
+
 void mst_diagnosis_find_deciding(struct mst_diagnosis *d, struct mst_ref entity,
                                  struct mst_arena *arena, struct mst_explanation *e)
 {
@@ -62,8 +65,6 @@ void mst_diagnosis_find_deciding(struct mst_diagnosis *d, struct mst_ref entity,
     if (!start || horizon_of(d, start) <= 0 || mst_starts_summary(d->starts).skips_extenders)
         return;
     const bool is_list = d->options.run->limits_remedies;
-    if (!is_list && mst_diagnosis_is_small(d))
-        d->settings.trials = 0;
     mst_settings settings = { 0 };
     mst_settings_find(d, start, arena, &settings);
     const uint32_t rules = e->situation.rules.n;

@@ -199,6 +199,8 @@ void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struc
 /* After that, adds the settings that decide the wait to the rules. Runs a forecast for each. */
 void mst_diagnosis_find_deciding(struct mst_diagnosis *d, struct mst_ref entity,
                                  struct mst_arena *arena, struct mst_explanation *e);
+/* Those calls share one budget. A server that keeps its diagnosis renews it for each request. */
+void mst_diagnosis_renew_trials(struct mst_diagnosis *d);
 /* mst_diagnosis_explain without remedies and forecasts, which take most of the time. */
 void mst_diagnosis_explain_cause(struct mst_diagnosis *d, struct mst_ref entity,
                                  struct mst_arena *arena, struct mst_explanation *out);

@@ -143,6 +143,7 @@ static inline bool mst_lacks_room(const struct mst_explanation *e)
            !e->never_fits;
 }
 
+/* An explanation keeps only its first few rules. */
 void mst_add_rule(struct mst_explanation *e, struct mst_str text, struct mst_arena *arena);
 /* `start` may be NULL. */
 void mst_note_rules(struct mst_diagnosis *d, struct mst_ref entity, const struct mst_start *start,

@@ -45,7 +45,7 @@ static mst_sym other_zone(const struct mst_diagnosis *d, const struct mst_pod *p
     return best;
 }
 
-/* A provisioner that lacks capacity removes the selected node. Returns the order's zone, or none. */
+/* A provisioner that lacks capacity removes the selected node. Returns that zone, or none. */
 static mst_sym refused_zone(const struct mst_diagnosis *d, const struct mst_object *claim)
 {
     const struct mst_str order = mst_meta_annotation(&claim->u.meta, MST_ANN_VOLUME_ORDERED);

@@ -156,6 +156,7 @@ void mst_web_explanation_json(struct mst_diagnosis *d, struct mst_web_subject su
         mst_diagnosis_explain_hold(d, subject.hold, &e);
     } else {
         mst_diagnosis_explain(d, subject.entity, &arena, &e);
+        mst_diagnosis_renew_trials(d);
         mst_diagnosis_find_deciding(d, subject.entity, &arena, &e);
     }
     const struct cause cause =
