@@ -224,7 +224,7 @@ check "the Job has a basic PodGroup" grep -q 'kind: PodGroup' state.yaml
 expect 0 'groups: 1 of 1' simulate -f state.yaml
 expect 0 labels:render status -f state.yaml
 absent Empty
-expect 3 'labels:render' explain -f render.yaml --nodes 2:cpu=2 job/render
+expect 3 'job/render (3 pods at once)' explain -f render.yaml --nodes 2:cpu=2 job/render
 expect 0 'pods: 3 bound' simulate -f "$resnet" --config two-adapters.yaml
 sed 's/labels, volcano/vulcano/' two-adapters.yaml >config.yaml
 expect 2 '"vulcano": must be one of labels, coscheduling' simulate -f "$resnet" --config config.yaml

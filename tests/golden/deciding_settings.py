@@ -45,7 +45,8 @@ class Queues(Case):
                                   ({}, {"queues": {"reclaim": "Never"}}, "reclaim: Never"),
                                   ({}, {"evictions": ["Priority"]}, "the setting evictions lacks Reclaim")):
             with self.subTest(name):
-                got = Answer(nodes(1), task("b/run"), task("a/fit", at=9), teams=[team("a", 8), team("b", **queue)], **args)
+                teams = [team("a", 8), team("b", **queue)]
+                got = Answer(nodes(1), task("b/run"), task("a/fit", at=9), teams=teams, **args)
                 self.assertEqual(found(got.explained), {name: "at once"})
 
     def test_a_queue_of_volcano(self):
@@ -69,7 +70,8 @@ class Arguments(Case):
     def test_an_argument_that_has_no_words_of_its_own(self):
         jobs = task("b/run"), task("a/fit", at=9)
         got = Answer(nodes(1), *jobs, teams=[team("a", 8), team("b")], queues={"exemptNamespaces": ["b"]})
-        self.assertEqual(found(got.explained), {"the scheduler's argument queues.exemptNamespaces delays it": "at once"})
+        says = "the scheduler's argument queues.exemptNamespaces delays it"
+        self.assertEqual(found(got.explained), {says: "at once"})
         self.assertEqual(got.cause, "behind pods that are in no queue")
 
 
@@ -77,7 +79,7 @@ class Pods(Case):
     def test_a_long_grace_period(self):
         got = Answer(*beside_a_reservation(HOUR))
         self.assertEqual(found(got.explained), {"terminationGracePeriodSeconds": "at once"})
-        self.assertIn("declare a run time of at most 80m", got.remedies[0][1])
+        self.assertIn("if it ends within 80m, declare that", got.remedies[0][1])
 
     def test_that_run_time_starts_the_job(self):
         *others, own = beside_a_reservation(HOUR)
@@ -101,7 +103,8 @@ class Budget(Case):
     def test_a_large_cluster_gets_two_trials_and_says_so(self):
         jobs = task("a/run", 100), task("a/fit", at=9)
         got = Answer(nodes(100), *jobs, teams=[team("a", 800, 900, minRuntime="1h", maxRunningJobs=9, weight=2)])
-        self.assertIn("to save time, it was not checked whether maxRunningJobs, weight delay it", got.explained["rules"])
+        self.assertIn("to save time, it was not checked whether maxRunningJobs, weight delay it",
+                      got.explained["rules"])
 
 
 class WithoutForecasts(Case):
@@ -142,8 +145,10 @@ class Facts(Case):
         self.assertEqual(run.evictions, {"fit": [HOUR - 600]})
         items = json.loads(dump(run, HOUR))
         owner = next(o for o in items["items"] if (o["kind"], o["metadata"]["name"]) == ("Job", "fit"))
-        note = next(e for e in map(json.loads, run.text.splitlines()) if e.get("object") == "a/fit" and "Reclaimed" in e.get("note", ""))
-        about = {"apiVersion": "batch/v1", "kind": "Job", "namespace": "a", "name": "fit", "uid": owner["metadata"]["uid"]}
+        note = next(e for e in map(json.loads, run.text.splitlines())
+                    if e.get("object") == "a/fit" and "Reclaimed" in e.get("note", ""))
+        about = {"apiVersion": "batch/v1", "kind": "Job", "namespace": "a", "name": "fit",
+                 "uid": owner["metadata"]["uid"]}
         items["items"].append(make("Event", "a/e", involvedObject=about, reason=note["reason"], type=note["type"],
                                    message=note["note"], lastTimestamp="2026-06-01T00:50:00Z"))
         self.assertIn("with it, team a uses 24 nvidia.com/gpu, above its fair share of 16",
@@ -152,16 +157,19 @@ class Facts(Case):
     def test_the_next_stage_of_a_job_set(self):
         first, second = task("download", gpus=0, hours=2)["spec"], task("train", 2)["spec"]
         roles = [{"name": "download", "template": {"spec": first}},
-                 {"name": "train", "template": {"spec": second}, "dependsOn": [{"name": "download", "status": "Complete"}]}]
+                 {"name": "train", "template": {"spec": second},
+                  "dependsOn": [{"name": "download", "status": "Complete"}]}]
         stages = make("JobSet", "a/fit", "jobset.x-k8s.io/v1alpha2", spec={"replicatedJobs": roles})
         stages["metadata"]["annotations"]["scheduling.muster/gang"] = "true"
         run = Run(nodes(2), task("a/run", hours=5), stages)
-        says = "train has yet to start: it follows download, and needs 2 pods and 16 GPUs; if it were ready now, it would start in about 4h"
+        says = ("train has yet to start: it follows download, and needs 2 pods and 16 GPUs; "
+                "if it were ready now, it would start in about 4h")
         for now, expected in (HOUR, True), (6 * HOUR, False):
             items = json.loads(dump(run, now))
             for o in items["items"]:
                 if o["kind"] == "JobSet":
-                    o |= {"spec": json.loads(json.dumps(stages["spec"]).replace("simulate.muster/", "past/")), "status": {"restarts": 0}}
+                    o |= {"spec": json.loads(json.dumps(stages["spec"]).replace("simulate.muster/", "past/")),
+                          "status": {"restarts": 0}}
             text = ask(json.dumps(items), "explain", "-n", "a", "jobset/fit")
             self.assertEqual(says in text, expected, text)
 
@@ -177,12 +185,14 @@ class Spared(Case):
         return {name: why for names, why in pairs for name in re.findall(r"/(\w\w+)", names) if name != "fit"}
 
     def test_a_pod_without_queues(self):
-        jobs = make("PriorityClass", "low", "scheduling.k8s.io/v1", value=-1), nodes(2), task("a/low", rank="low"), task("a/usual")
+        low = make("PriorityClass", "low", "scheduling.k8s.io/v1", value=-1)
+        jobs = low, nodes(2), task("a/low", rank="low"), task("a/usual")
         self.assertEqual(self.spared(1, *jobs, rank="high"), {"usual": "its priority is higher than the victims'"})
         self.assertEqual(self.spared(1, *jobs, rank="high", flags=()), {})
 
     def test_a_gang_with_queues(self):
-        jobs = task("b/old", 2), task("b/young", 2, at=600), task("c/dear", 2, at=900), task("d/fresh", 2), task("e/own", 2)
+        jobs = task("b/old", 2), task("b/young", 2, at=600), task("c/dear", 2, at=900)
+        jobs += task("d/fresh", 2), task("e/own", 2)
         teams = [team("a", 16), team("b"), team("c", priority=1), team("d", minRuntime="2h"), team("e", 16)]
         self.assertEqual(self.spared(2, nodes(10), *jobs, teams=teams), {
             "old": "it is within its team's fair share, and the victim is not",

@@ -155,7 +155,8 @@ class Rules(unittest.TestCase):
 
     def test_min_runtime_is_named_with_its_price(self):
         text = Cluster(*borrowed(10 * MINUTE, minRuntime="30m"), job("blue/new", MINUTE)).explain("blue/new")
-        assert "queue red (minRuntime); otherwise it would start in about 30s" in text and "start    in about 21m" in text, text
+        assert "queue red (minRuntime); otherwise it would start in about 30s" in text, text
+        assert "start    in about 21m" in text, text
 
     def test_youngest_job_is_the_victim(self):
         c = Cluster(

@@ -148,11 +148,12 @@ class LostHead(Case):
 
     def test_explain_names_the_head_that_takes_the_room_of_a_worker(self):
         cluster = ray()
-        for template, cpu in (cluster["spec"]["headGroupSpec"]["template"], 8), (cluster["spec"]["workerGroupSpecs"][0]["template"], 60):
-            template["spec"]["containers"][0]["resources"]["limits"]["cpu"] = cpu
+        for group, cpu in (cluster["spec"]["headGroupSpec"], 8), (cluster["spec"]["workerGroupSpecs"][0], 60):
+            group["template"]["spec"]["containers"][0]["resources"]["limits"]["cpu"] = cpu
         lost = node("c0", gpus=0, delete=HOUR), node("n0", delete=HOUR)
         new = node("n9", at=HOUR + 120), node("c1", gpus=0, at=HOUR + 240)
-        run = Run(*lost, *new, node("n1"), node("n2", at=5), pod("b/serve", cpu=60, at=10, on="n2", deadline=99 * HOUR), as_job(cluster))
+        taken = node("n2", at=5), pod("b/serve", cpu=60, at=10, on="n2", deadline=99 * HOUR)
+        run = Run(*lost, *new, node("n1"), *taken, as_job(cluster))
         assert self.binds(run, "worker") == []
         items = json.loads(dump(run, 2 * HOUR))
         head = next(o for o in items["items"] if o["kind"] == "Pod" and "head" in o["metadata"]["name"])

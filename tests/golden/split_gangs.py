@@ -83,7 +83,8 @@ class Hidden(Case):
         self.check(Run(nodes(3), indexed(), until=60), 60, "4 known, 3 scheduled, 1 queued")
 
     def test_explain_calls_a_labelled_job_by_its_own_name(self):
-        self.assertRegex(ask(dump(Run(nodes(3), indexed(), until=60), 60), "explain", "job/j"), r"^job/j \(gang, minCount 2\)")
+        text = ask(dump(Run(nodes(3), indexed(), until=60), 60), "explain", "job/j")
+        assert text.startswith("job/j (2 pods at once)"), text
 
     def test_a_reservation_that_another_job_waits_behind(self):
         busy = job("old", run=HOUR, deadline=HOUR)
@@ -111,7 +112,7 @@ class Shown(Case):
             for command in "simulate", "explain":
                 split, flat = (muster(command, "-f", "in.yaml", *flags).partition("\n\n")[0]
                                for flags in ([], ["--feature-gates", "CompositePodGroup=false"]))
-                assert split == flat and ("labels:j" in split or split.startswith("job/j (gang")), (split, flat)
+                assert split == flat and ("labels:j" in split or split.startswith("job/j (")), (split, flat)
 
     def test_a_declared_role_with_rank_zero_is_one_child(self):
         o = indexed()
