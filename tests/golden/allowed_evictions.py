@@ -286,6 +286,11 @@ class Commands(Case):
             self.assertIn(f"borrowers are not evicted ({says.format('Reclaim')})", text)
             self.assertNotIn("may reclaim", text)
 
+    def test_explain_of_a_preemption_names_reclaim_for_a_team(self):
+        for allowed, says in ([], "lacks Reclaim and Priority"), (["Priority"], "lacks Reclaim"):
+            self.cluster(by_reclaim, evictions=allowed)
+            self.assertIn(says, self.ask("explain", "job/owner", "-n", "a", "--preemption"))
+
     def test_top_names_the_setting(self):
         self.cluster(by_reclaim, evictions=[])
         self.assertIn("reclaim Never (the setting evictions lacks Reclaim)", self.ask("top", "queues"))

@@ -278,7 +278,8 @@ class Past(Case):
             late = pod("a/extra", 4, on=borrower_on, at=60), pod("a/more", 4, on="n2", at=70)
             return Run(nodes(3), *own, *late, pod("b/fit", on="n0", at=600), teams=[team("a", 12), team("b", 8)])
 
-        assert "; it was within the guarantee, but shared its node with pod a/extra, which borrowed;" in notes(run_with("n0"))[0]
+        note = notes(run_with("n0"))[0]
+        assert "; it was within the guarantee, but shared its node with pod a/extra, which borrowed;" in note
         assert "; it was within the guarantee, but its team borrowed;" in notes(run_with("n2"))[0]
 
     def test_a_lost_node_is_the_cause_and_not_the_rank_that_failed_next(self):

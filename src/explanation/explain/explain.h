@@ -297,7 +297,7 @@ struct mst_preempt_answer {
     struct mst_str message;          /* of the condition; when gated: why */
     /* its policy is Never; if it were not, `allowed` would go (with `what_if`), or nobody could */
     bool never, what_if;
-    const char *setting; /* If priority evicts nothing, this says why. */
+    const char *setting; /* It names a setting that forbids such evictions. */
     struct mst_eviction_plan allowed;
 };
 /*

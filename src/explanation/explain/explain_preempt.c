@@ -251,6 +251,18 @@ static void fill_group(struct look *l, const struct mst_rehearsal *r)
 
 /* ---- the record ---- */
 
+/* A team's job has two reasons to evict, and naming one alone could point to the wrong one. */
+static const char *setting_against(const struct look *l, struct mst_ref job)
+{
+    const struct mst_cluster *c = l->placer->cluster;
+    if (mst_job_team(c, job) == MST_ROW_NONE ||
+        mst_evicts_for_reason(c->evictions, MST_EVICTED_RECLAIM))
+        return mst_setting_against(c, MST_EVICTED_PRIORITY, l->arena);
+    return mst_arena_printf(l->arena, "%s%s", mst_setting_against(c, MST_EVICTED_RECLAIM, l->arena),
+                            mst_spares_lower(c) ? " and Priority" : "")
+        .p;
+}
+
 static void rehearse(struct look *l, struct mst_preview *preview)
 {
     mst_preempt_trials trials = { 0 };
@@ -266,7 +278,7 @@ static void rehearse(struct look *l, struct mst_preview *preview)
     else
         fill_pod(l, preview->entity.row, &r);
     mst_vec_done(&trials);
-    l->out->setting = mst_setting_against(l->placer->cluster, MST_EVICTED_PRIORITY, l->arena);
+    l->out->setting = setting_against(l, preview->entity);
     if (r.binds)
         l->out->result = MST_PREEMPT_SCHEDULED;
     if (r.evicts) {
