@@ -17,9 +17,6 @@ const EMPTY_BECAUSE = new Map([["suspended", "Suspended"], ["queue", "Queued"], 
 /** What a job is called by its failure, other than "Failing". @type {Map<string, string>} */
 const FAILURES = new Map([["failed-job", "Failed"], ["failed-pods", "Restarting"], ["device", "At risk"]]);
 
-/** Most running jobs of a busy cluster have one of these risks, so only their panel shows it. */
-const USUAL_RISKS = new Set(["team borrows", "team may borrow"]);
-
 /** Waiting for nodes is no fault, so the page does not use Kubernetes' word for it. @param {Gang} gang */
 function stateName({ state, cause }) {
   if (cause?.failure) return FAILURES.get(cause.failure) ?? "Failing";
@@ -61,7 +58,7 @@ function riskOf({ bound, depth, listed }) {
 /** @param {Gang} gang */
 function riskCell(gang) {
   const risk = riskOf(gang);
-  if (!risk?.summary || USUAL_RISKS.has(risk.summary)) return undefined;
+  if (!risk?.summary) return undefined;
   return Object.assign(el("div", risk.expectedEviction ? "bad" : "dim", risk.summary), { title: risk.text });
 }
 

@@ -11,6 +11,7 @@ from timeline_dumps import BEGIN, ask, dump, exact, whole_dump
 
 TEAMS = [team("a", 16), team("b", 16)]
 LONG = exact(12 * HOUR)
+BEYOND = "at risk: over team's guarantee"
 
 
 def risks(run, at=HOUR):
@@ -19,7 +20,9 @@ def risks(run, at=HOUR):
 
 
 def verdicts(run, at=HOUR):
-    return {name: "safe" if risk["safeFromOtherTeams"] else risk["summary"] for name, risk in risks(run, at).items()}
+    """Returns the table's warning. A risk that it does not warn of is "low"."""
+    return {name: "safe" if risk["safeFromOtherTeams"] else risk.get("summary", "low")
+            for name, risk in risks(run, at).items()}
 
 
 def explain(text, target, *flags):
@@ -36,9 +39,11 @@ class Exposure(Case):
     def test_a_covered_job_is_safe_only_if_its_team_does_not_borrow_or_it_is_protected(self):
         assert verdicts(Run(nodes(4), job("a/base", 2), teams=TEAMS)) == {"base": "safe"}
         for mode in "Guarantee", "Share":
-            assert verdicts(full(queues={"reclaim": mode})) == {"base": "team borrows", "train": "borrows"}
+            assert verdicts(full(queues={"reclaim": mode})) == {"base": "low", "train": BEYOND}
+            assert text_of(full(queues={"reclaim": mode}), "base").startswith(
+                "its team uses more than its guarantee, so another team may evict it")
             run = full(queues={"reclaim": mode, "protectCovered": True})
-            assert verdicts(run) == {"base": "safe", "train": "borrows"}
+            assert verdicts(run) == {"base": "safe", "train": BEYOND}
 
     def test_without_reclaim_a_borrower_is_safe_but_for_its_time_limit(self):
         for how in {"reclaimable": False, "maxRuntime": "3h"}, {"queues": {"reclaim": "Never"}}:
@@ -49,7 +54,7 @@ class Exposure(Case):
 
     def test_a_pod_without_gpus_has_no_guarantee_unless_it_is_a_head(self):
         run = Run(nodes(4), ray(), pod("a/prepare", 0), teams=TEAMS)
-        assert verdicts(run) == {"ray": "safe", "prepare": "no guarantee"}
+        assert verdicts(run) == {"ray": "safe", "prepare": "at risk: no guarantee"}
         assert explain(dump(run, HOUR), "raycluster/ray").count("risk     safe from other teams") == 1
 
     def test_only_spare_members_borrow(self):
@@ -58,7 +63,7 @@ class Exposure(Case):
 
     def test_guarantees_that_others_can_use_up_are_not_safe(self):
         run = Run(nodes(2), job("a/base", 2), teams=[team("a", 16), team("b", 16, priority=1)])
-        assert verdicts(run) == {"base": "guarantee not backed"}
+        assert verdicts(run) == {"base": "low"} and "add up to more than there is" in text_of(run, "base")
         run = Run(nodes(2), job("a/base", 2), teams=[team("d", 16), team("a", parent="d"), team("b", parent="d")])
         assert "guarantee of a parent queue" in risks(run)["base"]["text"]
 
@@ -78,7 +83,7 @@ class Exposure(Case):
         teams = [team("a", 8), team("b", 8), team("c", {"cpu": 32})]
         claim = pod("b/claim", on="n0", at=2 * HOUR)
         run = Run(nodes(2), pod("a/mine", on="n0"), pod("a/prepare", 0, on="n1"), claim, teams=teams)
-        assert (verdicts(run), run.evictions) == ({"mine": "safe", "prepare": "borrows"}, {})
+        assert (verdicts(run), run.evictions) == ({"mine": "safe", "prepare": BEYOND}, {})
 
     def test_a_submitter_counts_for_its_ray_job(self):
         template = {"spec": pod("a/p", 0)["spec"]}
@@ -87,11 +92,11 @@ class Exposure(Case):
         tasks["metadata"]["annotations"] = {"scheduling.muster/gang": "true"}
         for protects in False, True:
             run = Run(nodes(4), tasks, teams=TEAMS, queues={"protectCovered": protects})
-            assert verdicts(run) == {"tasks": "no guarantee"}
+            assert verdicts(run) == {"tasks": "at risk: no guarantee"}
             text = dump(run, HOUR)
             worker = next(o["metadata"]["name"] for o in json.loads(text)["items"] if "worker" in o["metadata"]["name"])
             for target in "rayjob/tasks", f"pod/{worker}":
-                assert re.search(r"risk +pod tasks-\w{5} requests nothing that", explain(text, target)), target
+                assert re.search(r"risk +pod tasks-\w{5} requests no resource that", explain(text, target)), target
 
 
 class Teammates(Case):
@@ -106,11 +111,13 @@ class Teammates(Case):
         for protects in False, True:
             run = self.run_with(10, protects)
             risk = risks(run)["mine"]
-            assert "job/a/next waits, and would take its cover" in risk["text"], risk
+            assert "once job/a/next starts, this job no longer fits in its team's guarantee" in risk["text"], risk
             assert not risk["safeFromOtherTeams"] and run.evictions == {"mine": [9 * HOUR]}, run.evictions
 
     def test_a_younger_teammate_only_makes_the_team_borrow(self):
-        assert risks(self.run_with(60))["mine"]["summary"] == "team may borrow"
+        assert "summary" not in risks(self.run_with(60))["mine"]
+        assert text_of(self.run_with(60), "mine").startswith(
+            "once job/a/next starts, its team exceeds its guarantee, so another team may then evict this job")
         assert risks(self.run_with(60, protects=True))["mine"]["safeFromOtherTeams"]
 
     def test_a_teammate_that_the_queue_stops_is_no_threat(self):
@@ -119,11 +126,11 @@ class Teammates(Case):
 
     def test_a_gated_teammate_counts(self):
         run = Run(nodes(4), pod("a/next", schedulingGates=[{"name": "later"}]), job("a/mine", 2, at=60), teams=TEAMS)
-        assert "pod/a/next waits, and would make its team borrow" in text_of(run, "mine")
+        assert "once pod/a/next starts, its team exceeds its guarantee" in text_of(run, "mine")
 
     def test_a_job_is_not_its_own_teammate(self):
         run = Run(nodes(2), members("a/wide", 2, range(3)), teams=[team("a", 16), team("b")])
-        assert "but its other pods wait, and would make its team borrow" in risks(run)["wide"]["text"]
+        assert "once its other pods start, its team exceeds its guarantee" in risks(run)["wide"]["text"]
 
     def test_a_teammate_that_fits_the_guarantee_is_no_threat(self):
         run = Run(nodes(2), job("a/mine"), pod("a/next", on="elsewhere"), teams=[team("a", 16), team("b")])
@@ -147,10 +154,10 @@ def changed(run, kind, change):
 class OtherHazards(Case):
     def test_a_higher_priority(self):
         risk = risks(Run(nodes(2), job("a/train", 2)))["train"]
-        assert risk["text"] == "any job of a priority above 0 can evict it, such as one of class high", risk
-        assert risk["summary"] == "yields to jobs of class high" and "safeFromOtherTeams" not in risk, risk
+        assert risk["text"] == "any job of higher priority (such as class high) can evict it", risk
+        assert "summary" not in risk and "safeFromOtherTeams" not in risk, risk
         assert text_of(Run(nodes(2), job("a/train", 2), teams=TEAMS)).endswith(
-            "guarantee; a teammate's job of a priority above 0 can evict it, such as one of class high")
+            "guarantee; a teammate's job of higher priority (such as class high) can evict it")
 
     def test_priorities_that_evict_nothing(self):
         assert text_of(Run(nodes(1), job("a/train", rank="high"))).endswith("since no class outranks its 10")
@@ -172,7 +179,7 @@ class OtherHazards(Case):
     def test_a_filler_yields_to_jobs_without_a_class(self):
         low = make("PriorityClass", "low", "scheduling.k8s.io/v1", value=-5)
         run = Run(nodes(1), low, job("a/train", rank="low"))
-        assert text_of(run).endswith("-5 can evict it, such as one without a class")
+        assert text_of(run).endswith("(such as one without a class) can evict it")
 
     def test_maintenance_before_the_end(self):
         def closes(hours):
@@ -195,7 +202,7 @@ class OtherHazards(Case):
 
     def test_deadlines(self):
         run = Run(nodes(2), job("a/train", 2, **exact(10 * HOUR)))
-        assert text_of(run).endswith("class high; its pods are stopped in 9h, at their activeDeadlineSeconds")
+        assert text_of(run).endswith("can evict it; its pods are stopped in 9h, at their activeDeadlineSeconds")
 
         def shorten(o):
             o["spec"]["activeDeadlineSeconds"] = HOUR + 1200
@@ -203,7 +210,7 @@ class OtherHazards(Case):
 
         risk = changed(run, "Job", shorten)
         assert risk["text"].startswith("the job fails in 20m, at its activeDeadlineSeconds"), risk
-        assert risk["summary"] == "deadline in 20m", risk
+        assert risk["summary"] == "stops in 20m (deadline)", risk
 
     def test_a_job_that_would_not_return(self):
         run = full(job("b/fit", 2, at=600, **LONG), minRuntime="3h")
@@ -221,7 +228,7 @@ class Plan(Case):
         planned = risk["expectedEviction"]
         assert run.evictions == {"train": [HOUR + planned["inSeconds"]]}, planned
         assert (planned["byNamespace"], planned["byJob"], planned["pods"]) == ("b", "job/fit", 2)
-        assert "eviction expected in 2h1m, for job/b/fit; borrows\n" in ask(text, "jobs", "-n", "a")
+        assert "eviction expected in 2h1m, for job/b/fit\n" in ask(text, "jobs", "-n", "a")
         member = next(o["metadata"]["name"] for o in json.loads(text)["items"]
                       if o["kind"] == "Pod" and o["metadata"]["name"].startswith("train"))
         for target in "job/train", f"pod/{member}":

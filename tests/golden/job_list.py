@@ -49,7 +49,7 @@ class Table(unittest.TestCase):
         c = busy(job("a/done", 9 * HOUR, on=[0], ran=HOUR))
         assert [" ".join(line.split()) for line in c.run("jobs").splitlines()[:5]] == [
             "NAMESPACE JOB TEAM USER GPUS STATE TIME PLACE START CAUSE",
-            "a job/train a ana 16 Running 5h - - deadline in 1h; team may borrow",
+            "a job/train a ana 16 Running 5h - - stops in 1h (deadline)",
             "b job/notebook b b 1 Running 1h - - -",
             "a job/next a bo 16 Waiting 30m 1/1 1h not enough nvidia.com/gpu",
             "",

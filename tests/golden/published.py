@@ -101,7 +101,7 @@ class Same(unittest.TestCase):
             answer, after = jobs(server), rows(server)
             assert answer["publishedAt"] == map_of(server)["data"]["time"] and 280 < answer["ageSeconds"] < 320, answer
             assert 280 < before["next"]["startsInSeconds"] - after["next"]["startsInSeconds"] < 320
-            assert after["train"]["risk"]["summary"] == "eviction expected in 1h55m, for job/b/fit; borrows"
+            assert after["train"]["risk"]["summary"] == "eviction expected in 1h55m, for job/b/fit"
             assert same(server)
             assert re.fullmatch(r"muster: states are live; places, starts and risks are [45]m\w* old; --fresh .*\n",
                                 muster(server, "jobs", "-n", "a").stderr)
@@ -252,7 +252,7 @@ class FallBack(unittest.TestCase):
             found = rows(server)
             assert (found["next"]["team"], found["next"]["position"], found["next"]["expectedStart"]) == (
                 "a", 1, "2027-03-09T16:00:00Z"), found
-            assert found["train"]["risk"]["summary"] == "eviction expected in 2h, for job/b/fit; borrows", found
+            assert found["train"]["risk"]["summary"] == "eviction expected in 2h, for job/b/fit", found
             assert not any("source" in row for row in found.values())
 
 
