@@ -218,4 +218,7 @@ struct mst_str mst_shown_refusal(const struct mst_diagnosis *d, struct mst_str m
 const struct mst_failure_event *mst_refused_scale_up(const struct mst_diagnosis *d,
                                                      struct mst_ref entity);
 
+/* Returns the message of a condition Healthy with the reason Broken, or an absent span. */
+struct mst_str mst_breakage_in(const mst_conditions *conditions);
+
 #endif

@@ -94,8 +94,7 @@ void mst_find_restarting(struct mst_diagnosis *d)
             add_hold(d, d->cluster, &d->held.v[i]);
 }
 
-/* Returns the message of a condition Healthy with the reason Broken, or an absent span. */
-static struct mst_str breakage_in(const mst_conditions *conditions)
+struct mst_str mst_breakage_in(const mst_conditions *conditions)
 {
     const struct mst_condition *health = mst_condition_find(conditions, MST_COND_HEALTHY);
     const bool broken = health && mst_str_is(health->reason, "Broken");
@@ -111,12 +110,12 @@ void mst_note_broken(const struct mst_diagnosis *d, uint32_t root, struct mst_ar
         mst_apiserver_find(d->server,
                            g->composite ? MST_KIND_COMPOSITE_POD_GROUP : MST_KIND_POD_GROUP, e->ns,
                            g->name);
-    struct mst_str why = group ? breakage_in(&group->object.u.group.conditions) : MST_STR_NONE;
+    struct mst_str why = group ? mst_breakage_in(&group->object.u.group.conditions) : MST_STR_NONE;
     MST_EACH_TREE_POD (row, c, root) {
         const struct mst_object *pod =
             mst_facts_object(&d->facts, mst_facts_find(&d->facts, g->ns, c->pods.v[row].name));
         if (pod && !why.n)
-            why = breakage_in(&pod->u.pod.status.conditions);
+            why = mst_breakage_in(&pod->u.pod.status.conditions);
     }
     if (why.n)
         APPEND(arena, e->cause, "; the gang ran and is Broken: %.*s", MST_ARG(why));
