@@ -162,6 +162,54 @@ class Changes(unittest.TestCase):
             assert not any(key in row for row in found.values() for key in ("risk", "position", "expectedStart"))
             assert "leave out 3 jobs that are new or have changed;" in muster(server, "jobs", "-n", "a").stderr
 
+    def table(self, server, *words):
+        lines = muster(server, "jobs", "-n", "a", *words).stdout.splitlines()[1:]
+        return {cells[0]: " ".join(cells[4:5] + cells[6:]) for cells in map(str.split, lines) if cells[:1] and "/" in cells[0]}
+
+    def test_a_new_job_and_its_teammates_do_not_look_safe(self):
+        with serving([*nodes(4), *queues(team("a", 8), team("b", 24)), *job("a/old", HOUR, on=[0]), *padding()]) as server:
+            assert rows(server)["old"]["risk"]["safeFromOtherTeams"]
+            add(server, job("a/young", 0, size=2))
+            assert not rows(server)["old"]["risk"]["safeFromOtherTeams"]
+            assert self.table(server)["job/old"] == "Running - - -"
+            add(server, job("a/young", 0, on=[1, 2]))
+            assert self.table(server) == dict.fromkeys(["job/old", "job/young"], "Running - - risk unknown")
+            assert self.table(server, "old") == {"job/old": "Running - - risk unknown"}
+            assert not rows(server, "old")["old"]["risk"]["safeFromOtherTeams"]
+            assert self.table(server, "--fresh") == {
+                "job/old": "Running - - -", "job/young": "Running - - at risk: over team's guarantee"}
+
+    def test_no_place_appears_twice(self):
+        objects = [*nodes(1), *job("b/busy", HOUR, on=[0], deadline=2 * HOUR), *job("a/first", 600, deadline=600)]
+        event = stored("v1", "Event", "a/place", 5, type="Normal", reason="WaitingToStart", lastTimestamp=date(-5),
+                       involvedObject={"kind": "Job", "namespace": "a", "name": "urgent", "uid": "Job-a-urgent"},
+                       message="place 1 of 2 in line: not enough free nvidia.com/gpu", source={"component": "muster"})
+        for teams in [], queues(team("a"), team("b", 8)):
+            with serving(objects + teams + padding(99)) as server:
+                add(server, [*job("a/urgent", 20, deadline=600), event])
+                places = {name: (row["position"], row["waitingJobs"]) for name, row in rows(server).items()}
+                assert places == {"first": (1, 2), "urgent": (2, 2)}, places
+
+    def test_a_gang_that_is_marked_as_broken_does_not_run(self):
+        mark = {"type": "scheduling.muster/Healthy", "status": "False", "reason": "Broken",
+                "message": "2 of 3 required members are live"}
+        inferred, grouped = job("a/train", HOUR, on=[0, 1, 2]), job("a/train", HOUR, on=[0, 1, 2])
+        group = stored("scheduling.k8s.io/v1beta1", "PodGroup", "a/train", HOUR, status={},
+                       spec={"schedulingPolicy": {"gang": {"minCount": 3}}})
+        for pod in grouped[1:]:
+            pod["spec"]["schedulingGroup"] = {"podGroupName": "train"}
+        for objects, carrier in (inferred, inferred[1]), ([*grouped, group], group):
+            with serving([*nodes(4), *objects, *padding()]) as server:
+                assert rows(server)["train"]["state"] == "Running"
+                carrier["status"] = carrier["status"] | {"conditions": [mark]}
+                server.put(carrier)
+                alone = json.loads(Cluster(objects).run("jobs", "-o", "json"))["items"][0]
+                for row in rows(server)["train"], rows(server, "--fresh")["train"], alone:
+                    assert (row["state"], row["cause"]) == ("Partial", "broken: 2 of 3 required members are live"), row
+
+    def test_without_nodes_no_risk_is_known(self):
+        assert Cluster(job("a/train", HOUR, on=[0])).run("jobs").splitlines()[1].endswith("  risk unknown")
+
     def test_a_container_that_begins_to_crash_shows_at_once(self):
         with serving(busy() + padding()) as server:
             pod = job("a/train", HOUR, on=[2, 3], deadline=12 * HOUR)[1]

@@ -13,6 +13,9 @@ bool mst_runs_in_input(const struct mst_diagnosis *d, uint32_t index);
 mst_served_pods mst_running_pods_of(const struct mst_diagnosis *d, struct mst_ref entity,
                                     struct mst_arena *arena);
 
+/* What the job's team has done since its hazards were found. */
+typedef enum { MST_TEAM_SAME, MST_TEAM_SUBMITTED, MST_TEAM_STARTED } mst_team_change;
+
 /* The sum of a job's running pods. Its times are absolute, so it can be put in words later. */
 struct mst_risk_facts {
     uint32_t pods, most_exposed, closing_nodes;
@@ -20,6 +23,7 @@ struct mst_risk_facts {
     struct mst_expected_eviction eviction; /* without `seconds` */
     struct mst_str other_pool; /* says that the guarantee is for other pools, or is absent */
     int64_t looked_until_s, published_s; /* as in struct mst_risk */
+    mst_team_change team_change;
 };
 
 /*
@@ -33,6 +37,7 @@ struct mst_risk_facts {
 struct mst_risk_facts mst_risk_facts_of(struct mst_diagnosis *d, mst_served_pods pods,
                                         const struct mst_risk_facts *published);
 /* risk_words.c */
+#define MST_RISK_UNKNOWN "risk unknown"
 struct mst_risk mst_risk_describe(const struct mst_risk_facts *facts, int64_t now_s,
                                   struct mst_arena *arena);
 /* evictions.c: returns what the Events, or else a job's pods, show of its last eviction. */

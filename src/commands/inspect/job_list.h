@@ -42,6 +42,8 @@ struct mst_job_row {
     bool blocked;                     /* A layer before the team queues gives the cause. */
     bool throttled;                   /* see mst_hold_only_throttles */
     bool node_fault;                  /* The state rests on a lost or faulty node or device. */
+    bool broken;                      /* The scheduler has marked its gang so. */
+    bool risk_unknown;                /* It runs, and neither nodes nor answers tell its risk. */
     bool outdated;                    /* The published answers do not cover its present pods. */
     bool cards_unknown;               /* Then its claims have no size either. */
     struct mst_ref entity;            /* what starts next; its row may be MST_ROW_NONE */
@@ -105,6 +107,8 @@ void mst_job_list_keep_labelled(struct mst_job_list *list, mst_label_query query
 void mst_job_list_forecast(struct mst_job_list *list, struct mst_starts *starts);
 /* Takes them from the Events of the jobs, for an input that lacks the rest of the cluster. */
 void mst_job_list_read_events(struct mst_job_list *list);
+/* Makes the places of a sorted list unique in each line, although they differ in age. */
+void mst_job_list_align_places(struct mst_job_list *list);
 /* For a published start: the job still waits, so a time before `now_s` becomes unknown. */
 void mst_job_row_drop_passed_start(struct mst_job_row *row, int64_t now_s);
 /* Sets `risk` and `evicted` of each row. See mst_risk_facts_of for the cost. */

@@ -74,7 +74,7 @@ void mst_published_done(struct mst_published *published);
 
 /* After mst_job_list_forecast of all jobs. The result borrows the list. */
 struct mst_publication mst_publication_of(struct mst_job_list *list);
-/* Completes and sorts the rows of a namespace that was read alone. They borrow `published`. */
+/* Completes and sorts all rows of a namespace that was read alone. They borrow `published`. */
 void mst_job_list_take_published(struct mst_job_list *list, const struct mst_published *published);
 /* Returns false unless the answers tell the first eviction among these running pods of one job. */
 bool mst_published_risk(const struct mst_published *published, struct mst_job_list *list,
