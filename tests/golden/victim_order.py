@@ -84,6 +84,12 @@ class Starvation(Case):
         jobs = sweep("a/notebook", 8, gpus=1), job("a/gang", 4, at=1800), pod("owner/test", 1, at=9 * HOUR)
         self.expect(Run(nodes(5), *jobs, teams=[team("a", 16), team("owner", 24)]), {"gang": [9 * HOUR]})
 
+    def test_a_job_beyond_the_guarantee_evicts_covered_teammates_only_within_the_share(self):
+        own = job("a/one"), job("a/two"), job("a/urgent", 3, at=HOUR, rank="high")
+        for demand, evicted in ([], {"one": [HOUR], "two": [HOUR]}), ([job("b/large", 2, at=60)], {}):
+            run = Run(nodes(5), *own, job("b/base", 2), *demand, teams=[team("a", 16), team("b", 24)])
+            assert run.evictions == evicted, run.evictions
+
 
 if __name__ == "__main__":
     main()
