@@ -4,7 +4,7 @@ _muster() {
     local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD-1]}
     local command= words i
     local names=' jobs explain top history ui simulate forecast preflight config doctor status snapshot scheduler version completion help '
-    local before_value=' = --namespace -n --team --user -u --state --node --selector -l --interval --output -o --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --profile --feature-gates --seed --verbosity -v --log-format --by --sort-by --since -S --until -E --trace --user-label --trace-column --trace-format --port --refresh --max-attempts --deletions --record --replay --size-for --compare --reruns --movable --move-cost --checkpoint-interval --to --scheduler-name --identity --write-config-to --master --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --logging-format --kube-api-content-type --vmodule --log-flush-frequency --http2-max-streams-per-connection --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version '
+    local before_value=' = --namespace -n --team --user -u --state --node --selector -l --interval --output -o --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --profile --feature-gates --seed --verbosity -v --log-format --by --sort-by -s --since -S --until -E --trace --user-label --trace-column --trace-format --port --refresh --max-attempts --deletions --record --replay --size-for --compare --reruns --movable --move-cost --checkpoint-interval --to --scheduler-name --identity --write-config-to --master --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --logging-format --kube-api-content-type --vmodule --log-flush-frequency --http2-max-streams-per-connection --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version '
     local before_file=' --filename -f --kubeconfig --queues --config --trace --record --replay --write-config-to --cert-dir --tls-cert-file --tls-private-key-file --client-ca-file --authentication-kubeconfig --authorization-kubeconfig --requestheader-client-ca-file '
     for ((i = 1; i < COMP_CWORD; i++)); do
         [[ $before_value == *" ${COMP_WORDS[i-1]} "* ]] && continue
@@ -35,7 +35,7 @@ _muster() {
         return
         ;;
     jobs:--state)
-        COMPREPLY=($(compgen -P "${cur%"${cur##*,}"}" -W "running ending starting failing partial waiting suspended" -- "${cur##*,}"))
+        COMPREPLY=($(compgen -P "${cur%"${cur##*,}"}" -W "running ending starting failing partial waiting pending suspended" -- "${cur##*,}"))
         return
         ;;
     jobs:--node)
@@ -51,7 +51,7 @@ _muster() {
         return
         ;;
     jobs:--output | jobs:-o)
-        COMPREPLY=($(compgen -W "table wide json" -- "$cur"))
+        COMPREPLY=($(compgen -W "table wide json name" -- "$cur"))
         return
         ;;
     jobs:--filename | jobs:-f)
@@ -238,6 +238,10 @@ _muster() {
         COMPREPLY=()
         return
         ;;
+    history:--state | history:-s)
+        COMPREPLY=($(compgen -P "${cur%"${cur##*,}"}" -W "completed failed cancelled timeout outofmemory nodelost evicted requeued unfinished running preempted out_of_memory node_fail" -- "${cur##*,}"))
+        return
+        ;;
     history:--since | history:-S)
         COMPREPLY=()
         return
@@ -251,7 +255,7 @@ _muster() {
         return
         ;;
     history:--output | history:-o)
-        COMPREPLY=($(compgen -W "table wide json csv" -- "$cur"))
+        COMPREPLY=($(compgen -W "table wide json csv name" -- "$cur"))
         return
         ;;
     history:--trace | history:-f)
@@ -904,10 +908,10 @@ _muster() {
         ;;
     esac
     case $command in
-    jobs) words="--namespace -n --all-namespaces -A --team --user -u --state --node --selector -l --fresh --watch -w --interval --output -o --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --help" ;;
+    jobs) words="--namespace -n --all-namespaces -A --team --user -u --state --node --selector -l --fresh --watch -w --interval --output -o --no-headers --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --help" ;;
     explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --all-remedies --fresh --output -o --help" ;;
-    top) words="--unavailable --by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o nodes users groups namespaces queues jobs --help" ;;
-    history) words="--namespace -n --all-namespaces -A --user -u --team --since -S --until -E --by --output -o --trace -f --user-label --trace-column --trace-format --kubeconfig --context --help" ;;
+    top) words="--unavailable --by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o --no-headers nodes users groups namespaces queues jobs --help" ;;
+    history) words="--namespace -n --all-namespaces -A --user -u --team --state -s --since -S --until -E --by --output -o --no-headers --trace -f --user-label --trace-column --trace-format --kubeconfig --context --help" ;;
     ui) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --help" ;;
     simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --timing --record --replay --trace --size-for --compare --reruns --all-jobs --movable --move-cost --checkpoint-interval --trace-column --trace-format --help" ;;
     forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --publish --watch -w --interval --output -o --help" ;;

@@ -17,7 +17,7 @@ class Bash(Case):
                   "-A top no": "nodes", "-n jobs top no": "nodes", "--namespace = jobs top no": "nodes",
                   "-n jo": "", "-f du": "dump.yaml", "help jo": "jobs", "jobs --sel": "--selector",
                   "jobs --node": "--node --nodes", "jobs --node du": "", "jobs --state s": "starting suspended",
-                  "jobs --state waiting,p": "waiting,partial"}
+                  "jobs --state waiting,pa": "waiting,partial"}
         for line, want in offers.items():
             got = subprocess.check_output(["bash", "-c", script, "bash", *line.split()], text=True)
             assert got.strip() == want, (line, got)

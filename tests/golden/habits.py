@@ -1,9 +1,11 @@
-"""What users of kubectl and Helm are used to also works with muster."""
+"""What users of kubectl, Slurm and Helm are used to also works with muster."""
 
+import json
 import unittest
 
 from dumps import GPU, dump, muster, spec
-from stored_jobs import HOUR, job, nodes
+from stored_jobs import HOUR, Cluster, job, nodes, queues
+from timeline import team
 
 
 class FlagsFirst(unittest.TestCase):
@@ -22,6 +24,31 @@ class FlagsFirst(unittest.TestCase):
                                ("--context top version", "muster version: unknown flag --context"),
                                ("--kubeconfig config --nope x", "muster scheduler: unknown flag --nope")):
             self.assertIn(message, muster(*words.split(), code=2).stderr)
+
+
+class Words(unittest.TestCase):
+    CLUSTER = Cluster(nodes(2), job("a/train", HOUR, on=[0, 1]),
+                      queues(team("a", 8, minRuntime="90m", maxRuntime="48h"), team("b", 8)))
+
+    def test_slurms_commands_point_to_their_counterparts(self):
+        for word, own in {"squeue": "jobs", "sacct": "history", "sinfo": "top nodes", "sshare": "top queues"}.items():
+            self.assertIn(f"did you mean muster {own}?", muster(word, code=2).stderr)
+
+    def test_top_takes_the_singular(self):
+        self.assertEqual(self.CLUSTER.run("top", "node", "n1"), self.CLUSTER.run("top", "nodes", "n1"))
+        self.assertEqual(self.CLUSTER.run("top", "queue"), self.CLUSTER.run("top", "queues"))
+
+    def test_top_without_headers_has_only_rows(self):
+        for view, names in {"nodes": "n0 n1", "users": "a", "namespaces": "a", "queues": "a b", "jobs": "a"}.items():
+            lines = self.CLUSTER.run("top", view, "--no-headers").splitlines()
+            self.assertEqual([line.split()[0] for line in lines], names.split(), view)
+
+    def test_a_queue_shows_its_time_limits(self):
+        lines = self.CLUSTER.run("top", "queues", "-o", "wide").splitlines()
+        self.assertEqual([line.split()[-2:] for line in lines[:3]],
+                         [["MIN-RUNTIME", "MAX-RUNTIME"], ["1h30m", "2d"], ["-", "-"]])
+        first = json.loads(self.CLUSTER.run("top", "queues", "-o", "json"))["queues"][0]
+        self.assertEqual((first["minRuntimeSeconds"], first["maxRuntimeSeconds"]), (5400, 48 * HOUR))
 
 
 class Helm(unittest.TestCase):

@@ -58,8 +58,8 @@ class Tables(unittest.TestCase):
         done = history(SACCT, "2")
         self.assertEqual(done.stdout.splitlines(), [
             "JOB  USER   TEAM    GPUS  START             WAIT  RUN  GPU-HOURS  EVICTIONS  RESULT",
-            "2_1  user2  speech     1  2026-02-28T23:00    0s   1h       1.00          0  Timeout",
-            "", "1 job, 1.00 GPU hours"])
+            "2_1  user2  speech     1  2026-02-28T23:00    0s   1h       1.00          0  Timeout"])
+        self.assertTrue(done.stderr.startswith("\n1 job, 1.00 GPU hours\n"), done.stderr)
         self.assertIn("MIG partitions, each counted as one GPU", done.stderr)
 
     def test_totals(self):
@@ -106,10 +106,23 @@ class Tables(unittest.TestCase):
         for output in "table", "csv", "json":
             self.assertNotIn("\x1b", history(SACCT.replace("user1", "\x1b[2J"), "-o", output).stdout)
 
+    def test_states_select_by_result(self):
+        for states, names in {"timeout": "2_1", "CANCELLED,completed": "1 3", "failed": "", "preempted": "1"}.items():
+            self.assertEqual(history(SACCT, "--state", states, "-o", "name").stdout.split(), names.split(), states)
+        self.assertEqual(rows(SACCT, "team gpuHours", "--by", "team", "-s", "timeout"), ["speech 1"])
+        self.assertIn("did you mean failed?", history(SACCT, "--state", "faild").stderr)
+        self.assertIn("No job has a result", history("job,submit,duration,gpus\nx,0,1h,1\n", "-s", "failed").stderr)
+
+    def test_a_pipe_gets_only_rows_or_names(self):
+        for flags in [], ["-o", "csv"], ["--by", "user"]:
+            self.assertEqual(history(SACCT, "--no-headers", *flags).stdout.splitlines(),
+                             history(SACCT, *flags).stdout.splitlines()[1:])
+        self.assertIn("no totals", history(SACCT, "--by", "user", "-o", "name").stderr)
+
     def test_an_empty_history(self):
         for text in SACCT.splitlines()[0], listed(), response():
             self.assertEqual(rows(text, "month", "--by", "month"), [])
-            self.assertEqual(history(text).stdout, "no jobs found\n")
+            self.assertEqual((history(text).stdout, history(text).stderr.count("no jobs found\n")), ("", 1))
             self.assertIn("no record of a job was recognised", history(text).stderr)
             self.assertRegex(history(text, "-o", "csv").stdout, r"^namespace,job,.*,result\n$")
 
@@ -188,15 +201,17 @@ class Kubernetes(unittest.TestCase):
             try:
                 port = int(server.stdout.readline())
                 answers = ask("tenant", "-E", stamp(3 * H)), ask("tenant", "done"), ask("denied", "-A", "done")
+                names = ask("tenant", "done", "-o", "name"), ask("denied", "-A", "done", "-o", "name")
                 denied, empty = ask("tenant", "-A"), ask("paged", "-n", "b")
             finally:
                 server.terminate()
         for done, total in zip(answers, ("2 jobs, 32", "1 job, 8", "1 job, 8"), strict=True):
-            self.assertIn(f"{total}.00 GPU hours", done.stdout, done.stderr)
+            self.assertIn(f"{total}.00 GPU hours", done.stderr)
             self.assertIn("Objects lack the jobs and pods that were deleted", done.stderr)
+        self.assertEqual([done.stdout for done in names], ["pod/done\n", "pod/a/done\n"])
         self.assertEqual(denied.returncode, 1)
         self.assertIn("muster history -n NAMESPACE", denied.stderr)
-        self.assertEqual(empty.stdout, "no jobs found in namespace b\n")
+        self.assertEqual((empty.stdout, empty.stderr.count("no jobs found in namespace b\n")), ("", 1))
 
 
 def started(at, name="job/x", pods=1, **keys):
@@ -330,11 +345,11 @@ class Files(unittest.TestCase):
         ):
             for order in texts, texts[::-1]:
                 done = self.ask(*order)
-                self.assertIn(", 24.00 GPU hours", done.stdout, (order, done.stderr))
+                self.assertIn(", 24.00 GPU hours", done.stderr, order)
 
     def test_a_jobs_name_may_follow(self):
         for more in ["z"], ["job", "z"], ["-f", "0.txt", "job/z"]:
-            self.assertIn("1 job, 8.00 GPU hours", self.ask(started(0), LATER, more=more).stdout)
+            self.assertIn("1 job, 8.00 GPU hours", self.ask(started(0), LATER, more=more).stderr)
 
     def test_messages_name_their_file(self):
         standby = 'I0304 05:00:00.000000 1 a.c:1] "Standing by"\n'

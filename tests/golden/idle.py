@@ -68,7 +68,7 @@ class Idle(Case):
     def test_unlent(self):
         teams = [team("a", 24, unlent={GPU: 16}), team("b")]
         self.check([*nodes(4), pod("a/p", 4), pod("b/p", 4)], {"unlent": 12, "unwanted": 12}, {}, whole=3, teams=teams)
-        assert "12 unlent; 12 unwanted" in top()
+        assert "12 unlent; 12 idle" in top()
 
     def test_a_parent_and_its_child_keep_the_same_cards(self):
         teams = [{"name": "p", "guarantee": {GPU: 16}, "unlent": {GPU: 16}}, team("a", 8, parent="p", unlent={GPU: 8})]

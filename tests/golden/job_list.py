@@ -47,14 +47,23 @@ def refusal(cluster, *words):
 class Table(unittest.TestCase):
     def test_each_unfinished_job_has_a_row(self):
         c = busy(job("a/done", 9 * HOUR, on=[0], ran=HOUR))
-        assert [" ".join(line.split()) for line in c.run("jobs").splitlines()[:5]] == [
+        assert [" ".join(line.split()) for line in c.run("jobs").splitlines()] == [
             "NAMESPACE JOB TEAM USER GPUS STATE TIME PLACE START CAUSE",
             "a job/train a ana 16 Running 5h - - stops in 1h (deadline)",
             "b job/notebook b b 1 Running 1h - - -",
             "a job/next a bo 16 Waiting 30m 1/1 1h not enough nvidia.com/gpu",
-            "",
         ]
-        assert c.code == 0
+        assert c.code == 0 and c.stderr.startswith("\nSTART is the wait that remains"), c.stderr
+
+    def test_a_pipe_gets_only_rows_or_names(self):
+        c = busy()
+        for flags in [], ["-o", "wide"]:
+            assert c.run("jobs", "--no-headers", *flags).splitlines() == c.run("jobs", *flags).splitlines()[1:]
+        assert (c.run("jobs", "-o", "name"), c.stderr) == ("job/a/train\njob/b/notebook\njob/a/next\n", "")
+        assert c.run("jobs", "-n", "a", "--state", "Pending", "-o", "name") == "job/next\n"
+        for flags in [], ["--no-headers"], ["-o", "name"]:
+            assert c.run("jobs", "-n", "c", *flags) == "" and c.stderr.startswith("no jobs found in namespace c")
+        assert "-o json has no headers" in refusal(c, "jobs", "--no-headers", "-o", "json")
 
     def test_filters(self):
         for flags, names in {"--team b": "notebook", "--team d": "train notebook next", "--team c": "",
@@ -179,9 +188,8 @@ class Untidy(unittest.TestCase):
             {"type": "Failed", "status": "True", "reason": "BackoffLimitExceeded", "lastTransitionTime": date()}]}
         c = Cluster(self.FULL, [failed])
         assert c.run("explain", "crashed") == c.explain("a/crashed")
-        for command in "jobs", "status":
-            assert "failed" in c.run(command, "crashed").lower()
-        assert "muster explain -n a job/crashed" in c.run("jobs", "crashed")
+        assert "failed" in c.run("status", "crashed").lower()
+        assert c.run("jobs", "crashed") == "" and "has failed; muster explain -n a job/crashed" in c.stderr
         twin = job("c/crashed", HOUR)[0] | {"status": failed["status"]}
         assert "ambiguous" in refusal(Cluster(self.FULL, [failed, twin]), "jobs", "crashed")
 

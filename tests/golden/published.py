@@ -103,7 +103,8 @@ class Same(unittest.TestCase):
             assert 280 < before["next"]["startsInSeconds"] - after["next"]["startsInSeconds"] < 320
             assert after["train"]["risk"]["summary"] == "eviction expected in 1h55m, for job/b/fit"
             assert same(server)
-            assert re.fullmatch(r"muster: states are live; places, starts and risks are [45]m\w* old; --fresh .*\n",
+            assert re.fullmatch(r"\nSTART .*\n"
+                                r"muster: states are live; places, starts and risks are [45]m\w* old; --fresh .*\n",
                                 muster(server, "jobs", "-n", "a").stderr)
 
     def test_a_start_that_has_passed_is_unknown(self):
@@ -164,10 +165,11 @@ class Changes(unittest.TestCase):
 
     def table(self, server, *words):
         lines = muster(server, "jobs", "-n", "a", *words).stdout.splitlines()[1:]
-        return {cells[0]: " ".join(cells[4:5] + cells[6:]) for cells in map(str.split, lines) if cells[:1] and "/" in cells[0]}
+        return {cells[0]: " ".join(cells[4:5] + cells[6:]) for cells in map(str.split, lines)}
 
     def test_a_new_job_and_its_teammates_do_not_look_safe(self):
-        with serving([*nodes(4), *queues(team("a", 8), team("b", 24)), *job("a/old", HOUR, on=[0]), *padding()]) as server:
+        objects = [*nodes(4), *queues(team("a", 8), team("b", 24)), *job("a/old", HOUR, on=[0])]
+        with serving(objects + padding()) as server:
             assert rows(server)["old"]["risk"]["safeFromOtherTeams"]
             add(server, job("a/young", 0, size=2))
             assert not rows(server)["old"]["risk"]["safeFromOtherTeams"]
@@ -356,10 +358,10 @@ class RunningJob(unittest.TestCase):
         assert "expectedEviction" not in brief and date() < brief["forecastStoppedAt"] < date(2 * HOUR), brief
         assert re.search(r"no eviction is expected in the next \w+ \(--fresh looks further\)$", brief["text"]), brief
         assert risk(large, "--fresh") == risk(small) and risk(small)["expectedEviction"]["byJob"] == "job/fit"
-        assert "Evictions were forecast only " in large.run("jobs", "-n", "a")
+        assert large.run("jobs", "-n", "a") and "Evictions were forecast only " in large.stderr
         for flags in ["-n", "a", "--fresh"], ["-A"]:
             table = large.run("jobs", *flags)
-            assert "eviction expected in 2h" in table and "forecast only" not in table, table
+            assert "eviction expected in 2h" in table and "forecast only" not in large.stderr, table
 
     def test_a_brief_forecast_that_reaches_its_end_is_whole(self):
         cluster = Cluster(busy(), padding())

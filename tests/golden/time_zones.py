@@ -97,6 +97,19 @@ class People(unittest.TestCase):
             for flags in ["-o", "csv"], ["-o", "json", "--by", "month", "--since", "2026-03-04T10:00"]:
                 assert len({run(zone, "history", "-f", "-", *flags, text=trace).stdout for zone in ("", INDIA)}) == 1
 
+    def test_history_reads_its_period_in_the_zone_of_the_table(self):
+        def listed(zone, submit, *flags):
+            trace = f"job,submit,duration,gpus\nx,{submit},10m,1\n"
+            return bool(run(zone, "history", "-f", "-", "-o", "name", *flags, text=trace).stdout)
+
+        for zone, submit, shown in ((INDIA, "2026-03-04T09:30:00Z", "2026-03-04T15"),
+                                    (INDIA, "2026-03-04 15:00", "2026-03-04T15"),
+                                    (BERLIN, "2026-07-04T13:00:00Z", "2026-07-04T15"),
+                                    ("", "2026-03-04T15:00:00Z", "2026-03-04T15")):
+            assert listed(zone, submit, "--since", f"{shown}:00", "--until", f"{shown}:05"), (zone, submit)
+            assert not listed(zone, submit, "--since", f"{shown}:15"), (zone, submit)
+        assert listed(INDIA, "2026-03-04T09:30:00Z", "--since", "2026-03-04T09:30Z", "--until", "2026-03-04T09:35Z")
+
 
 class Machines(unittest.TestCase):
     def test_other_formats_and_the_decisions_in_them_are_the_same_bytes(self):

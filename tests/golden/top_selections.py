@@ -32,10 +32,11 @@ class Users(unittest.TestCase):
     def test_the_table(self):
         assert cells(Cluster(shared()).run("top", "users")) == [
             "USER JOBS GPUS IN-USE AWAITED", "ana 2 18 18 0", "bo 2 25 1 24", "c 1 0 0 0", "(all) 5 43 19 24"]
-        assert cells(Cluster(shared()).run("top", "users", "-n", "b"))[1:] == [
-            "ana 1 2 2 0", "(all) 1 2 2 0", "", "Only the jobs of namespace b count."]
+        c, empty = Cluster(shared()), Cluster(nodes(1))
+        assert cells(c.run("top", "users", "-n", "b"))[1:] == ["ana 1 2 2 0", "(all) 1 2 2 0"]
+        assert c.stderr.endswith("\nOnly the jobs of namespace b count.\n")
         assert "gpusAwaited: 24" in Cluster(shared()).run("top", "users", "-o", "yaml")
-        assert Cluster(nodes(1)).run("top", "users") == "no jobs found\n"
+        assert (empty.run("top", "users"), empty.stderr) == ("", "no jobs found\n")
 
     def test_the_sums_are_those_of_jobs_also_while_a_pod_is_replaced(self):
         owner, leaving = by("ana", job("a/moving", HOUR, on=[3]))

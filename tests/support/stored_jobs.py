@@ -95,7 +95,7 @@ class Cluster:
             [os.environ["MUSTER"], *words, "-f", "-"], input=self.text, text=True, capture_output=True, check=False
         )
         assert done.returncode in (0, 3), done
-        self.code = done.returncode
+        self.code, self.stderr = done.returncode, done.stderr
         return done.stdout
 
     def forecast(self, *flags):

@@ -77,7 +77,7 @@ static void test_top_nodes(struct mst_test *t)
         "\n"
         "example.com/gpu: 7 free on 2 nodes, at most 5 on one (g2)\n"
         "example.com/gpu: 0 of 2 nodes wholly free, 2 of 7 free devices stranded\n"
-        "example.com/gpu: free on all nodes: 8 closing; 2 stranded; 5 unwanted\n");
+        "example.com/gpu: free on all nodes: 8 closing; 2 stranded; 5 idle\n");
     shown_done(&s);
 }
 

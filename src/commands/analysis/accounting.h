@@ -17,6 +17,7 @@ struct mst_accounting_period {
 struct mst_accounting_query {
     const char *ns, *job;      /* NULL: all */
     const char *users, *teams; /* separated by commas; NULL: all */
+    uint32_t results;          /* a bit for each wanted mst_trace_result; 0: all */
     struct mst_accounting_period period;
     bool by_month, by_team, by_user;
 };

@@ -7,6 +7,7 @@
 
 #include "analysis/trace_print.h"
 #include "base/time_text.h"
+#include "manifest/job_names.h"
 #include "trace/results.h"
 
 struct printer {
@@ -117,6 +118,14 @@ static void note(const struct printer *p, const char *text)
         mst_buf_printf(p->notes, "%s\n", text);
 }
 
+static bool has_results(const struct mst_trace *trace)
+{
+    MST_EACH_ITEM (record, trace->records)
+        if (record->result != MST_TRACE_UNKNOWN)
+            return true;
+    return false;
+}
+
 static void note_missing_columns(const struct printer *p)
 {
     const struct mst_trace *trace = p->a->trace;
@@ -128,6 +137,8 @@ static void note_missing_columns(const struct printer *p)
         note(p, "No column names the teams; export Account too, or add --trace-column team=TITLE");
     if (trace->format == MST_TRACE_SACCT && p->a->total.jobs && !p->a->total.jobs_showing_evictions)
         note(p, "For results and evictions, export State too");
+    if (query->results && !has_results(trace))
+        note(p, "No job has a result, so --state selects none; the source needs a column State");
     if (trace->lacks_eligible)
         note(p, "The waits include dependencies and holds; export Eligible too");
     if (trace->lacks_gres)
@@ -191,16 +202,16 @@ static void put_table(const struct printer *p, struct mst_buf *out)
     const struct mst_accounting *a = p->a;
     if (a->total.jobs) {
         mst_table_print(&p->sheet->table, mst_colours_wanted(), out);
-        mst_buf_printf(out, "\n%u job%s, %.2f GPU hours\n", a->total.jobs,
+        mst_buf_printf(p->notes, "\n%u job%s, %.2f GPU hours\n", a->total.jobs,
                        mst_trace_plural(a->total.jobs), a->total.gpu_seconds / 3600);
         return;
     }
-    mst_buf_text(out, "no jobs found");
+    mst_buf_text(p->notes, "no jobs found");
     if (a->query.ns)
-        mst_buf_printf(out, " in namespace %s", a->query.ns);
+        mst_buf_printf(p->notes, " in namespace %s", a->query.ns);
     if (a->trace->jobs.n)
-        mst_buf_printf(out, "; the filters leave out %u", a->trace->jobs.n);
-    mst_buf_char(out, '\n');
+        mst_buf_printf(p->notes, "; the filters leave out %u", a->trace->jobs.n);
+    mst_buf_char(p->notes, '\n');
 }
 
 void mst_accounting_print(const struct mst_accounting *accounting, mst_sheet_format format,
@@ -216,7 +227,22 @@ void mst_accounting_print(const struct mst_accounting *accounting, mst_sheet_for
         return;
     }
     put_rows(&p);
-    put_notes(&p);
     if (table)
         put_table(&p, out);
+    put_notes(&p);
+}
+
+void mst_accounting_print_names(const struct mst_accounting *accounting, struct mst_buf *out)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_map) listed = { 0 }; /* The tasks of an array have a row each. */
+    MST_EACH_ITEM (row, accounting->jobs) {
+        const bool qualified = row->ns.n && !accounting->query.ns && strchr(row->name.p, '/');
+        const struct mst_str name =
+            qualified ? mst_job_qualified(row->name, row->ns, &arena) : row->name;
+        if (!mst_map_set(&listed, name, 0))
+            continue;
+        mst_styled(out, false, MST_STYLE_PLAIN, name);
+        mst_buf_char(out, '\n');
+    }
 }

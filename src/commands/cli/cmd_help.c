@@ -69,6 +69,25 @@ static void print_overview(struct mst_buf *out)
                       "\n" EXIT_CODES);
 }
 
+/* Returns what answers the question of another program's command, or NULL. */
+static const char *counterpart_of(const char *name)
+{
+    static const struct {
+        const char *foreign, *own;
+    } all[] = {
+        { "squeue|qstat|bjobs|get|list|ps", "jobs" },
+        { "sacct", "history" },
+        { "sreport", "history --by user" },
+        { "sinfo", "top nodes" },
+        { "sshare", "top queues" },
+        { "scontrol|describe", "explain" },
+    };
+    for (size_t i = 0; i < MST_COUNT(all); i++)
+        if (mst_is_alternative(all[i].foreign, name))
+            return all[i].own;
+    return NULL;
+}
+
 int mst_unknown_command(const char *name)
 {
     MST_AUTO(mst_buf) names = { 0 };
@@ -77,8 +96,11 @@ int mst_unknown_command(const char *name)
     mst_buf_char(&names, 0);
     const struct mst_str command = mst_nearest(names.p, name);
     const struct mst_str view = mst_nearest(mst_command_top.words, name);
+    const char *counterpart = counterpart_of(name);
     mst_print_error("muster: unknown command \"%s\"", name);
-    if (command.n)
+    if (counterpart)
+        mst_print_error("; did you mean muster %s?", counterpart);
+    else if (command.n)
         mst_print_error("; did you mean %.*s?", MST_ARG(command));
     else if (view.n)
         mst_print_error("; did you mean muster top %.*s?", MST_ARG(view));

@@ -6,10 +6,12 @@
 #include "cli/live.h"
 #include "cli/trace_input.h"
 #include "client/clock.h"
+#include "trace/results.h"
 #include "trace/values.h"
+#include "view/local_time.h"
 
 /* Takes a month, a date with or without a time, "now", or an age such as "30d" or "now-30days". */
-static bool parse_time(const char *value, int64_t *ret_ms)
+static bool parse_time(const char *value, bool local, int64_t *ret_ms)
 {
     MST_AUTO(mst_arena) arena = { 0 };
     const struct mst_notation notation = { .decimal = '.' };
@@ -19,8 +21,13 @@ static bool parse_time(const char *value, int64_t *ret_ms)
         if (text.n == strlen("2026-03"))
             text = mst_arena_printf(&arena, "%s-01", value);
         const char *problem = mst_trace_moment(text, &notation, 0, &moment);
+        if (problem)
+            return false;
+        const int64_t shown_s = moment.ms / 1000;
         *ret_ms = moment.ms;
-        return !problem;
+        if (local && moment.kind == MST_MOMENT_LOCAL)
+            *ret_ms += (mst_local_time_to_unix(shown_s) - shown_s) * 1000;
+        return true;
     }
     int64_t age_ms = 0;
     if (mst_str_has_prefix(text, "now-"))
@@ -32,10 +39,10 @@ static bool parse_time(const char *value, int64_t *ret_ms)
     return true;
 }
 
-static bool read_time(const struct mst_args *args, const char *flag, int64_t *ret_ms)
+static bool read_time(const struct mst_args *args, const char *flag, bool local, int64_t *ret_ms)
 {
     const char *value = mst_args_text(args, flag, NULL);
-    if (!value || parse_time(value, ret_ms))
+    if (!value || parse_time(value, local, ret_ms))
         return true;
     mst_usage_error(args->command,
                     "flag --%s %s: expected a date such as 2026-03, 2026-03-04 or "
@@ -44,13 +51,38 @@ static bool read_time(const struct mst_args *args, const char *flag, int64_t *re
     return false;
 }
 
+/* Returns an exit code. With `local`, a date without a zone is in that of TZ. */
+static int read_period(const struct mst_args *args, bool local, struct mst_accounting_period *out)
+{
+    *out = (struct mst_accounting_period){ INT64_MIN, INT64_MAX };
+    if (!read_time(args, "since", local, &out->from_ms) ||
+        !read_time(args, "until", local, &out->until_ms))
+        return MST_EXIT_BAD_INPUT;
+    if (out->from_ms >= out->until_ms)
+        return mst_usage_error(args->command,
+                               "flag --until: must be after --since; a date stands for its first "
+                               "moment, so March is --since 2026-03 --until 2026-04");
+    return MST_EXIT_OK;
+}
+
+static uint32_t wanted_results(const struct mst_args *args)
+{
+    uint32_t results = 0;
+    for (const char *at = mst_args_text(args, "state", ""); *at; at += *at == ',') {
+        const struct mst_str word = { at, strcspn(at, ",") };
+        results |= 1U << mst_trace_result_of(word, MST_TRACE_SACCT);
+        at += word.n;
+    }
+    return results;
+}
+
 static int read_query(const struct mst_args *args, struct mst_accounting_query *out)
 {
     *out = (struct mst_accounting_query){ .ns = mst_args_text(args, "namespace", NULL),
                                           .job = args->words.n ? args->words.v[0] : NULL,
                                           .users = mst_args_text(args, "user", NULL),
                                           .teams = mst_args_text(args, "team", NULL),
-                                          .period = { INT64_MIN, INT64_MAX } };
+                                          .results = wanted_results(args) };
     MST_EACH_ITEM (given, args->given) {
         if (strcmp(given->flag->name, "by") != 0)
             continue;
@@ -58,14 +90,11 @@ static int read_query(const struct mst_args *args, struct mst_accounting_query *
         out->by_team |= strcmp(given->value, "team") == 0;
         out->by_user |= strcmp(given->value, "user") == 0;
     }
-    if (!mst_scope_check(args) || !read_time(args, "since", &out->period.from_ms) ||
-        !read_time(args, "until", &out->period.until_ms))
+    if (!mst_scope_check(args) || !mst_check_no_headers(args))
         return MST_EXIT_BAD_INPUT;
-    if (out->period.from_ms >= out->period.until_ms)
-        return mst_usage_error(args->command,
-                               "flag --until: must be after --since; a date stands for its first "
-                               "moment, so March is --since 2026-03 --until 2026-04");
-    return MST_EXIT_OK;
+    if (mst_accounting_wants_totals(out) && strcmp(mst_args_text(args, "output", ""), "name") == 0)
+        return mst_usage_error(args->command, "flag --by: -o name lists jobs, and no totals");
+    return read_period(args, !out->by_month, &out->period); /* Months are those of UTC. */
 }
 
 static bool reads_cluster(const struct mst_args *args)
@@ -133,16 +162,17 @@ static int answer(const struct mst_args *args, const struct mst_accounting_query
     MST_AUTO(mst_buf) out = { 0 };
     MST_AUTO(mst_buf) notes = { 0 };
     const char *output = mst_args_text(args, "output", "table");
+    if (strcmp(output, "name") == 0) {
+        mst_accounting_print_names(&accounting, &out);
+        return mst_print(&out);
+    }
     mst_sheet_format format = MST_SHEET_TABLE;
     if (strcmp(output, "json") == 0)
         format = MST_SHEET_JSON;
     else if (strcmp(output, "csv") == 0)
         format = MST_SHEET_CSV;
     mst_accounting_print(&accounting, format, strcmp(output, "wide") == 0, &out, &notes);
-    const int code = mst_print(&out);
-    if (notes.n)
-        mst_print_error("%.*s", MST_ARG(notes));
-    return code;
+    return mst_print_table(args, &out, &notes);
 }
 
 static int run(const struct mst_args *args)
@@ -152,6 +182,8 @@ static int run(const struct mst_args *args)
     int code = read_query(args, &query);
     if (!code)
         code = read_history(args, &query, &trace);
+    if (!code && trace.lacks_zones) /* The table shows such dates as they are written. */
+        code = read_period(args, false, &query.period);
     if (!code)
         code = check_query(args, &query, &trace);
     return code ? code : answer(args, &query, &trace);
@@ -161,11 +193,18 @@ static const struct mst_flag flags[] = {
     MST_NAMESPACE_FLAGS,
     { .name = "user", .letter = 'u', .arg = "NAME,...", .help = "only the jobs of these users" },
     { .name = "team", .arg = "NAME,...", .help = "only the jobs of these teams or Slurm accounts" },
+    { .name = "state",
+      .letter = 's',
+      .arg = "RESULT,...",
+      .values = "completed|failed|cancelled|timeout|outofmemory|nodelost|evicted|requeued|"
+                "unfinished|running|preempted|out_of_memory|node_fail",
+      .list = true,
+      .help = "only the jobs with these results, as in failed,timeout,outofmemory" },
     { .name = "since",
       .letter = 'S',
       .arg = "TIME",
-      .help = "only what ran from this time on: 2026-03, 2026-03-04, 2026-03-04T09:30 (UTC),\n"
-              "or an age such as 30d" },
+      .help = "only what ran from this time on: 2026-03, 2026-03-04, 2026-03-04T09:30,\n"
+              "in the zone that the table shows, or an age such as 30d" },
     { .name = "until",
       .letter = 'E',
       .arg = "TIME",
@@ -178,9 +217,10 @@ static const struct mst_flag flags[] = {
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
-      .values = "table|wide|json|csv",
+      .values = "table|wide|json|csv|name",
       .help = "output format (default table); wide adds the submission, the end and a task's pod,\n"
               "or to totals the unfinished GPU hours" },
+    MST_NO_HEADERS_FLAG,
     { .name = "trace",
       .letter = 'f',
       .arg = "FILE|-",
@@ -217,10 +257,11 @@ const struct mst_command mst_command_history = {
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .local_times = true,
-    .everyday = "namespace|all-namespaces|user|team|since|until|by|output|context",
+    .everyday = "namespace|all-namespaces|user|team|state|since|until|by|output|context",
     .positional_max = 1,
     .names_job = true,
     .examples = "  muster history --since 7d\n"
+                "  muster history --state failed,timeout -o name\n"
                 "  muster history -A --by user --since 2026-03 --until 2026-04\n"
                 "  muster history -f logs/*.log --by month --by team -o csv\n"
                 "  muster history --trace examples/trace/sacct.txt\n",

@@ -28,7 +28,7 @@ static int print(const struct mst_buf *answer, const struct mst_args *args)
     MST_AUTO(mst_buf) yaml = { 0 };
     struct mst_err err;
     if (strcmp(mst_args_text(args, "output", "table"), "yaml") != 0)
-        return mst_print(answer);
+        return mst_print_table(args, answer, NULL);
     if (mst_output_yaml(mst_buf_span(answer), &yaml, &err)) {
         mst_print_error("muster top: %s\n", err.text);
         return MST_EXIT_FAILED;
@@ -40,8 +40,10 @@ static int print_rows(struct mst_top *top, const struct mst_args *args)
 {
     MST_AUTO(mst_buf) out = { 0 };
     if (wants_table(args)) {
+        top->only_rows = mst_args_has(args, "no-headers");
         mst_top_print(top, mst_colours_wanted(), &out);
-        mst_holdings_print(top->scenario, top->held, mst_colours_wanted(), &out);
+        if (!top->only_rows)
+            mst_holdings_print(top->scenario, top->held, mst_colours_wanted(), &out);
     } else {
         mst_top_json(top, &out);
     }
@@ -60,8 +62,9 @@ static int show_queues(struct mst_run *run, const struct mst_args *args)
                                "there are no team queues: the ConfigMap muster-queues is missing "
                                "or cannot be listed; add --queues FILE, Volcano or KAI");
     if (wants_table(args)) {
-        mst_queues_print(&view, (struct mst_queues_printing){ mst_colours_wanted(), wide, false },
-                         &out);
+        const struct mst_queues_printing how = { mst_colours_wanted(), wide,
+                                                 .only_rows = mst_args_has(args, "no-headers") };
+        mst_queues_print(&view, how, &out);
     } else {
         mst_queues_json(&view, &(struct mst_json_writer){ .out = &out, .indent = 2 });
         mst_buf_char(&out, '\n');
@@ -176,12 +179,19 @@ static int show_jobs(const struct mst_args *args)
 static int print_users(struct mst_job_view *view)
 {
     MST_AUTO(mst_buf) out = { 0 };
+    MST_AUTO(mst_buf) footer = { 0 };
     mst_job_list_filter(&view->list, &(struct mst_job_filter){ .scope = view->scope });
-    if (wants_table(view->args))
-        mst_top_users_print(&view->list, mst_colours_wanted(), &out);
-    else
+    if (!wants_table(view->args)) {
         mst_top_users_json(&view->list, &out);
-    return print(&out, view->args);
+        return print(&out, view->args);
+    }
+    mst_top_users_print(&view->list, mst_args_has(view->args, "no-headers"), mst_colours_wanted(),
+                        &out);
+    mst_job_list_print_footer(&view->list, false, &footer);
+    if (view->list.rows.n && !view->scope.all)
+        mst_buf_printf(&footer, "\nOnly the jobs of namespace %.*s count.\n",
+                       MST_ARG(view->scope.ns));
+    return mst_print_table(view->args, &out, &footer);
 }
 
 static int show_users(struct mst_setup *setup, const struct mst_args *args)
@@ -255,7 +265,7 @@ static int check_flags(const struct mst_args *args)
         return mst_usage_error(
             args->command,
             "flag --by: \"%s\" is not a node label key, such as topology.kubernetes.io/zone", key);
-    return mst_scope_check(args) ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
+    return mst_scope_check(args) && mst_check_no_headers(args) ? MST_EXIT_OK : MST_EXIT_BAD_INPUT;
 }
 
 static int run(const struct mst_args *args)
@@ -299,7 +309,8 @@ static const struct mst_flag flags[] = {
       .arg = "FORMAT",
       .values = "table|wide|json|yaml",
       .help = "output format (default table); for queues, wide adds demand, unlent amount,\n"
-              "weight and priority" },
+              "weight, priority and time limits" },
+    MST_NO_HEADERS_FLAG,
 };
 
 const struct mst_command mst_command_top = {

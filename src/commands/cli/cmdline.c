@@ -171,9 +171,19 @@ static int take_flag(struct mst_args *args, int argc, char *const *argv, int at,
     return at + 1;
 }
 
+/* As in kubectl, "node" stands for "nodes". Returns the plural, kept in `args`, or the word. */
+static const char *plural_of(struct mst_args *args, const char *word)
+{
+    args->joined.n = 0;
+    mst_buf_printf(&args->joined, "%ss%c", word, 0);
+    return mst_is_alternative(args->command->words, args->joined.p) ? args->joined.p : word;
+}
+
 static void take_word(struct mst_args *args, const char *word, struct mst_buf *errors)
 {
     const char *words = args->command->words;
+    if (words && !args->words.n)
+        word = plural_of(args, word);
     if (args->command->names_job && args->words.n == 1 && !strchr(args->words.v[0], '/')) {
         mst_buf_printf(&args->joined, "%s/%s%c", args->words.v[0], word, 0);
         args->words.v[0] = args->joined.p;

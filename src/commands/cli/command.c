@@ -186,3 +186,29 @@ int mst_print(const struct mst_buf *buf)
     mst_local_times(mst_buf_span(buf), &local);
     return write_out(&local);
 }
+
+int mst_print_table(const struct mst_args *args, const struct mst_buf *table,
+                    const struct mst_buf *footer)
+{
+    const bool headless =
+        mst_flag_of_word(args->command, "--no-headers") && mst_args_has(args, "no-headers");
+    const char *end = headless && table->n ? memchr(table->p, '\n', table->n) : NULL;
+    struct mst_buf rows = *table;
+    if (end) {
+        rows.n -= (size_t)(end + 1 - table->p);
+        rows.p += end + 1 - table->p;
+    }
+    const int code = mst_print(&rows);
+    if (footer && footer->n)
+        mst_print_error("%.*s", MST_ARG(*footer));
+    return code;
+}
+
+bool mst_check_no_headers(const struct mst_args *args)
+{
+    const char *output = mst_args_text(args, "output", "table");
+    if (!mst_args_has(args, "no-headers") || !mst_is_alternative("json|yaml|name", output))
+        return true;
+    mst_usage_error(args->command, "flag --no-headers: -o %s has no headers", output);
+    return false;
+}

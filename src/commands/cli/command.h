@@ -60,7 +60,7 @@ struct mst_args {
     const struct mst_command *command;
     MST_VEC(struct mst_given) given;
     MST_VEC(const char *) words;
-    struct mst_buf joined; /* the text of a word that was typed as two */
+    struct mst_buf joined; /* the text of a word that was typed as two, or in the singular */
     bool help;             /* --help or -h */
     bool plugin;           /* run by kubectl, as kubectl-muster */
 };
@@ -141,5 +141,18 @@ void mst_print_error(const char *format, ...) MST_PRINTF(1, 2);
  * as mst_local_times shows them. MST_EXIT_FAILED with a message when it cannot be written.
  */
 int mst_print(const struct mst_buf *buf);
+/*
+ * As mst_print, without the first line if the command has the flag --no-headers and it was given.
+ * The footer may be NULL. It goes to standard error, so that a pipe gets only the table.
+ */
+int mst_print_table(const struct mst_args *args, const struct mst_buf *table,
+                    const struct mst_buf *footer);
+
+#define MST_NO_HEADERS_FLAG                                                                        \
+    {                                                                                              \
+        .name = "no-headers", .help = "print only the rows of the table"                           \
+    }
+/* Refuses --no-headers beside an --output that has none. False after it has printed the error. */
+bool mst_check_no_headers(const struct mst_args *args);
 
 #endif

@@ -108,9 +108,11 @@ void mst_job_list_keep_on_nodes(struct mst_job_list *list, mst_strs names)
 static bool has_any_state(const struct mst_job_row *row, const void *ctx)
 {
     const mst_strs *states = ctx;
-    MST_EACH_ITEM (state, *states)
-        if (strcasecmp(state->p, mst_job_state_name(row->state)) == 0)
+    MST_EACH_ITEM (state, *states) {
+        const char *name = strcasecmp(state->p, "pending") == 0 ? "waiting" : state->p;
+        if (strcasecmp(name, mst_job_state_name(row->state)) == 0)
             return true;
+    }
     return false;
 }
 

@@ -96,7 +96,7 @@ bool mst_job_list_knows_team(struct mst_job_list *list, const char *team);
 bool mst_job_list_knows_node(const struct mst_job_list *list, struct mst_str name);
 /* Keeps the jobs with a pod on one of the nodes. For these three, an empty list keeps all. */
 void mst_job_list_keep_on_nodes(struct mst_job_list *list, mst_strs names);
-/* Takes NUL-terminated names of states, in any case. */
+/* Takes NUL-terminated names of states, in any case. "pending" stands for "waiting". */
 void mst_job_list_keep_in_states(struct mst_job_list *list, mst_strs states);
 /* job_labels.c says which labels a job has. */
 void mst_job_list_keep_labelled(struct mst_job_list *list, mst_label_query query);
@@ -127,8 +127,13 @@ void mst_job_row_explain(struct mst_job_list *list, const struct mst_job_row *ro
 const char *mst_job_state_name(mst_job_state state);
 /* Returns the size of the whole job, in units of MST_CARD. */
 int64_t mst_job_row_cards(const struct mst_job_row *row);
+/* Appends nothing for an empty list. */
 void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours,
                         struct mst_buf *out);
+/* One line for each job: "job/train", or "job/NAMESPACE/train" in a list of all namespaces. */
+void mst_job_list_print_names(const struct mst_job_list *list, struct mst_buf *out);
+/* Says where no job was found, or else with `terms` what the starts and risks rest on. */
+void mst_job_list_print_footer(const struct mst_job_list *list, bool terms, struct mst_buf *out);
 void mst_job_list_json(const struct mst_job_list *list, struct mst_json_writer *w);
 
 #endif

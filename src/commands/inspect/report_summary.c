@@ -152,7 +152,8 @@ static void print_queues(struct mst_reporting *r, struct mst_buf *out)
     if (!view.source)
         return;
     mst_queues_print(&view,
-                     (struct mst_queues_printing){ r->options->colours, r->options->wide, true },
+                     (struct mst_queues_printing){ r->options->colours, r->options->wide,
+                                                   .brief = true },
                      out);
     mst_buf_char(out, '\n');
 }

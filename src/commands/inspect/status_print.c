@@ -294,7 +294,8 @@ void mst_status_print(struct mst_status_list *list, int64_t now_s, bool wide, bo
     }
     if (list->teams.source) {
         mst_buf_char(out, '\n');
-        mst_queues_print(&list->teams, (struct mst_queues_printing){ colours, wide, true }, out);
+        mst_queues_print(&list->teams, (struct mst_queues_printing){ colours, wide, .brief = true },
+                         out);
     }
     for (uint32_t i = 0; i < list->queues.n; i++) {
         mst_buf_text(out, i ? "Volcano Queue " : "\nVolcano Queue ");

@@ -56,6 +56,7 @@ struct mst_top {
     const struct mst_levels *levels;     /* The caller may set it for nodes. */
     mst_strs only_named;                 /* input, for nodes; none: any */
     bool only_unavailable;               /* likewise */
+    bool only_rows;                      /* input: the table has no sum, and nothing follows it */
     const struct mst_nodes *nodes;
     struct mst_arena arena;
     MST_VEC(uint32_t) resources; /* by column: the cluster's, or MST_TOP_* */

@@ -138,7 +138,7 @@ static void print_accelerators(struct mst_top *top, struct mst_buf *out)
             cards_text(top, f->stranded_milli), cards_text(top, f->free_milli));
         const struct mst_str kept = mst_idle_text(f->milli, NULL, 0, &top->arena);
         if (kept.n)
-            mst_buf_printf(out, "%.*s: free on all nodes: %.*s; %s unwanted\n", MST_ARG(f->name),
+            mst_buf_printf(out, "%.*s: free on all nodes: %.*s; %s idle\n", MST_ARG(f->name),
                            MST_ARG(kept), cards_text(top, f->milli[MST_IDLE_UNWANTED]));
     }
 }
@@ -178,11 +178,13 @@ void mst_top_print(struct mst_top *top, bool colours, struct mst_buf *out)
     struct mst_table table = { .columns = columns.v, .column_count = columns.n };
     for (uint32_t i = 0; i < top->rows.n; i++)
         add_row(top, &top->rows.v[i], &table);
-    if (!top->groups)
+    if (!top->groups && !top->only_rows)
         add_sum(top, &table);
     mst_table_print(&table, colours, out);
     mst_table_done(&table);
     mst_vec_done(&columns);
+    if (top->only_rows)
+        return;
     if (top->groups)
         mst_buf_text(out, "\nAmounts are bound/requested; % is the bound part of the cluster.\n");
     print_blocks(top, out);

@@ -62,25 +62,23 @@ static void add_row(const struct user *user, mst_style style, struct mst_table *
     mst_table_add(table, MST_STYLE_PLAIN, mst_cards_text(user->asked_cards, &table->arena));
 }
 
-void mst_top_users_print(const struct mst_job_list *list, bool colours, struct mst_buf *out)
+void mst_top_users_print(const struct mst_job_list *list, bool only_rows, bool colours,
+                         struct mst_buf *out)
 {
     static const struct mst_column columns[] = {
         { "USER", false, 0 },  { "JOBS", true, 0 },    { "GPUS", true, 0 },
         { "IN-USE", true, 0 }, { "AWAITED", true, 0 },
     };
-    if (!list->rows.n) {
-        mst_job_list_print(list, false, colours, out); /* says where no jobs were found */
+    if (!list->rows.n)
         return;
-    }
     struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
     const struct sums sums = sums_of(list, &table.arena);
     MST_EACH_ITEM (user, sums.users)
         add_row(user, MST_STYLE_PLAIN, &table);
-    add_row(&sums.total, MST_STYLE_BOLD, &table);
+    if (!only_rows)
+        add_row(&sums.total, MST_STYLE_BOLD, &table);
     mst_table_print(&table, colours, out);
     mst_table_done(&table);
-    if (!list->scope.all)
-        mst_buf_printf(out, "\nOnly the jobs of namespace %.*s count.\n", MST_ARG(list->scope.ns));
 }
 
 static void put_cards(struct mst_json_writer *w, const char *key, int64_t cards)

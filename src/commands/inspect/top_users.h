@@ -8,8 +8,9 @@
 
 #include "inspect/job_list.h"
 
-/* Appends a table whose last row is the total. */
-void mst_top_users_print(const struct mst_job_list *list, bool colours, struct mst_buf *out);
+/* Appends a table, whose last row is the total unless `only_rows`. Nothing for an empty list. */
+void mst_top_users_print(const struct mst_job_list *list, bool only_rows, bool colours,
+                         struct mst_buf *out);
 /* Appends one JSON object. */
 void mst_top_users_json(const struct mst_job_list *list, struct mst_buf *out);
 

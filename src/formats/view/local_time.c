@@ -91,6 +91,17 @@ static int offset_minutes(int64_t unix_s)
     return zone && localtime_r(&seconds, &local) ? (int)(local.tm_gmtoff / 60) : 0;
 }
 
+int64_t mst_local_time_to_unix(int64_t shown_s)
+{
+    const char *value = getenv("TZ");
+    const time_t seconds = (time_t)shown_s;
+    struct tm shown;
+    if (!value || !*value || !gmtime_r(&seconds, &shown))
+        return shown_s;
+    shown.tm_isdst = -1;
+    return mktime(&shown);
+}
+
 /* ---- the text ---- */
 
 /* Control characters count, because a colour may end directly after a time. */

@@ -22,5 +22,7 @@ bool mst_local_time_is_on(void);
  * unknown zone all times stay, and the first one causes a warning on standard error.
  */
 void mst_local_times(struct mst_str text, struct mst_buf *out);
+/* Takes what a clock in the zone of TZ shows, counted as if it were UTC. Returns the Unix time. */
+int64_t mst_local_time_to_unix(int64_t shown_s);
 
 #endif

@@ -3,6 +3,7 @@
  */
 #include "view/queue_print.h"
 
+#include "base/time_text.h"
 #include "share/pools.h"
 #include "view/explain_print.h"
 #include "view/forest.h"
@@ -29,7 +30,7 @@ struct mst_queues_view mst_queues_view_of(struct mst_engine *engine,
 struct printer {
     const struct mst_share_report *report;
     struct mst_table table;
-    bool wide, reclaimed, capped;
+    bool wide, reclaimed, capped, timed;
 };
 
 /* An empty cell unless it is `shown`. */
@@ -70,6 +71,14 @@ static void fill_row(struct printer *p)
         mst_table_add(&p->table, MST_STYLE_PLAIN, MST_STR(" "));
 }
 
+static void add_duration(struct printer *p, int64_t ns)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    if (ns)
+        mst_duration_print_short(ns, &text);
+    mst_table_add(&p->table, MST_STYLE_PLAIN, mst_buf_span(&text));
+}
+
 static void add_jobs(struct printer *p, const struct mst_share_queue *q)
 {
     struct mst_table *table = &p->table;
@@ -86,6 +95,10 @@ static void add_jobs(struct printer *p, const struct mst_share_queue *q)
         mst_table_addf(table, MST_STYLE_PLAIN, "%.10g",
                        (double)q->team->weight / MST_TEAM_WEIGHT_ONE);
         mst_table_addf(table, MST_STYLE_PLAIN, "%d", q->team->priority);
+    }
+    if (p->timed && q->team->depth) {
+        add_duration(p, q->team->min_runtime_ns);
+        add_duration(p, q->team->max_runtime_ns);
     }
 }
 
@@ -134,6 +147,8 @@ static void set_columns(struct printer *p)
         { "RECLAIMED", p->reclaimed },
         { "WEIGHT", p->wide },
         { "PRIORITY", p->wide },
+        { "MIN-RUNTIME", p->timed },
+        { "MAX-RUNTIME", p->timed },
     };
     struct mst_column *columns = MST_NEW_N(&p->table.arena, struct mst_column, MST_COUNT(all));
     for (uint32_t i = 0; i < MST_COUNT(all); i++)
@@ -180,12 +195,15 @@ static uint32_t print_table(const struct mst_share_report *report, struct mst_qu
     struct printer p = { .report = report, .wide = how.wide };
     for (uint32_t i = 0; i < report->queues.n; i++) {
         p.reclaimed |= report->queues.v[i].reclaimed_pods > 0;
-        p.capped |= report->queues.v[i].team->max_running_jobs.set;
+        const struct mst_team *team = report->queues.v[i].team;
+        p.capped |= team->max_running_jobs.set;
+        p.timed |= how.wide && (team->min_runtime_ns || team->max_runtime_ns);
     }
     set_columns(&p);
     const uint32_t hidden =
         add_queues(&p, how.brief && !how.wide && report->queues.n > BRIEF_ABOVE);
-    add_queue(&p, &report->queues.v[MST_TEAM_ROOT], MST_STR(""));
+    if (!how.only_rows)
+        add_queue(&p, &report->queues.v[MST_TEAM_ROOT], MST_STR(""));
     MST_AUTO(mst_buf) text = { 0 };
     mst_table_print(&p.table, how.colours, &text);
     for (size_t i = 0; i < text.n; i++) { /* rows of further resources end in blank cells */
@@ -213,6 +231,8 @@ void mst_queues_print(const struct mst_queues_view *view, struct mst_queues_prin
 {
     const struct mst_share_report *report = &view->report;
     const uint32_t hidden = report->queues.n ? print_table(report, how, out) : 0;
+    if (how.only_rows)
+        return;
     mst_buf_printf(out, "queues: source %s, reclaim %s", mst_team_source_name(view->source),
                    mst_reclaim_mode_name(view->reclaim));
     if (!mst_evicts_for_reason(view->evictions, MST_EVICTED_RECLAIM))
@@ -278,6 +298,10 @@ static void queue_json(const struct mst_share_report *report, const struct mst_s
     mst_jw_key(w, "weight");
     mst_jw_raw(w, mst_buf_span(&weight));
     mst_jw_put_int(w, "priority", q->team->priority);
+    if (q->team->min_runtime_ns)
+        mst_jw_put_int(w, "minRuntimeSeconds", q->team->min_runtime_ns / MST_NS_PER_S);
+    if (q->team->max_runtime_ns)
+        mst_jw_put_int(w, "maxRuntimeSeconds", q->team->max_runtime_ns / MST_NS_PER_S);
     mst_jw_put_int(w, "runningJobs", q->running_jobs);
     mst_jw_put_int(w, "pendingJobs", q->pending_jobs);
     if (q->team->max_running_jobs.set) {

@@ -23,7 +23,8 @@ struct mst_queues_view mst_queues_view_of(struct mst_engine *engine,
 
 struct mst_queues_printing {
     bool colours, wide;
-    bool brief; /* of many queues, only those that have jobs */
+    bool brief;     /* of many queues, only those that have jobs */
+    bool only_rows; /* without the cluster's row, and without the lines below the table */
 };
 /* A row for each queue and resource, then the source and its error. Queues must be on. */
 void mst_queues_print(const struct mst_queues_view *view, struct mst_queues_printing how,
