@@ -1,4 +1,4 @@
-// The panel of the selected gang: its facts, why it is pending, and the remedies.
+// The panel of the selected gang: its facts, why it waits, and the remedies.
 
 const NODES_NAMED = 12;
 const JOBS_NAMED = 6;
@@ -69,7 +69,7 @@ function explanationParts(view, gang, { text, cause, rules, data }) {
   const root = view.gangs.find(({ id }) => id === gang.rootId);
   /** @type {Node[]} */
   const parts = [el("h3", "", cause.failure ? "What has failed"
-    : gang.depth ? `Why its tree, ${root?.label}, is pending` : cause.deliberate ? "Why it does not run" : "Why it is pending"),
+    : gang.depth ? `Why its tree, ${root?.label}, waits` : cause.deliberate ? "Why it does not run" : "Why it waits"),
     causeBlock(cause)];
   if (rules.length) parts.push(el("h3", "", "Rules that apply"), el("ul", "rules", ...rules.map((rule) => el("li", "", rule))));
   parts.push(...nearestParts(view));
@@ -127,7 +127,7 @@ function renderDetail(view) {
   /** @type {Node[]} */
   const parts = [el("div", "toolbar", el("h2", "", gang.label), close), gangFacts(view, gang)];
   if (typeof explanation !== "string") parts.push(...explanationParts(view, gang, explanation));
-  else if (explanation) parts.push(el("h3", "", "Why it is pending"), el("p", "dim", explanation));
+  else if (explanation) parts.push(el("h3", "", "Why it waits"), el("p", "dim", explanation));
   if (gang.message) parts.push(disclosure("message", "Status message", el("p", "", gang.message)));
   if (gang.label !== gang.name && gang.kind.endsWith("PodGroup")) parts.push(disclosure("group", gang.kind, el("p", "", gang.name)));
   const annotations = Object.entries(view.model.annotations[gang.id] ?? {});

@@ -64,6 +64,7 @@
  * @property {string} notes
  * @property {number} now Unix time of the state
  * @property {number} end length of the simulation
+ * @property {number} [evictedPods] during it
  * @property {{name: string, cordoned: boolean, fault?: string, kept?: "reserved" | "held" | "closing", lost?: number,
  *   notes?: string}[]} nodes at the end; `notes` are those of `muster top nodes`
  * @property {Level[]} levels
@@ -144,6 +145,11 @@ function isPending(gang) {
   return gang.bound < gang.members || gang.cause?.deliberate === false;
 }
 
+/** A job whose pods all have nodes may fail to start or to run, but it does not wait. @param {Gang} gang */
+function isWaiting(gang) {
+  return gang.bound < gang.members || (isPending(gang) && gang.cause?.layer !== "start" && !gang.cause?.failure);
+}
+
 /** @param {Model} model */
 function hasTimeline(model) {
   return model.end >= 1000;
@@ -168,6 +174,11 @@ function requestOf(gang, resource) {
 /** @param {Gang} gang */
 function isUnhealthy(gang) {
   return gang.health === "Broken" || gang.health === "NotReady";
+}
+
+/** A job that has failed for good needs no attention any more. @param {Gang} gang */
+function isInTrouble(gang) {
+  return isUnhealthy(gang) || gang.listed?.state === "Failing" || Boolean(gang.cause?.failure && !gang.cause.deliberate);
 }
 
 /** @param {Series | undefined} series @param {number} time */
@@ -314,7 +325,7 @@ function compareTurns(a, b) {
   return order || (a.place ? compareNames(a.namespace, b.namespace) : 0);
 }
 
-/** Unhealthy trees first, then pending ones by their turn, and otherwise by wait, priority and size. @param {Model} model */
+/** Unhealthy and failing trees first, then pending ones by their turn, and otherwise by wait, priority and size. @param {Model} model */
 function gangsOf(model) {
   let gangs = collectGangs(model);
   for (const gang of gangs) completeGang(gang, model);
@@ -325,7 +336,7 @@ function gangsOf(model) {
   }
   for (const gang of gangs.filter(isPending)) gang.startsAt = expectedStartOf(model, gang);
   /** @param {Gang} gang */
-  const rank = (gang) => (isUnhealthy(gang) ? 0 : isPending(gang) ? 1 : gang.cause ? 2 : gang.members ? 3 : 4);
+  const rank = (gang) => (isInTrouble(gang) ? 0 : isPending(gang) ? 1 : gang.cause ? 2 : gang.members ? 3 : 4);
   gangs.sort((a, b) => rank(a) - rank(b) || compareTurns(a, b) || (b.wait ?? 0) - (a.wait ?? 0) ||
     (b.priority ?? 0) - (a.priority ?? 0) || b.members - a.members || compareNames(a.label, b.label));
   const children = groupBy(gangs, ({ namespace, parent }) =>

@@ -12,9 +12,9 @@ const DENSE_CELL = 8;
 const BLINK_MS = 600;
 /** More than this fit on no screen, so the style is not tried. */
 const CAPTIONS_MAX = 120;
-/** Hues that are this far apart stay distinct, however many teams there are. */
-const GOLDEN_ANGLE = 137.5;
-const FIRST_HUE = 255;
+/** Teams get blues, greens and yellows, since red, orange and purple mark faults, maintenance and reservations. */
+const TEAM_COLOURS = [[255, 150, 100, 200], [228, 125, 175, 270]]
+  .flatMap((hues) => ["--team-tone", "--team-dark-tone"].flatMap((tone) => hues.map((hue) => `var(${tone}) ${hue}`)));
 /** The kinds of remedies that name occupied nodes. */
 const FREEING = ["waitForJobs", "freeResource"];
 /** Label keys that usually name topology levels, narrowest first. */
@@ -145,31 +145,31 @@ function teamsByNode(model) {
   }));
 }
 
-/** The queues fix the hues, so that no colour changes when a team starts or stops running. @param {Model} model @param {string[]} shown */
-function teamHues({ status }, shown) {
+/** The queues fix the colours, so that no colour changes when a team starts or stops running. @param {Model} model @param {string[]} shown */
+function teamPalette({ status }, shown) {
   const queues = (status.teamQueues?.queues ?? []).filter(({ implicit }) => !implicit).map(({ name }) => name);
-  return new Map([...new Set([...queues, ...shown])].map((team, i) => [team, String((FIRST_HUE + GOLDEN_ANGLE * i) % 360)]));
+  return new Map([...new Set([...queues, ...shown])].map((team, i) => [team, TEAM_COLOURS[i % TEAM_COLOURS.length]]));
 }
 
-/** Without a hue, a node that is in use turns grey. @param {HTMLElement} element @param {string | undefined} hue */
-function setHue(element, hue) {
-  element.style.setProperty("--team", hue ? `var(--team-tone) ${hue}` : "");
+/** Without a colour, a node that is in use turns grey. @param {HTMLElement} element @param {string | undefined} colour */
+function setTeamColour(element, colour) {
+  element.style.setProperty("--team", colour ?? "");
 }
 
-/** Shows the legend of the teams, and returns each node's hue. Both are empty for colours by use. @param {Model} model */
+/** Shows the legend of the teams, and returns each node's colour. Both are empty for colours by use. @param {Model} model */
 function teamColours(model) {
   /** @type {Map<string, string>} */
   const teams = control("colour").value === "team" ? teamsByNode(model) : new Map();
   const names = [...new Set(teams.values())].sort(compareNames);
-  const hues = teamHues(model, names);
+  const palette = teamPalette(model, names);
   byId("nodes").classList.toggle("by-team", names.length > 0);
   byId("team-legend").hidden = !names.length;
   update(byId("team-legend"), names.map((team) => {
     const sample = el("i", "use4");
-    setHue(sample, hues.get(team));
+    setTeamColour(sample, palette.get(team));
     return el("span", "", sample, ` ${team}`);
   }));
-  return new Map([...teams].map(([node, team]) => [node, hues.get(team)]));
+  return new Map([...teams].map(([node, team]) => [node, palette.get(team)]));
 }
 
 /** @param {View} view */
@@ -178,7 +178,7 @@ function paintMap(view) {
   const wanted = nearestFit(view).nodes;
   const resource = chosenResource(model);
   const members = nodesAt(selected, view);
-  const hues = teamColours(model);
+  const palette = teamColours(model);
   byId("map").classList.toggle("marked", members.size + wanted.size > 0);
   for (const { use, cells } of domains) {
     const sum = { used: 0, capacity: 0 };
@@ -191,7 +191,7 @@ function paintMap(view) {
       const className = shade + (mark ? ` ${mark}` : "") + (lost && time === model.end ? " lost" : "") +
         (members.has(name) ? " member" : wanted.has(name) ? " wanted" : "");
       if (element.className !== className) element.className = className;
-      setHue(element, hues.get(name));
+      setTeamColour(element, palette.get(name));
       element.style.backgroundSize = mark === "reserved" ? `100% ${100 - (100 * used) / capacity}%` : "";
       sum.used += used;
       sum.capacity += capacity;

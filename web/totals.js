@@ -1,4 +1,4 @@
-// Totals: the summary, pending jobs by cause, namespaces, and waits by job size. A tree counts once.
+// Totals: the summary, waiting jobs by cause, namespaces, and waits by job size. A tree counts once.
 
 /** @param {Gang[]} gangs */
 function rootsOf(gangs) {
@@ -36,22 +36,24 @@ function renderSummary({ model, gangs }) {
   const { name, total } = chosenResource(model);
   const { used, capacity } = useAt(total, model.end);
   const roots = rootsOf(gangs);
-  const pending = formatNumber(roots.filter(isPending).length);
+  const waiting = formatNumber(roots.filter(isWaiting).length);
   const [median, , longest] = waitsOf(roots);
   const entries = hasTimeline(model) ? [
     [`${unitName(name)}, mean use`, `${meanPercent(total, model.end)}%`],
     ["Jobs", formatNumber(roots.length)],
     ["Median wait", median],
     ["Longest wait", longest],
-    ["Pending at the end", pending],
+    ["Evicted pods", formatNumber(model.evictedPods ?? 0)],
+    ["Waiting at the end", waiting],
   ] : [
     ["Unhealthy", formatNumber(model.nodes.filter(({ fault, lost }) => fault || lost).length)],
     ["Cordoned", formatNumber(model.nodes.filter(({ cordoned }) => cordoned).length)],
     ["Whole nodes free", formatNumber(wholeFreeNodes(model))],
     [`${unitName(name)} in use`, formatUse(name, used, capacity)],
     ["Jobs", formatNumber(roots.length)],
-    ["Pending jobs", pending],
-    ["Pending pods", formatNumber(model.status.pending)],
+    ["Jobs in trouble", formatNumber(roots.filter(isInTrouble).length)],
+    ["Waiting jobs", waiting],
+    ["Waiting pods", formatNumber(model.status.pending)],
   ];
   update(byId("summary"), [["Nodes", formatNumber(model.nodes.length)], ...entries]
     .map(([term, value]) => el("div", "", el("dt", "", term), el("dd", "", value))));
@@ -64,8 +66,8 @@ function numberRow(name, numbers) {
 
 /** With queues, the box stays when it is empty, since nothing else stands beside the map. @param {Model} model @param {Gang[]} gangs */
 function renderCauses(model, gangs) {
-  const pending = rootsOf(gangs).filter(isPending);
-  const causes = [...groupBy(pending, ({ cause, state }) => cause?.summary ?? state)].sort(([, a], [, b]) => b.length - a.length);
+  const waiting = rootsOf(gangs).filter(isWaiting);
+  const causes = [...groupBy(waiting, ({ cause, state }) => cause?.summary ?? state)].sort(([, a], [, b]) => b.length - a.length);
   byId("blockers").hidden = !causes.length && !hasQueues(model);
   const rows = causes.map(([cause, { length }]) => numberRow(cause, [formatNumber(length)]));
   update(byId("causes"), rows.length ? rows : [el("tr", "", el("td", "dim", "None"))]);
@@ -90,7 +92,7 @@ function renderTeams({ model, gangs }) {
     const [median, , longest] = waitsOf(own);
     return numberRow(name, hasTimeline(model) ? [formatNumber(own.length), median, longest] : [
       formatAmount(resource, amountOf(amounts.get(name)?.used, resource)),
-      formatNumber(own.filter(isPending).length),
+      formatNumber(own.filter(isWaiting).length),
       formatAmount(resource, amountOf(amounts.get(name)?.pending, resource)),
     ]);
   }));

@@ -1,7 +1,7 @@
 // What the web view shows without scrolling. ui.test.js imports these tests, so that all share one browser.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { colours, gang, inSight, manifest, node, open, pick, screenshot, see, serve, texts } from "./support.js";
+import { colours, gang, inSight, manifest, node, open, pick, report, screenshot, see, serve, texts } from "./support.js";
 
 const DESKTOP = { viewport: { width: 1440, height: 900 } };
 const PHONE = { viewport: { width: 390, height: 800 } };
@@ -76,6 +76,40 @@ test("a job that is selected in another's panel comes into sight in the table", 
   assert.equal(await inSight(page, "#rows [data-gang*='/run-']"), 0);
   await page.click(".in-the-way button");
   assert.equal(await inSight(page, "#rows .selected[data-gang*='/run-']"), 1);
+});
+
+test("failing jobs come first, and do not count as waiting", async (t) => {
+  const objects = fullCluster(16);
+  const pod = objects.find(({ metadata }) => metadata.name === "run-7-0");
+  pod.status = { phase: "Pending", containerStatuses: [{ name: "main", state: { waiting: { reason: "ErrImagePull" } } }] };
+  const page = await open(t, (await serve(t, "-f", manifest(objects))).url, DESKTOP);
+  assert.equal((await texts(page, "#rows button"))[0], "run-7");
+  assert.deepEqual((await texts(page, "#summary div")).slice(-3), ["Jobs in trouble1", "Waiting jobs12", "Waiting pods12"]);
+  assert.equal((await texts(page, "#causes .number")).reduce((sum, text) => sum + Number(text), 0), 12);
+});
+
+test("sixteen teams have colours of their own, and none is red, orange or purple", async (t) => {
+  const names = Array.from({ length: 16 }, (_, i) => `team-${i}`);
+  const objects = names.flatMap((name) => [node(name), ...stored(name, name, name)]);
+  const page = await open(t, (await serve(t, "-f", manifest(objects))).url, DESKTOP);
+  await page.selectOption("#colour", "team");
+  await screenshot(page, "sixteen-teams", false);
+  const legend = await colours(page, "#team-legend i");
+  const hues = legend.map((colour) => Number(colour.match(/^oklch\(\S+ \S+ (\S+)\)$/)[1]));
+  assert.equal(new Set(legend).size, 16);
+  assert.deepEqual(hues.filter((hue) => hue < 95 || hue > 275), []);
+});
+
+test("a report counts evictions, and clips none of its totals", async (t) => {
+  const low = [1, 2, 4, 8].flatMap((size, i) => gang(`low-${i}`, size, { namespace: TEAMS[i], runFor: "2h" }));
+  const urgent = gang("urgent", 15, { runFor: "1h", annotations: { "simulate.muster/arrive-at": "1h" }, spec: { priorityClassName: "high" } });
+  urgent[0].spec.priorityClassName = "high";
+  const high = { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name: "high" }, value: 9 };
+  const nodes = Array.from({ length: 15 }, (_, i) => node(`gpu-${i}`));
+  const page = await open(t, report("-f", manifest(nodes, high, low, urgent, gang("huge", 32))), DESKTOP);
+  await see(page, "#summary div", "Evicted pods15");
+  const clipped = await page.locator("#side > section").evaluateAll((boxes) => boxes.map((box) => box.scrollHeight > box.clientHeight));
+  assert.deepEqual(clipped, [false, false, false]);
 });
 
 test("with queues, teams colour the map and replace the namespaces", async (t) => {

@@ -122,7 +122,7 @@ test("timeline, utilisation and waits match the scenario", async (t) => {
     manifest(node("a"), node("b"), gang("first", 2, { runFor: "30m" }), gang("second", 1, late))));
   assert.deepEqual(await page.locator("#timeline i").evaluateAll((bars) => bars.map((bar) => bar.title)),
     ["running from 0s to 30m", "waiting from 10m to 30m", "running from 30m to 1h"]);
-  assert.deepEqual(await texts(page, "#summary dd"), ["2", "75%", "2", "0s", "20m", "0"]);
+  assert.deepEqual(await texts(page, "#summary dd"), ["2", "75%", "2", "0s", "20m", "0", "0"]);
   assert.deepEqual(await texts(page, "#waits tr:first-child .number"), ["1", "0", "20m", "20m", "20m"]);
   for (const [position, full] of [["250", 2], ["750", 1], ["1000", 0]]) {
     await page.fill("#time", position);

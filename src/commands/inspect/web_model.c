@@ -298,6 +298,8 @@ void mst_web_model_json(const struct mst_web_model *m, struct mst_buf *out)
     mst_jw_put_str(&w, "notes", mst_buf_span(&notes));
     mst_jw_put_int(&w, "now", m->now_s * 1000);
     mst_jw_put_int(&w, "end", m->history->at_ms);
+    if (m->mode == MST_WEB_SIMULATION)
+        mst_jw_put_int(&w, "evictedPods", m->evicted_pods);
     nodes_json(m, &w);
     resources_json(m->history, &w);
     if (m->diagnosis && m->history->nodes.n && !m->forecast_covers)

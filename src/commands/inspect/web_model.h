@@ -24,6 +24,7 @@ struct mst_web_model {
     struct mst_equal_pods equal_at_first; /* before any attempt; zero for a simulation */
     uint32_t rows_at_first;               /* of pods, at that time */
     const struct mst_history *history;    /* its last sample is the run's present state */
+    uint32_t evicted_pods;                /* during a simulation */
     struct mst_str files;                 /* their names, each followed by a NUL */
     struct mst_str server;                /* absent: no cluster */
     struct mst_str notes;                 /* lines */
