@@ -26,6 +26,7 @@ void mst_apiserver_quotas_done(struct mst_apiserver *server)
     mst_map_done(&q->admitted);
     mst_map_done(&q->samples);
     mst_vec_done(&q->waiting);
+    mst_vec_done(&q->returns);
     mst_vec_done(&q->refused);
 }
 
@@ -86,6 +87,16 @@ bool mst_apiserver_admit_member(void *ctx, uint32_t workload, const struct mst_p
     return false;
 }
 
+bool mst_apiserver_admit_return(struct mst_apiserver *server, const struct mst_pod *pod,
+                                const struct mst_due *due)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    if (!server->quotas.ledger || !charge(server, pod, pod->meta.name, &arena).n)
+        return true;
+    mst_vec_push(&server->quotas.returns, *due);
+    return false;
+}
+
 bool mst_apiserver_admit_document(struct mst_apiserver *server, uint32_t doc_i)
 {
     const struct mst_scenario_doc *doc = &server->scenario->docs.v[doc_i];
@@ -142,6 +153,20 @@ static bool note_pod(struct mst_apiserver *server, const struct mst_served *serv
     return ended || !served->live;
 }
 
+static void retry_returns(struct mst_apiserver *server, mst_sym ns)
+{
+    struct mst_quota_admission *q = &server->quotas;
+    uint32_t kept = 0;
+    MST_EACH_ITEM (due, q->returns) {
+        due->at_ns = server->clock->now_ns;
+        if (server->served.v[due->subject].object.u.meta.namespace_ == ns)
+            mst_apiserver_schedule(server, *due);
+        else
+            q->returns.v[kept++] = *due;
+    }
+    q->returns.n = kept;
+}
+
 void mst_apiserver_quotas_notify(struct mst_apiserver *server, const struct mst_served *served)
 {
     struct mst_quota_admission *q = &server->quotas;
@@ -157,6 +182,7 @@ void mst_apiserver_quotas_notify(struct mst_apiserver *server, const struct mst_
         mst_quotas_object(q->ledger, object, served->live);
     if (!may_admit || !mst_map_has(&q->namespaces, MST_KEY(object->u.meta.namespace_)))
         return;
+    retry_returns(server, object->u.meta.namespace_);
     uint32_t kept = 0;
     for (uint32_t i = 0; i < q->waiting.n; i++) {
         const uint32_t workload = q->waiting.v[i];
