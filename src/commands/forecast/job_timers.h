@@ -1,6 +1,6 @@
 /*
  * job_timers.h - what a workload's controller does at a known time: it fails the job at the job's
- * own deadline, and replaces lost pods after a back-off.
+ * own deadline, replaces lost pods after a back-off, and creates those that awaited a quota.
  */
 #ifndef MST_FORECAST_JOB_TIMERS_H
 #define MST_FORECAST_JOB_TIMERS_H
