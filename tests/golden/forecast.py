@@ -131,6 +131,10 @@ class RunTimes(unittest.TestCase):
     def test_oldest_job_is_half_done(self):
         assert self.wait(age=3 * HOUR) == (180, "ages")
 
+    def test_jobs_that_started_together_promise_no_start_in_seconds(self):
+        c = Cluster(nodes(2), job("lab/a", 10 * HOUR, on=[0]), job("lab/b", 10 * HOUR - 2, on=[1]), job("lab/w", 0))
+        assert c.waits() == [("w", 60)]
+
     def test_nothing_tells(self):
         c = Cluster(nodes(1), job("lab/a", 0, on=[0]), job("lab/w", 0))
         assert "declare no run time" in c.forecast()["items"][0]["reason"]

@@ -176,6 +176,8 @@ struct mst_run_time mst_run_time_of(const struct mst_run_times *times, struct ms
     const int64_t median_ns = median_above(&like->runs, age_ns);
     /* A job that has outlasted all others is taken to be half done. */
     int64_t ns = median_ns ? median_ns : 2 * MST_MIN(age_ns, MST_DURATION_MAX_NS / 4);
+    if (like->has_ages) /* A slightly older job that still runs is no sign of an end. */
+        ns = MST_MAX(ns, age_ns + MST_MIN(age_ns, MST_DURATION_MAX_NS / 4) / 10);
     const int64_t turn_ns = like->runs.n < ENOUGH ? time_limit_of(run->engine, row) : 0;
     if (turn_ns) /* So few jobs are no reason to expect an end before its queue's limit. */
         ns = MST_MAX(ns, 2 * MST_MIN(turn_ns, MST_DURATION_MAX_NS / 4));

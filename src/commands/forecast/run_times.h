@@ -3,7 +3,8 @@
  *
  * A pod runs for the median time of the finished jobs that ran longer than it has so far. A
  * declared limit shrinks to the median part of theirs that such jobs used. With few finished jobs,
- * the ages of the running ones count too. Jobs with and without accelerators are kept apart.
+ * the ages of the running ones count too, but leave a job at least a tenth of its age. Jobs with
+ * and without accelerators are kept apart.
  */
 #ifndef MST_RUN_TIMES_H
 #define MST_RUN_TIMES_H
