@@ -11,6 +11,7 @@
 #define MST_STARTS_H
 
 #include "forecast/bookings.h"
+#include "forecast/budget.h"
 #include "forecast/job_timers.h"
 #include "forecast/ranks.h"
 #include "forecast/run_times.h"
@@ -68,12 +69,9 @@ struct mst_ref mst_start_entity(const struct mst_start *start, const struct mst_
 struct mst_str mst_start_job_name(const struct mst_run *run, struct mst_ref entity,
                                   const struct mst_pod *pod, struct mst_arena *arena);
 
-/* A step costs as much as there are nodes and lines of jobs. This budget takes some seconds. */
-#define MST_FORECAST_WORK INT64_C(400000000)
-
 struct mst_starts_options {
     const struct mst_run_options *like; /* for the scenario, configuration and ties */
-    int64_t until_ns; /* how far to look, whatever it costs; MST_NEVER: as the budget allows */
+    int64_t until_ns; /* how far to look, however long it takes; MST_NEVER: as the budget allows */
     uint32_t effort;  /* The budget is so many times that of a command that only adds times. */
     int64_t *work;    /* If set, a budget of several runs, which until_ns does not lift. */
     struct mst_booking_watch watch;
@@ -113,7 +111,8 @@ mst_start_list mst_starts_by_job(struct mst_starts *starts);
 
 struct mst_starts_summary {
     int64_t now_s;
-    int64_t stopped_s;      /* The limit on time or work was reached then; 0: it was not. */
+    int64_t stopped_s;      /* A limit was reached then; 0: none was. */
+    mst_spent spent;        /* the part of the budget that has run out */
     uint32_t finished_jobs; /* so many gave their run times */
     mst_basis basis;        /* the worst so far */
     bool skips_extenders;

@@ -101,7 +101,8 @@ static void print_terms(const struct mst_forecast_list *list, struct mst_buf *ou
         return;
     mst_buf_text(out, "The forecast has stopped at ");
     mst_time_print(summary.stopped_s, 0, out);
-    mst_buf_text(out, "; --until makes it look further.\n");
+    mst_buf_text(out, summary.spent == MST_SPENT_MEMORY ? ", because it has used up its memory.\n"
+                                                        : "; --until makes it look further.\n");
 }
 
 void mst_forecast_list_print(const struct mst_forecast_list *list, bool wide, bool colours,

@@ -81,9 +81,10 @@ struct mst_run {
     uint64_t rest_stamp;  /* It covers the objects and the engine, and is as at `rest_ns`. */
     int64_t rest_ns;
     uint32_t expiries;
-    bool attempts_reached;          /* an entity has had its last attempt */
-    bool snapshot;                  /* the input has no later arrivals, ends or deletions */
-    uint32_t cycle;                 /* of the last attempt */
+    bool halted;           /* A callback sets this to end the run after the present step. */
+    bool attempts_reached; /* an entity has had its last attempt */
+    bool snapshot;         /* the input has no later arrivals, ends or deletions */
+    uint32_t cycle;        /* of the last attempt */
     struct mst_leftovers leftovers; /* when the run was over */
     int64_t end_ns;
     struct mst_uses uses; /* of the nodes, over time */

@@ -108,6 +108,9 @@ struct mst_scenario {
     uint32_t workload_count;
     uint64_t expanded_pods, expanded_values;
     struct mst_job_names *job_names; /* see job_names.h */
+    struct {
+        int64_t bytes, cpu_ns;
+    } forecasts; /* what they have spent together; see forecast/budget.h */
     bool has_stored_pods;
     mst_node_specs node_specs; /* set before loading, in `arena`: nodes to generate */
     bool assumes_channels;     /* see compute_domains.h */

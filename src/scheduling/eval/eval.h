@@ -185,6 +185,7 @@ struct mst_evals {
     MST_VEC(struct mst_eval *) cached;
     size_t bytes, budget;
     uint64_t clock, compilations;
+    uint64_t renewals; /* by mst_eval_dry_renew; no decision reads this */
     MST_VEC(int64_t) scratch, tops;
     /* the arrays of a pick in which plugins that count pods have a say */
     MST_VEC(mst_verdict) frame_verdict, kept;

@@ -81,6 +81,7 @@ void mst_eval_dry_renew(struct mst_eval *eval)
     const uint64_t generation = mst_eval_generation(fw, class);
     if (generation == eval->plugin_generation || eval->pre_code != MST_SUCCESS)
         return;
+    eval->owner->renewals++;
     mst_arena_reset(&eval->renewed);
     for (uint32_t i = 0; i < eval->filter_count; i++) {
         const uint32_t slot = eval->filters[i];
