@@ -42,17 +42,17 @@ empty, because a right to create cannot be limited to names.
 {{- end }}
 {{- end }}
 
-{{/* Takes the root and the scheduler's Deployment. The forecast gets its image, settings and nodes. */}}
+{{/* Takes the root and the scheduler's Deployment. The forecast gets its image, settings, nodes and liveness probe. */}}
 {{- define "muster.forecast" }}
 {{- $root := index . 0 }}
 {{- $values := $root.Values.forecast }}
 {{- $deployment := deepCopy (index . 1) }}
 {{- $pod := $deployment.spec.template }}
-{{- $container := omit (first $pod.spec.containers) "env" "ports" "startupProbe" "readinessProbe" "livenessProbe" }}
+{{- $container := omit (first $pod.spec.containers) "env" "startupProbe" "readinessProbe" }}
 
 {{- $args := list "--all-namespaces" "--publish" "--watch" (printf "--interval=%s" ($values.interval | default "3m")) }}
 {{- range $container.args }}
-  {{- if regexMatch "^--(config|profile|feature-gates)=" . }}
+  {{- if regexMatch "^--(config|profile|feature-gates|bind-address|secure-port)=" . }}
     {{- $args = append $args . }}
   {{- end }}
 {{- end }}

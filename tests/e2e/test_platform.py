@@ -28,6 +28,8 @@ def platform_pods(env) -> None:
         assert pod["metadata"]["labels"] == before["metadata"]["labels"] | {"cost": "12345678", "tier": "b"}
         assert pod["spec"]["volumes"] == [*before["spec"]["volumes"], VOLUME]
         [container], [old] = pod["spec"]["containers"], before["spec"]["containers"]
+        assert container["livenessProbe"]["httpGet"]["port"] == container["ports"][0]["name"]
+        assert f"--secure-port={container['ports'][0]['containerPort']}" in container["args"]
         assert container["env"] == old.get("env", []) + ENV
         assert container["volumeMounts"] == [*old["volumeMounts"], MOUNT]
     for value, word in {

@@ -5,6 +5,7 @@
 #define MST_CLI_WATCH_H
 
 #include "cli/command.h"
+#include "cli/liveness.h"
 
 #define MST_WATCH_FLAGS                                                                            \
     { .name = "watch", .letter = 'w', .help = "answer again and again, until interrupted" },       \
@@ -18,5 +19,8 @@
  * the watch only in the first round, or if standard output is closed.
  */
 int mst_watch(const struct mst_args *args, int (*answer)(const struct mst_args *args));
+/* The same, but `liveness` fails while a round takes too long. */
+int mst_watch_probed(const struct mst_args *args, int (*answer)(const struct mst_args *args),
+                     struct mst_liveness *liveness);
 
 #endif
