@@ -255,7 +255,7 @@ class IdleGpus(Case):
         for form in published, claimed:
             full = [*nodes(2), task("a/run", 2, cpu=40), task("a/fit", at=9, cpu=40)]
             for got in Answer(form(full)), self.answer("cpu", 3, form):
-                assert got.cause == "devices unavailable", got.cause
+                assert got.cause == "not enough nvidia.com/gpu", got.cause
                 assert got.events[0].endswith("not enough free devices for its claims"), got.events
 
     def test_idle_dra_devices_of_another_model_do_not_count(self):
@@ -269,7 +269,7 @@ class IdleGpus(Case):
             return objects
 
         got = self.answer("cpu", 1, choosy)
-        assert got.cause == "devices unavailable" and "cpu" not in got.events[0], (got.cause, got.events)
+        assert got.cause == "not enough nvidia.com/gpu" and "cpu" not in got.events[0], (got.cause, got.events)
 
     def test_a_smaller_request_is_a_remedy(self):
         remedies = self.answer("cpu", 2).remedies
