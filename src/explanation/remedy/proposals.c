@@ -82,8 +82,7 @@ static void propose_shrink(struct mst_advisor *a, struct excess x)
                           .pods = mst_advisor_rows(a, a->pending.n) };
     for (uint32_t i = a->pending.n; i-- > 0 && x.amount > 0;) {
         const uint32_t pod = a->pending.v[i];
-        if (c->pods.v[pod].placeholder ||
-            c->pods.v[pod].class_id != c->pods.v[role->pod].class_id ||
+        if (c->pods.v[pod].placeholder || c->pods.v[pod].usage != c->pods.v[role->pod].usage ||
             mst_advisor_pod(a, pod).set != role->entry.set)
             continue;
         x.amount -= x.ledger ? mst_ledger_amounts(x.ledger, pod)[x.counter] : 1;
