@@ -17,7 +17,8 @@ void mst_trace_input_collect(const struct mst_snapshot *snapshot, struct mst_buf
     uint32_t count;
     const struct mst_snapshot_document *pages = mst_snapshot_documents(snapshot, &count);
     for (uint32_t i = 0; i < count; i++)
-        if (mst_trace_page_lists(&pages[i], "pods|jobs|jobsets|workloads"))
+        if (mst_trace_page_lists(
+                &pages[i], "pods|jobs|jobsets|workloads|resourceclaims|resourceclaimtemplates"))
             mst_buf_str(text, pages[i].text);
 }
 

@@ -7,6 +7,7 @@
 #ifndef MST_TRACE_PARTS_H
 #define MST_TRACE_PARTS_H
 
+#include "api/types.h"
 #include "base/sym.h"
 #include "codec/doc.h"
 #include "trace/reader_internal.h"
@@ -26,6 +27,11 @@ struct mst_sightings {
     int64_t completed_s;         /* when a container last ended */
     int64_t requested_s, last_s; /* the first and last samples of the pod's requests */
     bool any, active, finished;
+};
+
+/* An entry of a pod's resourceClaims. Either text may be empty. */
+struct mst_part_claim {
+    struct mst_str name, template;
 };
 
 /* Pods that were created, bound and ended together. Texts come from mst_parts_text. */
@@ -54,6 +60,7 @@ struct mst_part {
     mst_trace_result result;
     const char *remark; /* counted for the job, unless NULL */
     struct mst_sightings seen;
+    MST_LIST(struct mst_part_claim) claims;
     bool created_is_first_seen, ended_unseen, never_preempts, other_devices;
     bool has_launcher; /* The times include pods without GPUs, which may have run for longer. */
     bool is_driver;    /* The pod owns executors. */
@@ -75,6 +82,7 @@ struct mst_parts {
     struct mst_map by_key;           /* Pods and Jobs that may own others have an mst_parts_key. */
     struct mst_map owners;           /* likewise, for objects of other kinds */
     struct mst_map admitted;         /* the keys of the Workloads' owners */
+    struct mst_map claims;           /* the GPUs of each claim and template; see parts_claims.h */
     struct mst_arena arena, scratch; /* The sources reset `scratch` for each record. */
 };
 

@@ -1,0 +1,116 @@
+/*
+ * parts_claims.c - see parts_claims.h.
+ */
+#include "trace/parts_claims.h"
+
+#include "api/devices.h"
+
+enum { DEVICES_MAX = 1 << 20 };
+
+/* The vendors call their drivers, and the classes of whole cards, gpu.VENDOR.com. */
+static bool names_gpus(const struct mst_value *object, const char *path)
+{
+    return mst_str_has_prefix(mst_value_text(object, path), "gpu.");
+}
+
+static bool is_admin(const struct mst_value *object)
+{
+    const struct mst_value *admin = mst_value_at(object, "adminAccess");
+    return admin && admin->type == MST_TRUE;
+}
+
+/* Of several options, the first is the likeliest. */
+static int64_t gpus_of_request(const struct mst_value *request)
+{
+    const struct mst_value *options = mst_value_at(request, "firstAvailable");
+    const struct mst_value *asked = mst_value_at(request, "exactly");
+    if (options && options->type == MST_ARRAY)
+        MST_EACH_ELEMENT (option, options)
+            asked = asked ? asked : option;
+    asked = asked ? asked : request; /* as in v1beta1 */
+    if (!names_gpus(asked, "deviceClassName") || is_admin(asked))
+        return 0;
+    const struct mst_value *given = mst_value_at(asked, "count");
+    int64_t count;
+    return given && mst_value_int(given, &count) && count > 0 && count <= DEVICES_MAX ? count : 1;
+}
+
+static int64_t gpus_of_result(const struct mst_value *result)
+{
+    const bool is_partition = mst_str_contains(mst_value_text(result, "device"), "-mig-");
+    return names_gpus(result, "driver") && !is_admin(result) && !is_partition;
+}
+
+static struct mst_str key_of(struct mst_parts *all, const struct mst_part *beside, bool is_template,
+                             struct mst_str name)
+{
+    return mst_parts_key(all, beside, is_template ? MST_STR("template") : MST_STR("claim"), name);
+}
+
+void mst_parts_note_claim(struct mst_parts *all, const struct mst_part *about,
+                          const struct mst_value *object, bool is_template)
+{
+    const struct mst_value *results = mst_value_at(object, "status.allocation.devices.results");
+    const struct mst_value *requests =
+        mst_value_at(object, is_template ? "spec.spec.devices.requests" : "spec.devices.requests");
+    const struct mst_value *list = results ? results : requests;
+    if (!list || list->type != MST_ARRAY)
+        return;
+    int64_t gpus = 0;
+    MST_EACH_ELEMENT (item, list)
+        gpus += results ? gpus_of_result(item) : gpus_of_request(item);
+    mst_map_set(&all->claims, key_of(all, about, is_template, about->name), (uint64_t)gpus);
+}
+
+void mst_parts_use_claims(struct mst_parts *all, struct mst_part *part, const struct mst_pod *pod)
+{
+    if (!pod->spec.claims.n)
+        return;
+    part->claims.v = MST_NEW_N(&all->arena, struct mst_part_claim, pod->spec.claims.n);
+    MST_EACH_ITEM (entry, pod->spec.claims)
+        part->claims.v[part->claims.n++] = (struct mst_part_claim){
+            mst_parts_text(all, mst_claim_name(entry, pod->status.claim_statuses)),
+            mst_parts_text(all, entry->resource_claim_template_name),
+        };
+}
+
+static struct mst_str sharers_key(struct mst_parts *all, const struct mst_part *part,
+                                  const struct mst_part_claim *claim)
+{
+    const struct mst_str owner = part->owner.n   ? part->owner
+                                 : part->group.n ? part->group
+                                                 : part->name;
+    return MST_SCRATCH(all, "%d %s %s %s", part->kind, part->ns.p, owner.p, claim->name.p);
+}
+
+static double gpus_per_pod(struct mst_parts *all, const struct mst_part *part,
+                           const struct mst_part_claim *claim, const struct mst_map *sharers)
+{
+    uint64_t gpus = 0, pods = 1;
+    if (!mst_map_get(&all->claims, key_of(all, part, false, claim->name), &gpus))
+        (void)mst_map_get(&all->claims, key_of(all, part, true, claim->template), &gpus);
+    (void)mst_map_get(sharers, sharers_key(all, part, claim), &pods);
+    return pods ? (double)gpus / (double)pods : 0;
+}
+
+void mst_parts_count_claims(struct mst_parts *all)
+{
+    MST_AUTO(mst_map) sharers = { 0 };
+    MST_EACH_ITEM (part, all->list) {
+        mst_arena_reset(&all->scratch);
+        MST_EACH_ITEM (claim, (*part)->claims) {
+            if (!claim->name.n)
+                continue;
+            const struct mst_str key = sharers_key(all, *part, claim);
+            uint64_t pods = 0;
+            (void)mst_map_get(&sharers, key, &pods);
+            mst_map_set(&sharers, key, pods + (*part)->pods);
+        }
+    }
+    MST_EACH_ITEM (part, all->list) {
+        mst_arena_reset(&all->scratch);
+        MST_EACH_ITEM (claim, (*part)->claims)
+            (*part)->amounts[MST_TRACE_GPUS] +=
+                gpus_per_pod(all, *part, claim, &sharers) * (*part)->pods;
+    }
+}
