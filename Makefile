@@ -136,6 +136,11 @@ blinks: release deps-tests ## disturb random sites for seconds, and count needle
 	@MUSTER=$(BUILD_PATH)/release/muster PYTHONPATH=tests/support python3 -B tests/golden/blinks.py \
 		--sites $(or $(SITES),300) --jobs $(JOBS) $(ARGS)
 
+.PHONY: foretold
+foretold: release deps-tests ## compare forecasts and GPU counts with what then happens, in 32 forms of each site (SITES=30, ARGS=--help)
+	@MUSTER=$(BUILD_PATH)/release/muster PYTHONPATH=tests/support python3 -B tests/golden/foretold.py \
+		--sites $(or $(SITES),30) --jobs $(JOBS) $(ARGS)
+
 remedies: release deps-tests ## apply the remedies of muster explain and simulate them (SITUATIONS=1000)
 	@tests/remedies/remedy_check.py $(BUILD)/release/muster --count $(or $(SITUATIONS),1000)
 

@@ -19,7 +19,7 @@ jobs:
         - seeds queue-seeds hold-seeds daemon-seeds
         - asan-seeds
         - brute-force device-brute-force queue-brute-force agreement remedies
-        - snapshots equivalence self-check blinks
+        - snapshots equivalence self-check blinks foretold
         - conformance cel-conformance
         - fuzz
         - failover upgrade-test
