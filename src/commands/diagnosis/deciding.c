@@ -54,6 +54,7 @@ static void try_without(struct mst_diagnosis *d, const struct mst_start *start,
 void mst_diagnosis_renew_trials(struct mst_diagnosis *d)
 {
     d->settings.work = d->settings.trials = 0;
+    d->scenario->forecasts.cpu_ns = 0;
 }
 
 void mst_diagnosis_find_deciding(struct mst_diagnosis *d, struct mst_ref entity,
