@@ -4,7 +4,7 @@ _muster() {
     local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD-1]}
     local command= words i
     local names=' jobs explain top history ui simulate forecast preflight config doctor status snapshot scheduler version completion help '
-    local before_value=' = --namespace -n --team --user -u --state --node --selector -l --interval --output -o --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --profile --feature-gates --seed --verbosity -v --log-format --by --sort-by -s --since -S --until -E --trace --user-label --trace-column --trace-format --port --refresh --max-attempts --deletions --record --replay --size-for --compare --reruns --movable --move-cost --checkpoint-interval --to --scheduler-name --identity --write-config-to --master --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --logging-format --kube-api-content-type --vmodule --log-flush-frequency --http2-max-streams-per-connection --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version '
+    local before_value=' = --namespace -n --team --user -u --state --node --selector -l --interval --output -o --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --profile --feature-gates --seed --verbosity -v --log-format --by --sort-by -s --since -S --until -E --trace --user-label --trace-column --trace-format --port --refresh --max-attempts --deletions --record --replay --size-for --compare --reruns --movable --move-cost --checkpoint-interval --secure-port --bind-address --to --scheduler-name --identity --write-config-to --master --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --logging-format --kube-api-content-type --vmodule --log-flush-frequency --http2-max-streams-per-connection --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version '
     local before_file=' --filename -f --kubeconfig --queues --config --trace --record --replay --write-config-to --cert-dir --tls-cert-file --tls-private-key-file --client-ca-file --authentication-kubeconfig --authorization-kubeconfig --requestheader-client-ca-file '
     for ((i = 1; i < COMP_CWORD; i++)); do
         [[ $before_value == *" ${COMP_WORDS[i-1]} "* ]] && continue
@@ -530,6 +530,14 @@ _muster() {
         COMPREPLY=()
         return
         ;;
+    forecast:--secure-port)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--bind-address)
+        COMPREPLY=()
+        return
+        ;;
     forecast:--output | forecast:-o)
         COMPREPLY=($(compgen -W "table wide json" -- "$cur"))
         return
@@ -914,7 +922,7 @@ _muster() {
     history) words="--namespace -n --all-namespaces -A --user -u --team --state -s --since -S --until -E --by --output -o --no-headers --trace -f --user-label --trace-column --trace-format --kubeconfig --context --help" ;;
     ui) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --help" ;;
     simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --timing --record --replay --trace --size-for --compare --reruns --all-jobs --movable --move-cost --checkpoint-interval --trace-column --trace-format --help" ;;
-    forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --publish --watch -w --interval --output -o --help" ;;
+    forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --publish --watch -w --interval --secure-port --bind-address --output -o --help" ;;
     preflight) words="--to --scheduler-name --identity --filename -f --kubeconfig --context --output -o --help" ;;
     config) words="--config --profile --feature-gates --output -o check show --help" ;;
     doctor) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --all-remedies --output -o --help" ;;
