@@ -141,7 +141,8 @@ def pilot(env):
         submit(env, "speech", "asr")
         await_refusal(env, "speech", "asr")
         assert "evict" not in reader.ask("jobs", "-A")
-        assert "the setting evictions lacks Reclaim" in reader.ask("explain", "-n", "speech", "job/asr")
+        said = reader.ask("explain", "-n", "speech", "job/asr")
+        assert "the setting evictions lacks Reclaim" in said, said
 
         reader.type()
         reader.type()

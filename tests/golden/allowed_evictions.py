@@ -13,6 +13,7 @@ from timeline_dumps import dump
 REASONS = ["Priority", "Reclaim", "TimeLimit", "Restart", "Move", "Release"]
 RELEASE = {"scheduling.muster/release-broken-after": "10m"}
 PLUGIN_OFF = {"multiPoint": {"disabled": [{"name": "DefaultPreemption"}]}}
+RECORDED = json.dumps({"source": "ConfigMap", "reclaim": "Never"})
 BEGUN = "2026-06-01T00:00:00Z"
 
 
@@ -290,6 +291,15 @@ class Commands(Case):
         for allowed, says in ([], "lacks Reclaim and Priority"), (["Priority"], "lacks Reclaim"):
             self.cluster(by_reclaim, evictions=allowed)
             self.assertIn(says, self.ask("explain", "job/owner", "-n", "a", "--preemption"))
+
+    def test_explain_sees_the_list_behind_the_mode_that_the_scheduler_records(self):
+        self.cluster(by_reclaim, evictions=[])
+        record = make("ConfigMap", "kube-system/muster-queue-usage", data={"args": RECORDED})
+        whole = json.loads(Path("dump.json").read_text())
+        Path("dump.json").write_text(json.dumps(whole | {"items": [*whole["items"], record]}))
+        text = self.ask("explain", "job/owner", "-n", "a")
+        self.assertIn("borrowers are not evicted (the setting evictions lacks Reclaim)", text)
+        self.assertNotIn("reclaim: Never", text)
 
     def test_top_names_the_setting(self):
         self.cluster(by_reclaim, evictions=[])

@@ -245,6 +245,16 @@ static const struct {
 /* Without one of these, the input would mean something else, or nothing. */
 #define STRUCTURE "apiVersion kind queues source poolLabel resources countGPUs groups gangKinds"
 
+/* Without Reclaim in its list, a scheduler records reclaim: Never, so that nobody expects one. */
+static void lift_recorded_never(const struct search *s, struct mst_doc *args)
+{
+    struct mst_doc *queues = mst_doc_get(args, "queues");
+    const struct mst_doc *mode = mst_doc_get(queues, "reclaim");
+    if (mode && mst_str_is(mode->text, mst_reclaim_mode_name(MST_RECLAIM_NEVER)))
+        mst_doc_set_str(s->arena, queues, "reclaim",
+                        mst_str_of(mst_reclaim_mode_name(MST_RECLAIM_GUARANTEE)));
+}
+
 /* Returns the arguments of one profile without the setting. */
 static const struct mst_value *edited(const struct search *s, const struct mst_setting *setting,
                                       const struct mst_value *args)
@@ -260,6 +270,9 @@ static const struct mst_value *edited(const struct search *s, const struct mst_s
         mst_doc_append(s->arena, member, MST_STRING)->text = mst_str_of(setting->value);
     else if (*setting->section) /* A profile without a list of evictions forbids none. */
         mst_doc_set_str(s->arena, section, setting->name, mst_str_of(setting->value));
+    if (setting->value &&
+        mst_eviction_reason_named(mst_str_of(setting->value)) == MST_EVICTED_RECLAIM)
+        lift_recorded_never(s, doc);
     return mst_doc_tape(doc, s->arena);
 }
 
