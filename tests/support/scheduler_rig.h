@@ -107,6 +107,12 @@ void mst_writer_effect(struct mst_writer *w, const struct mst_effect *e,
     }
 }
 
+struct mst_writer_stats mst_writer_stats_of(const struct mst_writer *writer)
+{
+    (void)writer;
+    return (struct mst_writer_stats){ 0 };
+}
+
 /* Pods named "nominated" have a patch that says so. */
 const struct mst_object *mst_writer_overlay(struct mst_writer *writer, struct mst_syms *syms,
                                             const struct mst_object *object,
