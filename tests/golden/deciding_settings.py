@@ -67,6 +67,13 @@ class Arguments(Case):
             got = Answer(nodes(1), task("a/run"), task("a/fit", at=9, rank=rank), evictions=[])
             self.assertEqual(found(got.explained), expected)
 
+    def test_a_long_list_leaves_the_trials_to_a_named_job(self):
+        jobs = task("a/run"), task("a/fit", at=9, rank="high")
+        for others, in_list in (31, True), (32, False):
+            text = dump(Run(nodes(1), *jobs, task("a/many", others, at=9), evictions=[]), HOUR)
+            self.assertEqual(OTHERWISE in ask(text, "explain", "-A"), in_list)
+            self.assertIn(OTHERWISE, ask(text, "explain", "-n", "a", "job/fit"))
+
     def test_an_argument_that_has_no_words_of_its_own(self):
         jobs = task("b/run"), task("a/fit", at=9)
         got = Answer(nodes(1), *jobs, teams=[team("a", 8), team("b")], queues={"exemptNamespaces": ["b"]})

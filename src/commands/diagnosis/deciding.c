@@ -12,6 +12,9 @@
 /* On a large cluster, each trial costs most of what the command has cost so far. */
 enum { LARGE_TRIALS_MAX = 2, SMALL_TRIALS_MAX = 64 };
 
+/* A list of all jobs would spend its trials on the first few, at many times its own cost. */
+enum { LIST_WAITING_PODS_MAX = 32 };
+
 static bool may_try(const struct mst_diagnosis *d)
 {
     const uint32_t most = mst_diagnosis_is_small(d) ? SMALL_TRIALS_MAX : LARGE_TRIALS_MAX;
@@ -60,12 +63,14 @@ void mst_diagnosis_renew_trials(struct mst_diagnosis *d)
 void mst_diagnosis_find_deciding(struct mst_diagnosis *d, struct mst_ref entity,
                                  struct mst_arena *arena, struct mst_explanation *e)
 {
+    const bool is_list = d->options.run->limits_remedies;
+    if (is_list && d->waiting_pods > LIST_WAITING_PODS_MAX)
+        return;
     if (e->blame == MST_BLAME_NAMED || !mst_lacks_room(e) || e->fixes_omitted)
         return;
     const struct mst_start *start = mst_diagnosis_start(d, entity);
     if (!start || horizon_of(d, start) <= 0 || mst_starts_summary(d->starts).skips_extenders)
         return;
-    const bool is_list = d->options.run->limits_remedies;
     mst_settings settings = { 0 };
     mst_settings_find(d, start, arena, &settings);
     const uint32_t rules = e->situation.rules.n;
