@@ -24,6 +24,13 @@ void mst_probe_done(struct mst_probe *probe)
     mst_arena_done(&probe->arena);
 }
 
+void mst_probe_forget_classes(struct mst_probe *probe)
+{
+    const struct mst_probe empty = { probe->placer, .steps = probe->steps, .limit = probe->limit };
+    mst_probe_done(probe);
+    *probe = empty;
+}
+
 /* Fills in what follows from the filters. True: the class has links beyond the shared counters. */
 static bool read_plugins(struct mst_probe_class *class)
 {

@@ -38,6 +38,8 @@ struct mst_probe {
 
 void mst_probe_init(struct mst_probe *probe, const struct mst_placer *placer);
 void mst_probe_done(struct mst_probe *probe);
+/* Keeps only the steps and their limit. */
+void mst_probe_forget_classes(struct mst_probe *probe);
 
 static inline bool mst_probe_exhausted(const struct mst_probe *probe)
 {

@@ -6,6 +6,7 @@
  */
 #include "placement/search.h"
 
+#include "cluster/hidden_volumes.h"
 #include "cluster/split.h"
 #include "placement/domains.h"
 #include "placement/need.h"
@@ -480,6 +481,52 @@ static void note_rejecters(struct search *s, struct mst_group_try *t)
     }
 }
 
+/* Returns whether the pods, now with their volumes, can make the solution's moves. */
+static bool solution_holds(struct search *s)
+{
+    uint32_t made = 0;
+    for (; made < s->solution.move_count; made++) {
+        const struct mst_move *move = &s->solution.moves[made];
+        const uint32_t pod = s->quorums.v[move->quorum].pods[move->member];
+        struct mst_probe_class *class = mst_probe_class(&s->probe, pod);
+        if (!mst_probe_fits(&s->probe, class, pod, move->node) ||
+            !mst_probe_push(&s->probe, class, pod, move->node, move->devices))
+            break;
+    }
+    const bool holds = made == s->solution.move_count;
+    while (made)
+        mst_probe_pop(&s->probe, s->solution.moves[--made].node);
+    s->solution.order_matters = true; /* Reserve assumes volumes. */
+    return holds;
+}
+
+static mst_search_result search_tree(struct search *s, struct mst_group_try *t,
+                                     const uint32_t *pods, struct mst_str *ret_proof)
+{
+    s->slots.n = s->quorums.n = 0;
+    (void)add_slots(s, t, pods);
+    return decide(s, ret_proof);
+}
+
+/* Members with a claim each are searched without volumes first, which makes them equal again. */
+static mst_search_result search_members(struct search *s, struct mst_group_try *t,
+                                        const uint32_t *pods, struct mst_str *ret_proof)
+{
+    struct mst_hidden_volumes hidden;
+    if (!mst_volumes_hide(s->placer->cluster, pods, t->member_count, s->placer->arena, &hidden))
+        return search_tree(s, t, pods, ret_proof);
+    const int64_t budget = s->probe.limit;
+    const mst_search_result result = search_tree(s, t, pods, ret_proof);
+    if (result == MST_SEARCH_INFEASIBLE)
+        note_rejecters(s, t);
+    mst_probe_forget_classes(&s->probe);
+    mst_volumes_reveal(&hidden);
+    if (result == MST_SEARCH_INFEASIBLE || (result == MST_SEARCH_PLACED && solution_holds(s)))
+        return result;
+    s->probe.limit = s->probe.steps + budget; /* The first search takes nothing from this one. */
+    return search_tree(s, t, pods, ret_proof);
+}
+
 static struct mst_search_outcome run(struct search *s, struct mst_group_try *t)
 {
     const struct mst_placer *placer = s->placer;
@@ -494,9 +541,9 @@ static struct mst_search_outcome run(struct search *s, struct mst_group_try *t)
     }
     s->slots.v = MST_NEW_N(placer->arena, struct slot, groups);
     s->quorums.v = MST_NEW_N(placer->arena, struct mst_quorum, groups);
-    const struct slot *root = add_slots(s, t, pods);
     struct mst_str proof = MST_STR("");
-    struct mst_search_outcome outcome = { .result = decide(s, &proof), .searched = true };
+    struct mst_search_outcome outcome = { .result = search_members(s, t, pods, &proof),
+                                          .searched = true };
     mst_txn_rollback(c, savepoint);
     mst_nodes_forget_changes(&c->nodes, changes);
     outcome.steps = s->probe.steps;
@@ -506,7 +553,7 @@ static struct mst_search_outcome run(struct search *s, struct mst_group_try *t)
          !(c->limits && assume_solution(s, true))))
         outcome.result = MST_SEARCH_EXHAUSTED;
     if (outcome.result == MST_SEARCH_PLACED) {
-        complete(s, root);
+        complete(s, s->slots.v);
         outcome.text = MST_STR("placed by search: the pods do not fit in queue order");
     } else if (outcome.result == MST_SEARCH_INFEASIBLE) {
         outcome.text = mst_arena_printf(placer->arena, "proven infeasible: %.*s", MST_ARG(proof));
