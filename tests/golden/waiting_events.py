@@ -146,5 +146,26 @@ class Cause(Case):
         )
 
 
+class Sweeps(Case):
+    def events_of_last_task(self, *more, until):
+        sweep = job("sweep", 200, run=60)
+        del sweep["metadata"]["annotations"]["scheduling.muster/gang"]
+        run = Run(nodes(1), sweep, *more, until=until)
+        failed = [e for e in effects(run, "event") if (e["kind"], e["reason"]) == ("Pod", "FailedScheduling")]
+        started = {e["object"] for e in effects(run, "bind")}
+        waiting = {e["object"] for e in failed} - started
+        assert len(waiting | started) == 200 and len(messages(run, "default/sweep")) >= len(waiting) > 50
+        return [(float(e["at"][:-1]), e["note"]) for e in failed if e["object"] == min(waiting)]
+
+    def test_a_task_hears_its_cause_again_only_before_the_event_expires(self):
+        times = [at for at, _ in self.events_of_last_task(until=2 * HOUR)]
+        assert len(times) == 3 and times[0] < 5 and all(3000 <= b - a < 3200 for a, b in pairwise(times)), times
+
+    def test_but_it_hears_a_new_cause(self):
+        tainted = node("m0", at=600) | {"spec": {"taints": [{"key": "new", "effect": "NoSchedule"}]}}
+        (_, first), (at, second) = self.events_of_last_task(tainted, until=1800)
+        assert "taint" not in first and "taint" in second and 600 <= at < 700
+
+
 if __name__ == "__main__":
     main()

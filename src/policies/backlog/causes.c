@@ -12,20 +12,6 @@
 #define EVENT_INTERVAL_NS (5 * MST_MINUTE_NS)
 #define QUIET_MIN_NS (5 * MST_MINUTE_NS)
 #define QUIET_MAX_NS (40 * MST_MINUTE_NS)
-#define REMINDER_NS (50 * MST_MINUTE_NS) /* by default, the API server keeps an Event for an hour */
-
-/* Hashes the words of a message, ignoring numbers and order: reasons are sorted by count. */
-static uint64_t wording_of(struct mst_str text)
-{
-    uint64_t sum = 0;
-    for (size_t begin = 0, end; begin < text.n; begin = end + 1) {
-        for (end = begin; end < text.n && !strchr(" ,.:;(", text.p[end]);)
-            end++;
-        if (end > begin && (text.p[begin] < '0' || text.p[begin] > '9'))
-            sum += mst_hash(text.p + begin, end - begin);
-    }
-    return sum;
-}
 
 /* The plugins that reject the group, its minimum, and whether it preempts; or the error. */
 static uint64_t cause_of(const struct mst_engine *engine, const struct mst_group_try *t,
@@ -119,7 +105,7 @@ bool mst_backlog_member_knows(const struct mst_engine *engine, uint32_t pod,
     const bool own = failure->own || mst_waiter_is_pod(w) ||
                      mst_str_contains(old->message, MST_SAYS_EXCEEDS) != tells_excess ||
                      mst_str_contains(old->message, mst_nominee_texts[MST_NOMINEE_RESTART].reason);
-    if (!failure->error && (!own || wording_of(old->message) == wording_of(*message)))
+    if (!failure->error && (!own || mst_wording_of(old->message) == mst_wording_of(*message)))
         *message = old->message;
     return !mst_waiter_is_pod(w) || !engine->backlog->event_due;
 }
@@ -128,7 +114,7 @@ bool mst_backlog_group_knows(const struct mst_engine *engine, const struct mst_c
                              const struct mst_cond *next)
 {
     return engine->backlog && engine->backlog->repeated && mst_str_eq(old->reason, next->reason) &&
-           wording_of(old->message) == wording_of(next->message);
+           mst_wording_of(old->message) == mst_wording_of(next->message);
 }
 
 static void report_repetition(struct mst_engine *engine, struct mst_waiter *w,
@@ -196,7 +182,7 @@ bool mst_reminder_before(const void *ctx, uint32_t a, uint32_t b)
 void mst_reminder_set(struct mst_engine *engine, struct mst_waiter *w)
 {
     if (mst_waiter_is_pod(w))
-        w->notice.remind_ns = w->notice.event_ns + REMINDER_NS;
+        w->notice.remind_ns = w->notice.event_ns + MST_EVENT_RENEWAL_NS;
     else
         w->notice.remind_ns =
             MST_MAX(mst_backlog_reserves_from(engine, w->entity, w->args), engine->now_ns);

@@ -21,6 +21,30 @@ bool mst_engine_skip_deleting(struct mst_engine *engine, uint32_t pod)
     return true;
 }
 
+uint64_t mst_wording_of(struct mst_str text)
+{
+    uint64_t sum = 0;
+    for (size_t begin = 0, end; begin < text.n; begin = end + 1) {
+        for (end = begin; end < text.n && !strchr(" ,.:;(", text.p[end]);)
+            end++;
+        if (end > begin && (text.p[begin] < '0' || text.p[begin] > '9'))
+            sum += mst_hash(text.p + begin, end - begin);
+    }
+    return sum;
+}
+
+/* Each start in a sweep fails all its waiting members again, which is no news to them. */
+static bool renew_member_event(struct mst_engine *engine, uint32_t pod, struct mst_str note)
+{
+    struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    const uint64_t wording = mst_wording_of(note);
+    if (wording == p->failure_event.wording && engine->now_ns < p->failure_event.due_ns)
+        return false;
+    p->failure_event.wording = wording;
+    p->failure_event.due_ns = engine->now_ns + MST_EVENT_RENEWAL_NS;
+    return true;
+}
+
 void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
                          const struct mst_failure *failure)
 {
@@ -43,6 +67,8 @@ void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
                                          failure->error ? "SchedulerError" : "Unschedulable" };
     MST_CALL_HOOKS(pod_failing, engine, pod, failure, &report);
     mst_eviction_report_refusal(engine, pod, failure, &report);
+    if (!report.silent && member && !failure->error && engine->config->behaviour.report_causes_once)
+        report.silent = !renew_member_event(engine, pod, report.note);
     if (!report.silent)
         mst_effect_event(engine, pod, true, "FailedScheduling", "Scheduling", report.note);
     if (report.reason)

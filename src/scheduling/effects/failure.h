@@ -27,6 +27,12 @@ struct mst_pod_report {
     const char *reason;     /* likewise; NULL: the condition stays as it is */
 };
 
+/* By default, the API server keeps an Event for an hour. */
+#define MST_EVENT_RENEWAL_NS (3000 * MST_NS_PER_S)
+
+/* Hashes the words of a message, ignoring numbers and order: reasons are sorted by count. */
+uint64_t mst_wording_of(struct mst_str text);
+
 /* The failure handler: back to the queue, nomination, event, patch. */
 void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
                          const struct mst_failure *failure);
