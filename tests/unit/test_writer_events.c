@@ -165,6 +165,36 @@ static void test_events_oldest_dropped(struct mst_test *t)
     rig_stop(&r, t);
 }
 
+static void want_of_job(struct rig *r, const char *pod, uint64_t job)
+{
+    struct mst_effect event = rig_event(pod, "m");
+    event.job = job;
+    rig_want(r, event);
+}
+
+static void test_events_jobs_take_turns(struct mst_test *t)
+{
+    static const char *const sweep[] = { "s0", "s1", "s2", "s3", "s4", "s5" };
+    static const char *const sent[] = { "a0", "s4", "b0", "a1", "s5" };
+    struct rig r;
+    rig_start(&r, (struct mst_writer_options){ .parallel = 1, .events_max = 5 });
+    rig_want(&r, rig_bind(1, "x", "n"));
+    want_of_job(&r, "a0", 1);
+    for (size_t i = 0; i < MST_COUNT(sweep); i++)
+        want_of_job(&r, sweep[i], 2);
+    want_of_job(&r, "b0", 3);
+    want_of_job(&r, "a1", 1);
+    t_int(t, mst_writer_stats_of(r.writer).events_dropped, 4);
+    for (uint32_t i = 0; i < MST_COUNT(sent); i++) {
+        char name[32];
+        rig_reply(&r, i, 201, NULL);
+        (void)snprintf(name, sizeof(name), "\"name\":\"%s.", sent[i]);
+        t_has(t, &r, i + 1, name);
+    }
+    t_int(t, r.client.sent.n, 1 + MST_COUNT(sent));
+    rig_stop(&r, t);
+}
+
 static void test_events_failures(struct mst_test *t)
 {
     struct rig r;
@@ -198,4 +228,4 @@ static void test_events_failures(struct mst_test *t)
 MST_TEST_MAIN(T(test_events_series), T(test_events_series_refresh),
               T(test_events_series_before_sent), T(test_events_series_under_way),
               T(test_events_yield), T(test_events_budget), T(test_events_oldest_dropped),
-              T(test_events_failures))
+              T(test_events_jobs_take_turns), T(test_events_failures))

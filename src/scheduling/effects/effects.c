@@ -5,6 +5,7 @@
  * taken over into our own rows at once, so the next decision already sees it.
  */
 #include "effects/effects.h"
+#include "cluster/job_queue.h"
 #include "cluster/tree.h"
 
 enum { NOTE_MAX = 1024 };
@@ -59,12 +60,26 @@ static bool leads(const struct mst_engine *engine)
     return engine->begun || engine->out != &engine->left;
 }
 
+/* The pods of a sweep count as one job here, although each starts alone. */
+static uint64_t job_of_events(const struct mst_cluster *c, uint32_t pod)
+{
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    const uint32_t root = mst_pod_root(c, pod);
+    if (root != MST_ROW_NONE)
+        return mst_job_id_named(p->ns, c->groups.v[root].name);
+    if (p->workload_name.n)
+        return mst_job_id_named(p->ns, p->workload_name);
+    return p->controller_name.n ? mst_job_id_named(p->ns, p->controller_name) : mst_job_id(c, pod);
+}
+
 void mst_effect_event(struct mst_engine *engine, uint32_t pod, bool warning, const char *reason,
                       const char *action, struct mst_str note)
 {
-    if (leads(engine))
-        fill_event(engine, mst_effect_add(engine, MST_EFFECT_EVENT, MST_KIND_POD, pod), warning,
-                   reason, action, note);
+    if (!leads(engine))
+        return;
+    struct mst_effect *e = mst_effect_add(engine, MST_EFFECT_EVENT, MST_KIND_POD, pod);
+    fill_event(engine, e, warning, reason, action, note);
+    e->job = job_of_events(&engine->cluster, pod);
 }
 
 void mst_effect_node_warning(struct mst_engine *engine, uint32_t row, const char *reason,
