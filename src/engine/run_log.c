@@ -131,8 +131,8 @@ void mst_run_log_found(struct mst_engine *engine, struct run *run, struct mst_lo
 {
     MST_AUTO(line) line = { 0 };
     job->sum = run->most;
-    run->listed_ns = engine->now_ns;
-    add_use(&line, run, engine->now_ns);
+    job->at_ns = run->listed_ns;
+    add_use(&line, run, run->listed_ns);
     add_origin(&line, engine, run);
     mst_job_line(engine, "Job found", job, MST_STR("Running"), line.pairs, line.count);
 }

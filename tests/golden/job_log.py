@@ -157,6 +157,21 @@ class Log(Case):
         assert found == [(bound, "default/low", "n0"), (preempted, "default/low", "n0"), (bound, "default/high", "n0")]
 
 
+class FoundJobs(Case):
+    def test_many_are_logged_in_several_steps_with_the_time_of_the_takeover(self):
+        """The last pod is evicted before its turn, and the urgent one starts before the list is complete."""
+        hosts = [node(f"n{i}", gpus=99) for i in range(100)]
+        found = [pod(f"p{i:04}", gpus=1, cpu=0, nodeName=f"n{i // 99}") for i in range(9899)]
+        found.append(pod("victim", gpus=1, nodeName="last"))
+        Run(hosts, node("last", gpus=1), found, pod("urgent", gpus=1, on="last", rank="high"), until=60)
+        began, *rest = lines(until=60)
+        listed = [e for e in rest if e["msg"] == "Job found"]
+        assert sorted(e["pod"] for e in listed) == [p["metadata"]["name"] for p in found]
+        assert {(e["at"], e["foundAt"], e["heldGPUs"]) for e in listed} == {(began["at"], began["at"], 1)}
+        assert [e["msg"] for e in rest if e["pod"] == "victim" and "evict" not in e["msg"]] == ["Job found", "Job ended"]
+        assert 1000 <= [e["pod"] for e in rest].index("urgent") < len(found)
+
+
 class Events(Case):
     def test_the_workload_gets_one(self):
         note = '2 pods evicted: Reclaimed by queue "b" for job b/own; they had run for 10m'
