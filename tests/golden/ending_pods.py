@@ -3,7 +3,7 @@
 import copy
 
 from builders import make
-from timeline import HOUR, Case, Run, job, job_set, main, nodes, pod, service, team
+from timeline import HOUR, Case, Run, job, job_set, main, node, nodes, pod, service, team
 from timeline_dumps import ask, dump
 
 BLINK = 6 * HOUR
@@ -44,6 +44,13 @@ class SubmittedAgain(Case):
     def test_a_new_leader_waits_too(self):
         text = dump(self.again(grace=120), BLINK + 20)
         self.assertNotIn('"delete"', ask(text, "simulate", "--until", "60s", "-o", "effects"))
+
+    def test_an_equal_of_another_namespace_does_not_wait_to_take_its_room(self):
+        how = {"grace": 120, "rank": "high", "nodeSelector": {"model": "H"}}
+        big = deleted(job("ann/big", 2, **how)), job("ann/big", 2, BLINK + 60, **how)
+        run = Run(node("h0"), node("h1"), node("a0"), *big, job("cy/small", at=60),
+                  job("bob/urgent", at=BLINK + 10, rank="high", run=5 * HOUR))
+        self.expect(run, {"small": [BLINK + 10]}, big=[0, BLINK + 120])
 
     def test_it_evicts_at_once_if_they_need_longer(self):
         self.expect(self.again(grace=600), {"train": [BLINK + 2]}, j=[180, BLINK + 32])

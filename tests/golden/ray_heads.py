@@ -71,6 +71,18 @@ class LostHead(Case):
             run = self.drained(form, node("n9", at=2 * HOUR), owned=owned, teams=teams)
             assert (self.binds(run, "head"), self.binds(run, "worker")) == ([HOUR + 5], [2 * HOUR])
 
+    def test_it_does_not_wait_long_for_ending_pods_before_it_evicts(self):
+        """Its victim takes three of the five minutes that KubeRay allows."""
+        o = elastic("ray", "a/ray", 2, 2)
+        o["spec"]["enableInTreeAutoscaling"] = False
+        for template in o["spec"]["headGroupSpec"]["template"], o["spec"]["workerGroupSpecs"][0]["template"]:
+            template["spec"]["priorityClassName"] = "high"
+        later = [node(name, at=60) for name in ("n2", "h0", "h1")]
+        train = job("a/train", 2, at=90, grace=120, crash=HOUR - 1, rank="high", nodeSelector={"model": "H"})
+        low = job("low", at=90, grace=180, on="n2")
+        run = Run(node("n0", delete=HOUR), node("n1"), later, as_job(o), low, train)
+        assert (run.evictions["low"], self.binds(run, "head")) == ([HOUR], [HOUR + 180])
+
     def test_it_starts_once_it_has_room_although_no_worker_is_left(self):
         run = self.drained("fixed", node("c", gpus=0, at=HOUR + 120), workers=1)
         assert (self.binds(run, "head"), self.binds(run, "worker")) == ([HOUR + 125], [])

@@ -233,6 +233,7 @@ struct mst_leader_view mst_adapters_leader(struct mst_adapters *a, mst_sym ns, s
 /* Suspends the placeholders of the gang's pending leaders until they are bound, or for seconds. */
 void mst_adapters_start_alone(struct mst_adapters *a, mst_sym ns, struct mst_str root,
                               int64_t now_ns);
+bool mst_adapters_is_ray_head(const struct mst_adapters *a, uint32_t id);
 /* Finds the gang's pending Ray head, if that replaces one that has run. */
 bool mst_adapters_returning_head(struct mst_adapters *a, mst_sym ns, struct mst_str root,
                                  uint32_t *ret_id);
