@@ -225,7 +225,7 @@ uint32_t naive_enough(const struct rig *r, uint32_t candidates)
     return (uint32_t)MST_MAX((int64_t)candidates * percent / 100, 100);
 }
 
-void naive_sample(struct rig *r, struct naive *n)
+void naive_sample(struct rig *r, struct naive *n, uint32_t rejected_first)
 {
     struct mst_nodes *nodes = &r->cluster.nodes;
     uint32_t *order = MST_NEW_N(&r->arena, uint32_t, nodes->count), candidates = 0;
@@ -233,13 +233,20 @@ void naive_sample(struct rig *r, struct naive *n)
     for (uint32_t i = 0; i < nodes->count; i++)
         if (!naive_left_out(r, n, order[i]))
             order[candidates++] = order[i];
-    uint32_t enough = naive_enough(r, candidates), found = 0, looked = 0;
-    for (uint32_t i = 0; i < candidates && found < enough; i++, looked++) {
+    uint32_t enough = naive_enough(r, candidates), found = 0;
+    uint32_t rejected = rejected_first != MST_ROW_NONE;
+    for (uint32_t i = 0; i < candidates; i++) {
         uint32_t row = order[(r->next_start + i) % candidates]; /* candidates > 0 */
-        n->feasible[row] = n->verdict[row] == MST_VERDICT_OK;
-        found += n->feasible[row];
+        if (n->verdict[row] != MST_VERDICT_OK) {
+            rejected += row != rejected_first;
+            continue;
+        }
+        if (found == enough)
+            break;
+        n->feasible[row] = true;
+        found++;
     }
-    r->next_start = (r->next_start + looked) % nodes->count;
+    r->next_start = (r->next_start + found + rejected) % nodes->count;
 }
 
 void naive_pre_filter(struct rig *r, struct naive *n, const struct mst_class *klass)
@@ -290,7 +297,7 @@ void naive_pick(struct rig *r, uint32_t pod, struct naive *n)
     }
     if (first != MST_ROW_NONE && n->restricting)
         n->restricting |= UINT64_C(1) << mst_verdict_slot(first_verdict);
-    naive_sample(r, n);
+    naive_sample(r, n, first);
     if (any)
         naive_choose(r, n, klass);
     else

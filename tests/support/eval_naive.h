@@ -53,8 +53,11 @@ void naive_message(struct rig *r, struct naive *n);
 /* How many feasible nodes are enough for N candidates (scheduling.md 3.3). */
 uint32_t naive_enough(const struct rig *r, uint32_t candidates);
 
-/* Only the first so many feasible nodes in list order from the rotation's start are kept. */
-void naive_sample(struct rig *r, struct naive *n);
+/*
+ * Only the first so many feasible nodes in list order from the rotation's start are kept.
+ * `rejected_first` is the nominated row, or MST_ROW_NONE.
+ */
+void naive_sample(struct rig *r, struct naive *n, uint32_t rejected_first);
 
 void naive_pre_filter(struct rig *r, struct naive *n, const struct mst_class *klass);
 

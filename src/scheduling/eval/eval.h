@@ -193,6 +193,7 @@ struct mst_evals {
     MST_VEC(int64_t) frame_sum;   /* with them */
     MST_VEC(int64_t) frame_score[MST_DOMAIN_SCORES_MAX];
     uint32_t next_start;          /* rotation of node sampling (scheduling.md 3.3) */
+    uint32_t rejected_first;      /* the row that mst_pick_first found unfit, or MST_ROW_NONE */
     MST_VEC(uint32_t) list_order; /* of all rows */
     MST_VEC(uint32_t) candidates; /* of the pick at hand */
     uint64_t list_order_generation;

@@ -372,12 +372,15 @@ static void search(struct extended *x)
     const uint32_t n = evals->candidates.n, want = mst_pick_wanted(x->eval->fw, n);
     uint32_t looked = 0;
     x->rows.n = 0;
-    for (; looked < n && x->rows.n < want; looked++) {
+    for (; looked < n; looked++) {
         const uint32_t row = evals->candidates.v[(evals->next_start + looked) % n];
-        if (x->eval->verdict[row] == MST_VERDICT_OK)
-            mst_vec_push(&x->rows, row);
+        if (x->eval->verdict[row] != MST_VERDICT_OK)
+            continue;
+        if (x->rows.n == want)
+            break; /* Only a feasible node too many stops the search. */
+        mst_vec_push(&x->rows, row);
     }
-    evals->next_start = (evals->next_start + looked + stale_statuses(x)) % mst_pick_size(x->eval);
+    mst_pick_rotate(evals, x->eval, looked, stale_statuses(x));
 }
 
 static void search_and_choose(struct extended *x, struct mst_rng *rng, struct mst_pick *out)

@@ -78,6 +78,12 @@ const mst_verdict *mst_pick_verdicts(const struct mst_eval *eval, struct mst_are
 uint32_t mst_pick_wanted(const struct mst_framework *fw, uint32_t n);
 /* Fills evals->candidates: the rows that PreFilter left, in list order. */
 void mst_pick_candidates(struct mst_evals *evals, const struct mst_eval *eval);
+/*
+ * Moves the next search's start past the `looked` candidates that this one has covered, and past
+ * `others` nodes that have a status from elsewhere.
+ */
+void mst_pick_rotate(struct mst_evals *evals, const struct mst_eval *eval, uint32_t looked,
+                     uint32_t others);
 /* A verdict for rows that take no part; no words are made of it. */
 #define MST_VERDICT_HIDDEN (MST_VERDICT_UNRESOLVABLE | 127u << MST_VERDICT_SLOT_SHIFT)
 /* The pick of a pod that some extenders (a mask) care for. The eval is open. */

@@ -190,6 +190,23 @@ void mst_pick_candidates(struct mst_evals *evals, const struct mst_eval *eval)
             mst_vec_push(&evals->candidates, order[i]);
 }
 
+static bool is_covered(const struct mst_evals *evals, uint32_t looked, uint32_t row)
+{
+    for (uint32_t i = 0; i < looked; i++)
+        if (evals->candidates.v[(evals->next_start + i) % evals->candidates.n] == row)
+            return true;
+    return false;
+}
+
+/* kube-scheduler counts statuses, and a rejected first choice has one wherever the search went. */
+void mst_pick_rotate(struct mst_evals *evals, const struct mst_eval *eval, uint32_t looked,
+                     uint32_t others)
+{
+    if (evals->rejected_first != MST_ROW_NONE && !is_covered(evals, looked, evals->rejected_first))
+        others++;
+    evals->next_start = (evals->next_start + looked + others) % mst_pick_size(eval);
+}
+
 /* The row was chosen among the verdicts and totals as they stand; scoring is over. */
 static void tell_batch(const struct mst_evals *evals, struct mst_eval *eval, uint32_t row)
 {
@@ -203,7 +220,8 @@ static void tell_batch(const struct mst_evals *evals, struct mst_eval *eval, uin
 
 /*
  * Feasible rows beyond the first `want` candidates count as not looked at: normalisation and the
- * choice run over the sample alone. Returns how many candidates were looked at.
+ * choice run over the sample alone. Returns how many candidates were looked at: all before the
+ * first feasible one that is too many, since only that one stops kube-scheduler's search.
  */
 static uint32_t pick_sampled(struct mst_evals *evals, struct mst_eval *eval, uint32_t want,
                              struct mst_rng *rng, struct mst_pick *out)
@@ -212,10 +230,9 @@ static uint32_t pick_sampled(struct mst_evals *evals, struct mst_eval *eval, uin
     uint32_t n = evals->candidates.n, found = 0, looked = 0;
     for (uint32_t i = 0; i < n; i++) {
         uint32_t row = evals->candidates.v[(evals->next_start + i) % n];
-        looked += found < want;
-        if (eval->verdict[row] != MST_VERDICT_OK)
-            continue;
-        if (found++ < want)
+        found += eval->verdict[row] == MST_VERDICT_OK;
+        looked += found <= want;
+        if (eval->verdict[row] != MST_VERDICT_OK || found <= want)
             continue;
         mst_vec_push(&hidden, (struct mst_forced){ row, MST_VERDICT_OK });
         mst_eval_force(eval, row, MST_VERDICT_HIDDEN);
@@ -268,7 +285,7 @@ static bool fails(struct mst_evals *evals, struct mst_eval *eval, uint32_t pod,
         out->code = MST_ERROR;
         out->feasible = 0;
         out->message = mst_eval_error_text(eval, pod, row, eval->verdict[row], arena);
-        evals->next_start = (evals->next_start + i) % mst_pick_size(eval);
+        mst_pick_rotate(evals, eval, i, 0);
         return true;
     }
     return false;
@@ -303,7 +320,7 @@ static void choose(struct mst_evals *evals, struct mst_eval *eval, struct mst_rn
         looked = pick_sampled(evals, eval, want, rng, out);
     else if (out->feasible)
         choose_of_all(evals, eval, rng, out);
-    evals->next_start = (evals->next_start + looked) % count;
+    mst_pick_rotate(evals, eval, looked, 0);
 }
 
 /*
@@ -314,6 +331,7 @@ bool mst_pick_first(struct mst_eval *eval, uint32_t pod, mst_sym name, struct ms
                     mst_forced_rows *forced)
 {
     const struct mst_cluster *cluster = eval->fw->view.cluster;
+    eval->owner->rejected_first = MST_ROW_NONE;
     if (name == MST_SYM_NONE || eval->pre_code != MST_SUCCESS)
         return false;
     uint32_t row = mst_nodes_row(&cluster->nodes, name);
@@ -328,8 +346,10 @@ bool mst_pick_first(struct mst_eval *eval, uint32_t pod, mst_sym name, struct ms
         out->feasible = 1;
         return true;
     }
-    if (eval->restricted && !(!eval->fw->view.behaviour.filter_error_rejects_node &&
-                              mst_eval_is_error(eval, verdict))) {
+    if (!eval->fw->view.behaviour.filter_error_rejects_node && mst_eval_is_error(eval, verdict))
+        return false;
+    eval->owner->rejected_first = row;
+    if (eval->restricted) {
         mst_vec_push(forced, (struct mst_forced){ row, eval->verdict[row] });
         mst_eval_force(eval, row, verdict);
         eval->also_restricting = (uint64_t)1 << mst_verdict_slot(verdict);
