@@ -34,6 +34,10 @@ def whole(line: Line, *keys: str) -> list[str]:
     return [f"{line[key]:,.0f}" for key in keys]
 
 
+def total(lines: Lines, key: str) -> float:
+    return float(sum(line[key] for line in lines))
+
+
 def ratios(lines: Lines, peer: str, load: int | str) -> Line:
     against: dict[str, Line] = one(lines, scheduler="muster", window="mean", load=load)["against"]
     return against[peer]
@@ -159,7 +163,7 @@ def notebooks(lines: Lines) -> Rows:
                *(f"{line[kind]} h" for kind in ("small job", "whole node", "gang")), line["lost"]] for line in lines)]
 
 
-def gains(stream: Lines, unreserved: Lines, week: Lines, cards: Lines, *draws: Lines) -> Rows:
+def gains(stream: Lines, unreserved: Lines, week: Lines, cards: Lines) -> Rows:
     def link(text: str, section: str) -> str:
         return f"[{text}](docs/benchmarks.md#{section})"
 
@@ -169,14 +173,36 @@ def gains(stream: Lines, unreserved: Lines, week: Lines, cards: Lines, *draws: L
     runs = {name: percent(week, "job_runs_pct", configuration=name) for name in ("default", "no holds")}
     used = {line["configuration"]: f"{line['allocated_pct']:.1f} %" for line in where(cards, list="multigpu50")}
     return [["In simulations", "muster", "Compared with"],
-            [link("Mean wait when 15 teams lend each other idle GPUs", "team-queues"), mean_wait(draws, "borrowing"),
-             f"{mean_wait(draws, 'partitions')} in fixed partitions, or {mean_wait(draws, 'shared')} without queues"],
             [link("Wait of a job that needs half of a cluster full of short jobs", "a-full-cluster"),
-             gang_wait(stream), f"{gang_wait(unreserved)} without reservations"],
+             gang_wait(stream), f"{gang_wait(unreserved)} if no nodes are reserved for it"],
             [link("Share of the time that a large job runs while nodes fail", "restarts"), runs["default"],
-             f"{runs['no holds']} if it queues again"],
-            [link("GPUs that can be handed out when many pods need several", "packing"), used["default"],
-             f"{used['spread']} by kube-scheduler's rules, or {used['most-allocated']} if set to pack"]]
+             f"{runs['no holds']} if it must queue again after each failure"],
+            [link("Share of the GPUs that can be handed out when many pods need several", "packing"), used["default"],
+             f"{used['spread']} under kube-scheduler, or {used['most-allocated']} if that is set to pack pods tightly"]]
+
+
+def guarantees(*sets: Lines) -> Rows:
+    """A cell is the range over the sets of weeks, or one figure if they round alike."""
+    def cell(side: str, figure: Callable[[Lines], float], form: str) -> str:
+        values = sorted(figure(where(lines, scheduler=side)) for lines in sets)
+        low, high = (format(value, form) for value in (values[0], values[-1]))
+        return low if low == high else f"{low} to {high}"
+
+    def wait(lines: Lines) -> float:
+        return float(sum(line["total_wait_h"]["all"] for line in lines)) / kueue.job_count(lines)
+
+    def lost(lines: Lines) -> float:
+        return 100 * total(lines, "lost_gpu_hours") / total(lines, "gpu_hours")
+
+    def owed(lines: Lines) -> float:
+        return round(total(lines, "owed_gpu_hours"), -2)
+
+    figures = (("Mean wait of a job", wait, ".1f", " h"),
+               ("Work lost to evictions, if jobs save no checkpoints", lost, ".1f", " %"),
+               ("GPU hours that teams were guaranteed, but had to wait for", owed, ",.0f", ""))
+    return [["Two sets of 16 simulated weeks", "muster", "With `protectCovered`", "A model of Kueue"],
+            *([title, *(cell(side, figure, form) + unit for side in ("muster", "protect-covered", "model"))]
+              for title, figure, form, unit in figures)]
 
 
 def rules(lines: Lines) -> Rows:
@@ -195,6 +221,8 @@ STREAMS = ["backlog waits --only gang-*", "backlog waits --only gang-* --reserve
 SHARING = [f"queues philly DATA --seed {seed}" for seed in (42, 43, 44)]
 WEEK = "restarts"
 CARDS = "packing whole DATA --lists default multigpu50"
+TUNING = "kueue/run weeks DATA"
+HELD_OUT = f"{TUNING} --set held-out"
 TABLES = {
     "waits": Table(waits, ["waits DATA"]),
     "queues": Table(queues, SHARING),
@@ -210,13 +238,13 @@ TABLES = {
                                        for limit in ("Never", "24h")]),
     "causes": Table(causes, ["causes", "causes --hungry --seeds 64"]),
     "rules": Table(rules, ["sites MUSTER --rules --json"]),
-    "kueue-totals": Table(kueue.totals, ["kueue/run weeks DATA", "kueue/run weeks DATA --checkpoint-minutes 30",
-                                         "kueue/run weeks DATA --set held-out"]),
-    "kueue-teams": Table(kueue.sites, ["kueue/run weeks DATA"]),
+    "kueue-totals": Table(kueue.totals, [TUNING, f"{TUNING} --checkpoint-minutes 30", HELD_OUT]),
+    "kueue-teams": Table(kueue.sites, [TUNING]),
     "kueue-one-queue": Table(kueue.weeks, ["kueue/run weeks DATA --one-queue --sides model muster"]),
     "kueue-stream": Table(kueue.stream, ["kueue/run stream"]),
     "kueue-check": Table(kueue.check, ["kueue/run check DATA"], simulated=False),
     "kueue-live": Table(kueue.live, ["kueue/run live"], simulated=False),
     "notebooks": Table(notebooks, ["notebooks --json"], "docs/guide/launchers.md"),
-    "gains": Table(gains, [*STREAMS, WEEK, CARDS, *SHARING], "README.md"),
+    "gains": Table(gains, [*STREAMS, WEEK, CARDS], "README.md"),
+    "guarantees": Table(guarantees, [TUNING, HELD_OUT], "README.md"),
 }
