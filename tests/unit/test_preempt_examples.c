@@ -1,6 +1,6 @@
 /*
  * test_preempt_examples.c - the worked examples of spec/preemption.md 12.2 in both profiles. The
- * ones about trees of groups (E7) and devices (E10) wait for those.
+ * one about devices (E10) is not here.
  */
 #include "preempt_helper.h"
 #include "tap.h"
