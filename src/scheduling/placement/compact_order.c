@@ -80,22 +80,15 @@ static int64_t avoided_on(const struct mst_cluster *c, const struct mst_class *k
     return n;
 }
 
-/* The eval has scores only for the nodes with room, so this asks the plugin. */
+/* Scores are normalised over the nodes with room, so full ones have only raw values. */
 int64_t *mst_affinity_of_rows(const struct mst_placer *placer, uint32_t pod)
 {
     const struct mst_eval *eval = mst_eval_of(placer->evals, placer->fw, pod);
     const uint32_t count = placer->cluster->nodes.count;
-    if (eval->pre_code != MST_SUCCESS)
-        return NULL;
-    for (uint32_t k = 0; k < eval->normalized_count; k++) {
-        const uint32_t slot = eval->normalized[k].slot;
-        if (slot != mst_framework_slot(placer->fw, "NodeAffinity"))
-            continue;
-        const struct mst_slot *s = &placer->fw->slots[slot];
-        int64_t *raw = MST_NEW_N(placer->arena, int64_t, count);
-        s->plugin->score(&placer->fw->view, s->instance, eval->score_state[slot], 0, count, raw);
-        return raw;
-    }
+    for (uint32_t k = 0; eval->pre_code == MST_SUCCESS && k < eval->normalized_count; k++)
+        if (eval->normalized[k].slot == mst_framework_slot(placer->fw, "NodeAffinity"))
+            return memcpy(MST_NEW_N(placer->arena, int64_t, count), eval->normalized[k].raw,
+                          count * sizeof(int64_t));
     return NULL;
 }
 
