@@ -137,6 +137,13 @@ def access_role_of_0_9_0(env):
         schedules_pods_and_gangs(env)
 
 
+@test("with the ClusterRole of 0b6ca9e2 pods and gangs are scheduled")
+def access_role_of_0_10_0(env):
+    begin(env)
+    with role_of(env, "0b6ca9e2"), env.scheduler():
+        schedules_pods_and_gangs(env)
+
+
 @contextlib.contextmanager
 def static_pod(env):
     """The static pod's configuration, as the user that kubeadm gives to the scheduler."""

@@ -15,7 +15,8 @@ from timeline import main, team
 
 MUSTER = os.environ["MUSTER"]
 PRESENT = NOW.replace(tzinfo=timezone.utc).timestamp()
-FIXTURE = Path(__file__).parent / "stored/answers-1.json"  # It was published for busy(). Never regenerate it.
+# These were published for busy(). Never regenerate them.
+FIXTURES = [Path(__file__).parent / "stored" / name for name in ("answers-1.json", "0.10.0-answers.json")]
 DRA = "resource.k8s.io/v1"
 
 
@@ -297,13 +298,14 @@ class FallBack(unittest.TestCase):
             self.computes(server, "no answers")
 
     def test_the_stored_format(self):
-        with serving(busy() + padding(), publish=False) as server:
-            server.put(json.loads(FIXTURE.read_text()))
-            found = rows(server)
-            assert (found["next"]["team"], found["next"]["position"], found["next"]["expectedStart"]) == (
-                "a", 1, "2027-03-09T16:00:00Z"), found
-            assert found["train"]["risk"]["summary"] == "eviction expected in 2h, for job/b/fit", found
-            assert not any("source" in row for row in found.values())
+        for fixture in FIXTURES:
+            with serving(busy() + padding(), publish=False) as server:
+                server.put(json.loads(fixture.read_text()))
+                found = rows(server)
+                assert (found["next"]["team"], found["next"]["position"], found["next"]["expectedStart"]) == (
+                    "a", 1, "2027-03-09T16:00:00Z"), found
+                assert found["train"]["risk"]["summary"] == "eviction expected in 2h, for job/b/fit", found
+                assert not any("source" in row for row in found.values())
 
 
 class Publisher(unittest.TestCase):

@@ -1,6 +1,7 @@
 #!/bin/sh
 # stored.sh - files written by the releases ade1a56, ebe6682 (v3), ac255a2 (v4), 0fbdecaa (0.3.0), c5d3d8c5 (0.4.0),
-# 0d8e9b4f (0.5.0), a299657f (0.6.0), 97bda02e (0.7.0), 28653233 (0.8.0) and a6f65d49 (0.9.0) still open.
+# 0d8e9b4f (0.5.0), a299657f (0.6.0), 97bda02e (0.7.0), 28653233 (0.8.0), a6f65d49 (0.9.0) and 0b6ca9e2 (0.10.0)
+# still open.
 # Never regenerate them. tests/e2e/dist runs muster in a root with only those files, so pass others on standard input.
 set -eu
 stored=$PWD/tests/golden/stored
@@ -19,6 +20,8 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 4 of 44 steps differ" simulate --replay "$recording" ;;
     *0.6.0-reclaim*) # Its Events WaitingToStart had a time and other causes, its Event Evicted no run time, and Reserved other words.
         expect 1 "replayed to the end: 17 of 195 steps differ" simulate --replay "$recording" ;;
+    *0.10.0-loss*) # Its gang kept the nodes for a new volume for 10 minutes instead of 30.
+        expect 1 "replayed to the end: 1 of 50 steps differ" simulate --replay "$recording" ;;
     *0.9.0-shrunk*) # Its Event Reserved had the words of the condition.
         expect 1 "replayed to the end: 1 of 63 steps differ" simulate --replay "$recording" ;;
     *0.8.0-elastic*) # Its Event Evicted had no run time.
@@ -91,4 +94,9 @@ expect 0 '3 jobs, 69.33 GPU hours' history -f "$stored/0.9.0-decisions.log"
 # The line of its end alone tells that the gang had 16 GPUs for its last two hours.
 grep 'Job ended.*resizedTo' "$stored/0.9.0-decisions.log" >end.log
 expect 0 '1 job, 32.00 GPU hours' history -f - --since 2026-06-01T01:00:00Z <end.log
+
+# Here a gang has lost a member that was larger than the rest, and another has ordered its shared volume.
+expect 0 'broken: 1 of 2 required members are live' jobs -A -f "$stored/0.10.0-loss.yaml"
+check "the gang with the volume runs" grep -Eq 'job/fit .* 16 +Running' out
+expect 0 '3 jobs, 49.33 GPU hours' history -f "$stored/0.10.0-decisions.log" --until 2026-06-01T03:00:00Z
 finish
