@@ -163,15 +163,37 @@ static uint32_t first_nominee(const struct mst_cluster *c, struct mst_str node)
     return mst_cluster_nominated_first(c, mst_nodes_row(&c->nodes, mst_sym_find(c->syms, node)));
 }
 
-static bool is_early(const struct mst_cluster *c, const struct mst_holding *of, struct mst_str node)
+static void add_amount(struct sim_amounts *to, struct mst_str resource, int64_t amount)
 {
+    for (int r = 0; r < SIM_RESOURCES; r++)
+        if (mst_str_is(resource, sim_counter_names[r]))
+            to->n[r] += amount;
+}
+
+/* Returns the part of a holding that is kept on a surge node for members that still run. */
+static struct sim_amounts early_part(const struct mst_cluster *c, const struct mst_holding *of,
+                                     struct mst_str node)
+{
+    struct sim_amounts sum = { 0 };
     for (uint32_t row = first_nominee(c, node); row != MST_ROW_NONE;
-         row = c->pods.v[row].nominated_next)
-        if (c->pods.v[row].early && of->kind == MST_HOLDING_RESTART &&
-            mst_str_eq(mst_stand_in_holder(&c->pods.v[row]),
-                       mst_stand_in_holder(&c->pods.v[of->nominee])))
-            return true;
-    return false;
+         row = c->pods.v[row].nominated_next) {
+        const struct mst_pod_row *p = &c->pods.v[row];
+        if (!p->early || of->kind != MST_HOLDING_RESTART ||
+            !mst_str_eq(mst_stand_in_holder(p), mst_stand_in_holder(&c->pods.v[of->nominee])))
+            continue;
+        MST_EACH_ITEM (a, mst_cluster_usage(c, p->usage)->amounts)
+            add_amount(&sum, mst_sym_str(c->syms, c->nodes.resource_name[a->resource]), a->amount);
+        sum.n[SIM_POD_COUNT]++;
+    }
+    return sum;
+}
+
+static void add_hold(const struct sim *s, struct sim_hold h, sim_holds *out)
+{
+    if (!h.amounts.n[SIM_POD_COUNT])
+        return;
+    h.amounts.n[SIM_CARDS] = h.amounts.n[SIM_POD_COUNT] * largest_model(s, &h).n[SIM_CARDS];
+    mst_vec_push(out, h);
 }
 
 /* The world reuses names, so a holding can include the stand-in of an unrelated, moved pod. */
@@ -204,14 +226,16 @@ static void add_holding(const struct sim *s, const struct mst_holding *from, sim
                        mst_str_eq(mst_stand_in_holder(&c->pods.v[row]),
                                   mst_stand_in_holder(&c->pods.v[from->nominee])) &&
                        mst_old_pod_remains(c, row) && !mst_nominee_is_dormant(c, row);
-        h.early = is_early(c, from, node->name);
         for (uint32_t k = 0; k < node->amounts.n; k++)
-            for (int r = 0; r < SIM_RESOURCES; r++)
-                if (mst_str_is(node->amounts.v[k].resource, sim_counter_names[r]))
-                    h.amounts.n[r] = node->amounts.v[k].amount;
+            add_amount(&h.amounts, node->amounts.v[k].resource, node->amounts.v[k].amount);
         h.amounts.n[SIM_POD_COUNT] = node->pods;
-        h.amounts.n[SIM_CARDS] = node->pods * largest_model(s, &h).n[SIM_CARDS];
-        mst_vec_push(out, h);
+        /* A team is charged only for the rest, so other jobs may take only that. */
+        struct sim_hold early = h;
+        early.early = true;
+        early.amounts = early_part(c, from, node->name);
+        sim_amounts_add(&h.amounts, early.amounts, -1);
+        add_hold(s, h, out);
+        add_hold(s, early, out);
     }
 }
 
