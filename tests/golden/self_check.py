@@ -21,7 +21,7 @@ import site_months
 from builders import MUSTER
 
 DAY, HANG_S, SAMPLE = "day", 1800, 3
-FAILED_DAYS = [681]  # A run without flags, as in `make test`, adds these days, which have found a bug.
+FAILED = [(DAY, 681), ("batch", 14701)]  # A run without flags, as in `make test`, adds these, which have found a bug.
 
 
 def write_load(name, seed, folder):
@@ -64,7 +64,7 @@ def main():
     counts = dict.fromkeys(site_months.SITES, args.months) | {DAY: args.days}
     loads = [(name, args.first + i) for name, count in counts.items() for i in range(count)]
     if not sys.argv[1:]:
-        loads += [(DAY, seed) for seed in FAILED_DAYS]
+        loads += FAILED
     if not loads or args.jobs < 1:
         parser.error("--jobs, and --days or --months, must be positive")
 
