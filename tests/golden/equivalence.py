@@ -11,6 +11,7 @@ The variation `forms` has timelines of its own, with elastic jobs (form_comparis
 
 import argparse
 import json
+import os
 import re
 import subprocess
 import sys
@@ -43,9 +44,10 @@ COMPARED_MIN = 0.75
 
 def lose_all_gpus(timeline):
     """A device plugin does not say which GPU has failed, so the two ways are equal only if all of a node's do."""
-    for o in timeline.objects:
-        if o["kind"] == "Node" and o["status"]["allocatable"][GPU] < 8:
-            o["status"]["allocatable"][GPU] = 0
+    damaged = [o for o in timeline.objects if o["kind"] == "Node" and o["status"]["allocatable"][GPU] < 8]
+    for o in damaged:
+        o["status"]["allocatable"][GPU] = 0
+    return bool(damaged)
 
 
 def claims(timeline):
@@ -71,12 +73,12 @@ VARIATIONS = {"claims": claims, "parents": parents, "departments": lambda t: par
 class Outcome:
     """`steps` has the time, operation and job of each binding and eviction. A pod's name may depend on its template."""
 
-    def __init__(self, timeline, folder):
+    def __init__(self, timeline, folder, rules_off=""):
         folder.mkdir(parents=True, exist_ok=True)
         timeline.write(folder)
         flags = f"-f timeline.json --config config.json --until {UNTIL_S}s --max-attempts {LOOP} -o effects"
         done = subprocess.run([MUSTER, "simulate", *flags.split()], cwd=folder, capture_output=True, text=True,
-                              timeout=HANG_S, check=False)
+                              timeout=HANG_S, check=False, env=os.environ | {"MST_RULES_OFF": rules_off})
         (folder / "effects.jsonl").write_text(done.stdout)
         failure = f"exits with {done.returncode}: {done.stderr.strip()[-500:]}"
         self.error = None if done.returncode in (0, 3) else failure
@@ -104,9 +106,10 @@ def check(seed, args, folder):
     """Returns the outcome of the plain timeline, and that of each variation."""
     def run(name, vary):
         timeline = Timeline(seed, ALWAYS, args.without)
-        lose_all_gpus(timeline)
+        # A reservation expects a device plugin's lost GPUs back, but not those of a ResourceSlice.
+        rules_off = "closed_node_awaited" if lose_all_gpus(timeline) else ""
         vary(timeline)
-        return Outcome(timeline, folder / name)
+        return Outcome(timeline, folder / name, rules_off)
 
     varied = {name: run(name, vary) for name, vary in VARIATIONS.items() if name in args.variation}
     return run("plain", lambda _: None), varied
