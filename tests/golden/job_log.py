@@ -168,7 +168,8 @@ class FoundJobs(Case):
         listed = [e for e in rest if e["msg"] == "Job found"]
         assert sorted(e["pod"] for e in listed) == [p["metadata"]["name"] for p in found]
         assert {(e["at"], e["foundAt"], e["heldGPUs"]) for e in listed} == {(began["at"], began["at"], 1)}
-        assert [e["msg"] for e in rest if e["pod"] == "victim" and "evict" not in e["msg"]] == ["Job found", "Job ended"]
+        of_victim = [e["msg"] for e in rest if e["pod"] == "victim" and "evict" not in e["msg"]]
+        assert of_victim == ["Job found", "Job ended"]
         assert 1000 <= [e["pod"] for e in rest].index("urgent") < len(found)
 
 
