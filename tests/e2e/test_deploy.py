@@ -56,8 +56,8 @@ def manifests_are_valid(env):
 
 @test("alerts and dashboard ask for metrics that there are")
 def metrics_exist(env):
-    with open(os.path.join(env.root, "docs", "spec", "scheduling.md")) as f:
-        table = set(re.findall(r"^\| ([a-z_]+) \| [CGH] \|", f.read(), re.M))
+    with open(os.path.join(env.root, "src/service/metrics/metrics_families.c")) as f:
+        table = set(re.findall(r'(?:COUNTER|GAUGE|HISTOGRAM)\(\s*"([a-z_]+)"', f.read()))
     asked = set()
     for path in glob.glob(os.path.join(env.root, "deploy", "components", "monitoring", "*")):
         with open(path) as f:
