@@ -70,6 +70,13 @@ class Evicting(Case):
             self.expect(run, {"young": [DUE]}, train=[0, DUE + 30])
             assert run.text.count('"op":"delete"') == 2
 
+    def test_one_index_without_a_retry_protects_its_gang(self):
+        earlier_loss = node("m1", at=HOUR, delete=9 * HOUR + 600), node("m2", at=9 * HOUR + 700)
+        for teams in (), [team("a")]:
+            for retries, evicted in (1, {}), (2, {"young": [DUE]}):
+                spec = {"completionMode": "Indexed", "backoffLimitPerIndex": retries, "maxFailedIndexes": 0}
+                self.assertEqual(lose_node(young(size=2, spec=spec), *earlier_loss, teams=teams).evictions, evicted)
+
     def test_no_victim_has_more_accelerators(self):
         cluster = node("x0", delete=LOSS), *(node(f"m{i}", at=JOINED) for i in range(4))
         for form, when in (list, "AfterDrain"), (list, "Always"), (claimed, "AfterDrain"):
