@@ -8,22 +8,34 @@ struct mst_job_events {
     int64_t turn; /* The lowest is next. */
 };
 
+/* Makes the two neighbours. NULL stands for the list's end on that side. */
+static void join(struct mst_record_list *list, struct mst_record *left, struct mst_record *right)
+{
+    if (left)
+        left->next = right;
+    else
+        list->first = right;
+    if (right)
+        right->before = left;
+    else
+        list->last = left;
+}
+
 void mst_record_link(struct mst_record *r, struct mst_record_list *list, bool front)
 {
     mst_assert(!r->list);
     r->list = list;
-    r->before = front ? NULL : list->last;
-    r->next = front ? list->first : NULL;
-    *(r->before ? &r->before->next : &list->first) = r;
-    *(r->next ? &r->next->before : &list->last) = r;
+    struct mst_record *left = front ? NULL : list->last;
+    struct mst_record *right = front ? list->first : NULL;
+    join(list, left, r);
+    join(list, r, right);
     list->n++;
 }
 
 void mst_record_unlink(struct mst_record *r)
 {
     struct mst_record_list *list = r->list;
-    *(r->before ? &r->before->next : &list->first) = r->next;
-    *(r->next ? &r->next->before : &list->last) = r->before;
+    join(list, r->before, r->next);
     list->n--;
     r->list = NULL;
 }
