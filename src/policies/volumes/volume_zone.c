@@ -93,7 +93,19 @@ static bool may_be_large(struct mst_cluster *c, const struct mst_need *allowed,
     return sum >= needed;
 }
 
-/* Returns how many pods the node will take once its jobs have ended. Services do not end. */
+/* Returns whether the pod is a service's, or one whose containers always restart. */
+static bool never_ends(const struct mst_cluster *c, uint32_t pod)
+{
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    if (!p->assigned || p->per_node || p->deleting)
+        return false;
+    if (p->runtime.service)
+        return true;
+    return mst_str_is(mst_sym_str(c->syms, p->runtime.restart_policy), "Always") &&
+           !mst_runtime_limit(c, pod, true);
+}
+
+/* Returns how many pods the node will take once its jobs have ended. */
 static int64_t capacity_beside_services(struct mst_engine *engine, const struct mst_need *need,
                                         uint32_t row)
 {
@@ -102,9 +114,7 @@ static int64_t capacity_beside_services(struct mst_engine *engine, const struct 
     bool any_stays = false;
     for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE;
          pod = c->pods.v[pod].node_next) {
-        const struct mst_pod_row *p = &c->pods.v[pod];
-        const bool serves = p->runtime.service && p->assigned && !p->per_node && !p->deleting;
-        if (serves && !mst_may_evict(c, need->entity, pod))
+        if (never_ends(c, pod) && !mst_may_evict(c, need->entity, pod))
             any_stays = true;
         else
             mst_need_free(need, c, pod, &engine->arena, &freed);

@@ -42,6 +42,7 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
         .first_start_ns = runtime->first_start_ns,
         .deadline_s = deadline_s > 0 && deadline_s <= INT32_MAX ? (int32_t)deadline_s : 0,
         .long_grace_s = grace_s > MST_USUAL_GRACE_S ? (int32_t)(grace_s - MST_USUAL_GRACE_S) : 0,
+        .restart_policy = pod->spec.restart_policy,
         .overran = runtime->overran,
         .backfilled = runtime->backfilled,
         .evicted_ns = runtime->evicted_ns,
@@ -55,8 +56,7 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
             runtime->job = mst_hash(owner->name.p, owner->name.n);
             runtime->index_failures = index_failures(&pod->meta);
         }
-        if (mst_str_has_prefix(owner->api_version, "kubeflow.org/"))
-            runtime->kubeflow_restart = pod->spec.restart_policy;
+        runtime->of_kubeflow |= mst_str_has_prefix(owner->api_version, "kubeflow.org/");
         runtime->daemon = mst_str_is(owner->kind, "DaemonSet");
         for (size_t k = 0; k < MST_COUNT(services); k++)
             runtime->service |= mst_str_is(owner->kind, services[k]);
