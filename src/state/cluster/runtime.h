@@ -32,7 +32,7 @@ struct mst_runtime {
     mst_sym restart_policy;
     bool of_kubeflow; /* A Kubeflow job controls the pod. */
     bool overran;     /* an Event has reported it */
-    bool backfilled;  /* It passed a reservation because it was to end in time. */
+    bool backfilled;  /* The pod passed a reservation because it was to end in time. */
     bool reclaimed;   /* Pods of another team queue were evicted for it. */
     bool service;     /* its controller keeps it running */
     bool daemon;
