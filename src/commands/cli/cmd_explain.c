@@ -68,6 +68,12 @@ static const char *target_kind(const struct mst_explain_target *target)
     return target->kind == MST_ENTITY_POD ? "pod" : mst_entity_kind_name(target->kind);
 }
 
+static const char *hint_for(struct mst_explaining *x)
+{
+    const struct mst_ns_scope own = { .ns = x->target.ns };
+    return mst_job_argument_hint(&x->target, &x->jobs, x->target.qualified ? &own : &x->scope);
+}
+
 static int answer(struct mst_explaining *x)
 {
     bool scores = mst_args_has(x->args, "scores"), preempts = mst_args_has(x->args, "preemption");
@@ -82,11 +88,13 @@ static int answer(struct mst_explaining *x)
                                           .named = !x->target.any });
     if (!x->target.any || x->setup.live.confined)
         mst_job_list_init(&x->jobs, &x->diagnosis);
+    if (!x->target.any && !scores && !preempts && mst_explaining_vanished(x))
+        return mst_explaining_finish(x);
     if (x->setup.live.confined)
         return mst_explaining_from_events(x);
     if (!x->target.any && mst_explaining_resolve_name(x))
         return MST_EXIT_BAD_INPUT;
-    const char *hint = mst_job_argument_hint(&x->target, &x->jobs);
+    const char *hint = x->target.any ? "" : hint_for(x);
     if (!scores && !preempts)
         mst_diagnosis_attempt(&x->diagnosis);
     mst_explaining_resolve_group(x);
@@ -189,6 +197,7 @@ const struct mst_command mst_command_explain = {
         "Changes of pods and nodes are tried in memory, unless marked \"not verified\". Advice on\n"
         "queues, quotas and other components is not tried. Nothing is written to the cluster.\n"
         "For a running job that you name, it prints what can evict it, and its last eviction.\n"
+        "For one that has failed or is gone, it quotes that eviction while its Event lasts.\n"
         "\n"
         "The cause is the first layer that blocks: a queue of Kueue or Volcano, gates, a quota,\n"
         "pod creation, a claim template, the scheduler, a team queue, placement, or the start of\n"

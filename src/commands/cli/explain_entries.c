@@ -52,6 +52,8 @@ static void explain_one(struct mst_explaining *x, struct mst_ref entity)
                   x->target.workload ? running_members(x)
                                      : mst_running_pods_of(&x->diagnosis, entity, &arena),
                   &arena, &e.situation);
+    if (!x->target.any && !mst_ref_is_group(entity))
+        mst_note_leaving(&x->diagnosis, entity.row, &arena, &e);
     if (x->target.workload && !x->shown && !e.situation.pending)
         mst_note_later_stage(&x->diagnosis, running_members(x), &arena, &e);
     const bool merged = x->merges && mst_str_is(e.short_cause, MST_CAUSE_REPLICAS);
@@ -199,6 +201,19 @@ void mst_explaining_jobs(struct mst_explaining *x)
     explain_holds(x);
     if (x->target.workload && !x->shown)
         explain_running(x);
+}
+
+bool mst_explaining_vanished(struct mst_explaining *x)
+{
+    const struct mst_failure_event *event =
+        mst_job_argument_vanished(&x->target, &x->jobs, x->scope);
+    if (!event)
+        return false;
+    struct mst_explanation e;
+    mst_diagnosis_explain_vanished(&x->diagnosis, event, &e);
+    mst_explaining_print(x, &e, &x->how);
+    x->pending++;
+    return true;
 }
 
 int mst_explaining_from_events(struct mst_explaining *x)

@@ -68,6 +68,8 @@ int mst_explaining_finish(struct mst_explaining *x);
 
 /* Groups by arrival of their row, then standalone pods; without a target only what is pending. */
 void mst_explaining_jobs(struct mst_explaining *x);
+/* Explains a target of which only an eviction's Event is left. Returns false for any other. */
+bool mst_explaining_vanished(struct mst_explaining *x);
 /* Without nodes nothing can be tried, so the jobs' Events stand in. Returns the exit code. */
 int mst_explaining_from_events(struct mst_explaining *x);
 

@@ -4,6 +4,7 @@
 #include "cli/job_argument.h"
 
 #include "adapters/adapters.h"
+#include "api/kinds.h"
 #include "manifest/job_names.h"
 
 bool mst_job_argument_names(const struct mst_explain_target *t, struct mst_str job)
@@ -40,15 +41,74 @@ static bool names_part(const struct mst_explain_target *t, const struct mst_job_
     return false;
 }
 
-const char *mst_job_argument_hint(const struct mst_explain_target *target,
-                                  struct mst_job_list *list)
+/* ---- victims that are gone ---- */
+
+static bool is_about(const struct mst_explain_target *t, const struct mst_failure_event *event)
 {
+    if (!mst_str_eq(event->name, t->name))
+        return false;
+    if (!t->workload)
+        return t->bare || mst_str_is(event->kind, mst_entity_kind_name(t->kind));
+    /* A TrainJob's JobSet has its name, and gets its Events. */
+    return mst_str_is(event->kind, t->workload->has_runtime ? "JobSet" : t->workload->name);
+}
+
+/* Controllers name what they create after its owner, which is all that is left to go by. */
+static bool may_be_about(const struct mst_explain_target *t, const struct mst_failure_event *event)
+{
+    const bool is_child = event->name.n > t->name.n && event->name.p[t->name.n] == '-' &&
+                          memcmp(event->name.p, t->name.p, t->name.n) == 0;
+    return is_about(t, event) || (is_child && (t->bare || t->workload));
+}
+
+static const struct mst_failure_event *
+last_eviction(const struct mst_explain_target *target, const struct mst_diagnosis *d,
+              const struct mst_ns_scope *scope,
+              bool (*fits)(const struct mst_explain_target *, const struct mst_failure_event *))
+{
+    const struct mst_failure_event *last = NULL;
+    MST_EACH_ITEM (event, d->scenario->evidence.list) {
+        if (!mst_event_is_eviction(event) || !fits(target, event) ||
+            !mst_scope_has(scope, mst_sym_str(d->syms, event->ns)))
+            continue;
+        if (!last || event->at_s > last->at_s)
+            last = event;
+    }
+    return last;
+}
+
+static bool has_object(const struct mst_explain_target *t, const struct mst_diagnosis *d,
+                       const struct mst_failure_event *event)
+{
+    for (uint32_t i = 0; i < d->scenario->workload_count; i++) {
+        const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, i).plan;
+        if (plan && (t->bare || plan->kind == t->workload) &&
+            plan->head.meta.namespace_ == event->ns && mst_str_eq(plan->head.meta.name, t->name))
+            return true;
+    }
+    const mst_kind kind = mst_kind_named(event->kind);
+    return kind != MST_KIND_UNKNOWN &&
+           mst_apiserver_find(d->server, kind, mst_sym_str(d->syms, event->ns), event->name);
+}
+
+const char *mst_job_argument_hint(const struct mst_explain_target *target,
+                                  struct mst_job_list *list, const struct mst_ns_scope *scope)
+{
+    const struct mst_failure_event *event =
+        last_eviction(target, list->diagnosis, scope, may_be_about);
+    if (event)
+        return mst_arena_printf(&list->arena, "; %.*s %s/%.*s was evicted %s", MST_ARG(event->kind),
+                                mst_sym_str(list->diagnosis->syms, event->ns).p,
+                                MST_ARG(event->name), mst_eviction_text(event, &list->arena).p)
+            .p;
     MST_EACH_ITEM (row, list->rows)
         if (!mst_str_eq(row->ns, target->ns) &&
             (mst_job_argument_names(target, row->job) || names_part(target, list, row)))
             return mst_arena_printf(&list->arena, "; did you mean -n %s?", row->ns.p).p;
     return "";
 }
+
+/* ---- the selection ---- */
 
 typedef MST_LIST(const struct mst_job_row *) matches;
 
@@ -84,16 +144,29 @@ static const struct mst_hold *find_failed(const struct mst_explain_target *targe
     return NULL;
 }
 
+const struct mst_failure_event *mst_job_argument_vanished(const struct mst_explain_target *target,
+                                                          struct mst_job_list *list,
+                                                          struct mst_ns_scope scope)
+{
+    if (target->qualified)
+        scope = (struct mst_ns_scope){ .ns = target->ns };
+    const struct mst_failure_event *event =
+        last_eviction(target, list->diagnosis, &scope, is_about);
+    if (!event || has_object(target, list->diagnosis, event) || find(target, list, &scope).n)
+        return NULL;
+    return event;
+}
+
 static int report_unknown(const struct mst_args *args, const struct mst_explain_target *target,
                           struct mst_job_list *list, const struct mst_ns_scope *scope)
 {
     if (scope->all)
-        mst_print_error("muster %s: no job \"%s\" runs or waits\n", args->command->name,
-                        args->words.v[0]);
+        mst_print_error("muster %s: no job \"%s\" runs or waits%s\n", args->command->name,
+                        args->words.v[0], mst_job_argument_hint(target, list, scope));
     else
         mst_print_error("muster %s: no job \"%s\" runs or waits in namespace \"%.*s\"%s\n",
                         args->command->name, args->words.v[0], MST_ARG(scope->ns),
-                        mst_job_argument_hint(target, list));
+                        mst_job_argument_hint(target, list, scope));
     return MST_EXIT_BAD_INPUT;
 }
 

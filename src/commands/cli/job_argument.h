@@ -19,9 +19,16 @@ int mst_job_argument_select(const struct mst_args *args, struct mst_job_list *li
                             struct mst_ns_scope *scope);
 /* Returns whether the target is that job, or one of its groups, in whichever namespace. */
 bool mst_job_argument_names(const struct mst_explain_target *t, struct mst_str job);
-/* Returns "; did you mean -n NAMESPACE?" if another namespace has such a job, or an empty text. */
+/*
+ * Returns the end of the error for a target that was not found: the eviction of an object whose
+ * name begins with the target's, or "; did you mean -n NAMESPACE?", or an empty text.
+ */
 const char *mst_job_argument_hint(const struct mst_explain_target *target,
-                                  struct mst_job_list *list);
+                                  struct mst_job_list *list, const struct mst_ns_scope *scope);
+/* Returns the Event of the target's last eviction if nothing else is left of it, or else NULL. */
+const struct mst_failure_event *mst_job_argument_vanished(const struct mst_explain_target *target,
+                                                          struct mst_job_list *list,
+                                                          struct mst_ns_scope scope);
 
 /*
  * After that selection by a name without a kind: returns KIND/NAME of the pod or Job of that name,

@@ -33,6 +33,7 @@ struct mst_hold {
     const char *check;                 /* doctor's name for a failure; NULL for other causes */
     struct mst_str queue;              /* may be absent */
     struct mst_str reporter, reported; /* what the cluster says; may be absent */
+    struct mst_str evicted;            /* a past eviction that the cause omits; may be absent */
     MST_VEC(uint32_t) pods;            /* its pending or unstarted pods, as indices of `served` */
     MST_VEC(uint32_t) refused;         /* documents of written pods that admission refused */
     const struct mst_pod *sibling;     /* Without templates, this is one of its pending pods. */
@@ -211,6 +212,12 @@ void mst_diagnosis_explain_hold(struct mst_diagnosis *d, struct mst_hold *hold,
 /* Returns false unless that pod has ended. Only a failed one gets advice. */
 bool mst_diagnosis_explain_ended(struct mst_diagnosis *d, uint32_t index,
                                  struct mst_explanation *out);
+
+/* For the object of an eviction's Event, which the input lacks. */
+void mst_diagnosis_explain_vanished(struct mst_diagnosis *d, const struct mst_failure_event *event,
+                                    struct mst_explanation *out);
+/* Returns "at TIME: MESSAGE" for such an Event, or an absent span for NULL. */
+struct mst_str mst_eviction_text(const struct mst_failure_event *event, struct mst_arena *arena);
 
 /* The message of PodScheduled for users: it mentions buying nodes only beside an autoscaler. */
 struct mst_str mst_shown_refusal(const struct mst_diagnosis *d, struct mst_str message);

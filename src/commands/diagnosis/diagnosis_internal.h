@@ -218,9 +218,8 @@ struct mst_victim_log {
 void mst_victim_log_run(struct mst_victim_log *evictions, struct mst_run *run);
 bool mst_victim_is_for(const struct mst_logged_victim *eviction, const struct mst_cluster *c,
                        struct mst_ref entity);
-/* Returns when and for whom the cluster last evicted a pod of the workload, or an absent span. */
-struct mst_str mst_last_eviction(const struct mst_diagnosis *d, uint32_t workload,
-                                 struct mst_arena *arena);
+/* Returns the newest Event about an eviction of the workload or of one of its pods, or NULL. */
+const struct mst_failure_event *mst_last_eviction(const struct mst_diagnosis *d, uint32_t workload);
 void mst_victim_log_done(struct mst_victim_log *evictions);
 
 /* ---- forecast.c ---- */

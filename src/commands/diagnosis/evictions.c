@@ -4,6 +4,7 @@
 #include "api/kinds.h"
 #include "cluster/movable.h"
 #include "cluster/tree.h"
+#include "codec/doc.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "diagnosis/risk.h"
 #include "effects/effects.h"
@@ -60,7 +61,7 @@ void mst_victim_log_done(struct mst_victim_log *evictions)
 
 /* ---- the past ---- */
 
-static struct mst_str event_text(const struct mst_failure_event *event, struct mst_arena *arena)
+struct mst_str mst_eviction_text(const struct mst_failure_event *event, struct mst_arena *arena)
 {
     if (!event)
         return MST_STR_NONE;
@@ -73,19 +74,38 @@ static struct mst_str event_text(const struct mst_failure_event *event, struct m
                             mst_evidence_quote(MST_STR(""), event->message, arena).p);
 }
 
+/* The scheduler knows a TrainJob only by its JobSet, and a RayJob only by its RayCluster. */
+static const struct mst_failure_event *event_of_child(const struct mst_diagnosis *d,
+                                                      const struct mst_plan *plan)
+{
+    const char *kind = plan->kind->has_runtime ? "JobSet" : plan->kind->runs;
+    const struct mst_meta child = {
+        .namespace_ = plan->head.meta.namespace_,
+        .name = plan->kind->has_runtime ? plan->head.meta.name
+                                        : mst_value_text(plan->source, "status.rayClusterName"),
+    };
+    if (!kind || !child.name.n)
+        return NULL;
+    const struct mst_failure_event *event =
+        mst_evidence_evicted(&d->scenario->evidence, d->syms, mst_str_of(kind), &child);
+    const int64_t created_s = mst_evidence_time(plan->source, "metadata.creationTimestamp");
+    return event && event->at_s >= created_s ? event : NULL;
+}
+
 /* The workload's own Event has the run time. Other schedulers write only those of the pods. */
-struct mst_str mst_last_eviction(const struct mst_diagnosis *d, uint32_t workload,
-                                 struct mst_arena *arena)
+const struct mst_failure_event *mst_last_eviction(const struct mst_diagnosis *d, uint32_t workload)
 {
     if (workload == MST_WORKLOAD_NONE)
-        return MST_STR_NONE;
+        return NULL;
     const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, workload).plan;
     if (!plan)
-        return MST_STR_NONE;
+        return NULL;
     const struct mst_evidence *all = &d->scenario->evidence;
     const struct mst_failure_event *own =
         mst_evidence_evicted(all, d->syms, mst_str_of(plan->kind->name), &plan->head.meta);
-    return event_text(own ? own : mst_evidence_eviction(all, plan, 0), arena);
+    if (!own)
+        own = event_of_child(d, plan);
+    return own ? own : mst_evidence_eviction(all, plan, 0);
 }
 
 /* Finds the Event where the scheduler puts it, even if the input lacks that object. */
@@ -97,9 +117,9 @@ static const struct mst_failure_event *event_of_owner(const struct mst_diagnosis
         return NULL;
     const struct mst_object_name on =
         mst_workload_of(d->options.run->engine, mst_pod_entity(d->cluster, row));
-    if (on.kind == MST_KIND_POD) /* On a pod, that reason is the kubelet's. */
-        return NULL;
-    const struct mst_meta owner = { .namespace_ = on.ns, .name = on.name, .uid = on.uid };
+    struct mst_meta owner = { .namespace_ = on.ns, .name = on.name, .uid = on.uid };
+    if (on.kind == MST_KIND_POD) /* A launcher gives a notebook's next pod the same name. */
+        owner.uid = MST_STR_NONE;
     return mst_evidence_evicted(&d->scenario->evidence, d->syms, mst_str_of(mst_kind_name(on.kind)),
                                 &owner);
 }
@@ -120,8 +140,8 @@ static struct mst_str hint_of_pods(const struct mst_diagnosis *d, mst_served_pod
     if (!most)
         return MST_STR_NONE;
     return mst_arena_printf(arena,
-                            "possibly: its podFailurePolicy has ignored %lld failure%s of a pod; "
-                            "the scheduler's log has each eviction",
+                            "possibly, as by a drain: its podFailurePolicy has ignored %lld "
+                            "failure%s of a pod; the scheduler's log has its own evictions",
                             (long long)most, most == 1 ? "" : "s");
 }
 
@@ -130,8 +150,52 @@ struct mst_str mst_past_eviction_of(const struct mst_diagnosis *d, mst_served_po
 {
     if (!pods.n)
         return MST_STR_NONE;
-    struct mst_str text = event_text(event_of_owner(d, pods.v[0]), arena);
-    if (!text.n)
-        text = mst_last_eviction(d, mst_diagnosis_workload_of(d, pods.v[0]), arena);
-    return text.n ? text : hint_of_pods(d, pods, arena);
+    const struct mst_failure_event *event = event_of_owner(d, pods.v[0]);
+    if (!event)
+        event = mst_last_eviction(d, mst_diagnosis_workload_of(d, pods.v[0]));
+    return event ? mst_eviction_text(event, arena) : hint_of_pods(d, pods, arena);
+}
+
+void mst_note_leaving(const struct mst_diagnosis *d, uint32_t pod, struct mst_arena *arena,
+                      struct mst_explanation *e)
+{
+    const struct mst_pod_row *p = &d->cluster->pods.v[pod];
+    const struct mst_meta meta = { .namespace_ = p->ns, .name = p->name, .uid = p->uid };
+    if (p->deleting && !e->situation.evicted.n)
+        e->situation.evicted = mst_eviction_text(
+            mst_evidence_evicted(&d->scenario->evidence, d->syms, MST_STR("Pod"), &meta), arena);
+}
+
+static struct mst_str advice_for_vanished(struct mst_diagnosis *d,
+                                          const struct mst_failure_event *event)
+{
+    if (!mst_str_is(event->kind, "Pod"))
+        return MST_STR("if it had not finished, create it anew; its controller or its TTL may have "
+                       "deleted it after a failure");
+    for (uint32_t i = 0; i < d->scenario->workload_count; i++) {
+        const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, i).plan;
+        if (plan && plan->head.meta.namespace_ == event->ns &&
+            mst_plan_names_pod(plan, event->name))
+            return TEXT(d, "ask about its job: muster explain -n %s %s", SYM_TEXT(d, event->ns),
+                        mst_plan_job(plan, &d->arena).p);
+    }
+    return MST_STR("a pod without a controller does not return, so create it anew; a Job would "
+                   "replace it by itself");
+}
+
+void mst_diagnosis_explain_vanished(struct mst_diagnosis *d, const struct mst_failure_event *event,
+                                    struct mst_explanation *out)
+{
+    const struct mst_str cause =
+        TEXT(d, "no longer exists; it was evicted %s", mst_eviction_text(event, &d->arena).p);
+    *out = (struct mst_explanation){
+        .ns = SYM_STR(d, event->ns),
+        .name = event->name,
+        .state = cause,
+        .cause = cause,
+        .short_cause = MST_STR("gone, after an eviction"),
+        .situation = { .diagnosed = true,
+                       .kind = event->kind,
+                       .advice = advice_for_vanished(d, event) },
+    };
 }

@@ -5,10 +5,10 @@
  * telling end is quoted.
  */
 #include "api/refusal.h"
+#include "api/unmodelled.h"
 #include "base/time_text.h"
 #include "codec/doc.h"
 #include "controllers/failure_rules.h"
-#include "controllers/job_prerequisites.h"
 #include "diagnosis/queues_internal.h"
 #include "diagnosis/refused.h"
 #include "diagnosis/survival.h"
@@ -18,6 +18,8 @@
 enum {
     RECENT_S = 3600, /* Older failures are reported only on request. */
     WAVE_S = 60,
+    GRACE_S = 30,      /* Kubernetes' default */
+    AFTERMATH_S = 600, /* NCCL's peers notice a lost rank only at its timeout. */
 };
 
 /* The runs of a CronJob fail independently, unlike the Jobs of a JobSet. */
@@ -150,14 +152,12 @@ static void add_failure(struct mst_diagnosis *d, struct mst_hold *hold)
     hold->has_forecast |= f->repeats;
 }
 
-static struct mst_str with_survival(struct mst_diagnosis *d, const struct mst_plan *plan,
-                                    struct mst_str advice)
+static void advise_survival(struct mst_diagnosis *d, const struct mst_plan *plan,
+                            struct mst_hold *hold)
 {
-    struct mst_job_prerequisites missing = { 0 };
-    mst_job_prerequisites_add(&missing, plan);
-    return TEXT(d, "%s; %s%s", advice.p,
-                mst_survival_job_advice(mst_survival_retries(plan), &d->arena).p,
-                mst_job_prerequisites_text(missing, &d->arena).p);
+    const struct mst_str advice = mst_survival_advice(plan, &d->arena);
+    if (advice.n)
+        APPEND(&d->arena, hold->advice, "; %s", advice.p);
 }
 
 /* An eviction deletes the pods, and its Events last only an hour. */
@@ -169,43 +169,97 @@ static void suggest_eviction(struct mst_diagnosis *d, const struct mst_plan *pla
         mst_failure_action_for(plan->sets.v->failure_rules, evicted) != MST_FAILURE_COUNT)
         return;
     hold->cause = TEXT(d,
-                       "%s; no failed pod is left, so it may have been evicted, which the "
-                       "scheduler's log would show",
+                       "%s; no failed pod is left, so it may have been evicted, by a drain or as "
+                       "the scheduler's log would show",
                        hold->cause.p);
-    hold->advice = with_survival(d, plan, hold->advice);
+    advise_survival(d, plan, hold);
 }
 
-/* A Job has FailureTarget while its last pods terminate. */
+/* How a workload reports that it has failed for good. */
+struct verdict {
+    bool failed;
+    struct mst_str reason, message;
+    int64_t at_s; /* 0: unknown */
+};
+
+static struct verdict verdict_of(const struct mst_plan *plan)
+{
+    /* RayJob, SparkApplication and Volcano's Job have a state instead of a condition. */
+    static const struct {
+        const char *state, *failed, *reason, *message, *time;
+    } states[] = {
+        { "status.jobDeploymentStatus", "Failed", "status.reason", "status.message",
+          "status.endTime" },
+        { "status.applicationState.state", "FAILED", NULL, "status.applicationState.errorMessage",
+          "status.terminationTime" },
+        { "status.state.phase", "Failed Aborted Terminated", "status.state.phase",
+          "status.state.message", "status.state.lastTransitionTime" },
+    };
+    const struct mst_value *source = plan->source;
+    const struct mst_value *c = mst_queue_condition(source, "Failed", "True");
+    if (!c) /* A Job has FailureTarget while its last pods terminate. */
+        c = mst_queue_condition(source, "FailureTarget", "True");
+    if (c)
+        return (struct verdict){ true, mst_value_text(c, "reason"), mst_value_text(c, "message"),
+                                 mst_evidence_time(c, "lastTransitionTime") };
+    for (size_t i = 0; plan->finished && i < MST_COUNT(states); i++) {
+        if (!mst_word_in(mst_value_text(source, states[i].state), states[i].failed))
+            continue;
+        return (struct verdict){
+            .failed = true,
+            .reason = states[i].reason ? mst_value_text(source, states[i].reason) : MST_STR_NONE,
+            .message = mst_value_text(source, states[i].message),
+            .at_s = mst_evidence_time(source, states[i].time),
+        };
+    }
+    return (struct verdict){ 0 };
+}
+
+/* Most jobs return from an eviction, so one that came well before the failure is not its cause. */
+static bool led_to_failure(const struct mst_failure_event *eviction, const struct mst_plan *plan,
+                           struct verdict verdict, const struct mst_job_failure *f)
+{
+    const bool has_returned = f && f->pod->u.meta.created.unix_s > eviction->at_s;
+    if (has_returned || mst_str_is(verdict.reason, "DeadlineExceeded"))
+        return false;
+    int64_t grace_s = GRACE_S;
+    MST_EACH_ITEM (set, plan->sets)
+        grace_s =
+            MST_MAX(grace_s, mst_value_int_at(set->pod, "spec.terminationGracePeriodSeconds", 0));
+    return verdict.at_s - eviction->at_s - AFTERMATH_S <= grace_s;
+}
+
 static void check_failed(struct mst_diagnosis *d, uint32_t workload)
 {
     const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, workload).plan;
-    const struct mst_value *c = plan ? mst_queue_condition(plan->source, "Failed", "True") : NULL;
-    if (plan && !c)
-        c = mst_queue_condition(plan->source, "FailureTarget", "True");
-    const int64_t age_s = d->scenario->evidence.now_s - mst_evidence_time(c, "lastTransitionTime");
-    if (!c || (age_s >= RECENT_S && !d->options.named))
+    const struct verdict verdict = plan ? verdict_of(plan) : (struct verdict){ 0 };
+    const int64_t age_s = d->scenario->evidence.now_s - verdict.at_s;
+    if (!verdict.failed || (age_s >= RECENT_S && !d->options.named))
         return;
     struct mst_hold *hold = mst_hold_for_workload(d, workload);
     const struct mst_job_failure *f = failure_of_hold(d, hold);
-    const struct mst_str reason = mst_value_text(c, "reason");
-    const struct mst_str said = mst_evidence_quote(reason, mst_value_text(c, "message"), &d->arena);
+    const struct mst_str said = mst_evidence_quote(verdict.reason, verdict.message, &d->arena);
     hold->layer = MST_LAYER_NONE;
     (void)mst_hold_claim(hold, MST_LAYER_CREATION);
     hold->check = "failed-job";
     hold->uncreated = 0;
     hold->has_forecast = true;
     hold->deliberate = !d->options.named;
-    hold->short_cause = mst_evidence_quote(MST_STR("has failed"), reason, &d->arena);
+    hold->short_cause = mst_evidence_quote(MST_STR("has failed"), verdict.reason, &d->arena);
     hold->cause = mst_evidence_quote(MST_STR("has failed"), said, &d->arena);
     hold->advice = MST_STR("it will not run again unless you create it anew");
-    const struct mst_str evicted = mst_last_eviction(d, workload, &d->arena);
-    if (evicted.n && (!f || f->end.disrupted) && mst_str_is(reason, "BackoffLimitExceeded")) {
+    const struct mst_failure_event *eviction = mst_last_eviction(d, workload);
+    const struct mst_str evicted = mst_eviction_text(eviction, &d->arena);
+    if (eviction && led_to_failure(eviction, plan, verdict, f)) {
         hold->short_cause = TEXT(d, "%s, after an eviction", hold->short_cause.p);
         hold->cause = TEXT(d, "%s; it was evicted %s", hold->cause.p, evicted.p);
-        hold->advice = with_survival(d, plan, hold->advice);
+        if (f && !f->end.disrupted) /* A peer's crash may have followed from the eviction. */
+            hold->cause = TEXT(d, "%s; %s", hold->cause.p, f->text.p);
+        advise_survival(d, plan, hold);
         return;
     }
-    if (!f && mst_str_is(reason, "BackoffLimitExceeded"))
+    hold->evicted = evicted;
+    if (!f && mst_str_is(verdict.reason, "BackoffLimitExceeded"))
         suggest_eviction(d, plan, hold);
     if (!f)
         return;
@@ -248,5 +302,9 @@ bool mst_diagnosis_explain_ended(struct mst_diagnosis *d, uint32_t index,
         .short_cause = f.end.brief,
         .situation = { .diagnosed = true, .kind = MST_STR("Pod"), .advice = f.advice },
     };
+    /* A pod that saves its work at SIGTERM may end with exit code 0. */
+    out->situation.evicted = mst_eviction_text(
+        mst_evidence_evicted(&d->scenario->evidence, d->syms, MST_STR("Pod"), &pod->u.meta),
+        &d->arena);
     return true;
 }

@@ -43,6 +43,9 @@ struct mst_risk mst_risk_describe(const struct mst_risk_facts *facts, int64_t no
 /* evictions.c: returns what the Events, or else a job's pods, show of its last eviction. */
 struct mst_str mst_past_eviction_of(const struct mst_diagnosis *d, mst_served_pods pods,
                                     struct mst_arena *arena);
+/* evictions.c: adds the eviction of a terminating pod, which has no risks left. */
+void mst_note_leaving(const struct mst_diagnosis *d, uint32_t pod, struct mst_arena *arena,
+                      struct mst_explanation *e);
 /* later_stages.c: adds a rule if the JobSet of these pods has a stage that waits for them. */
 void mst_note_later_stage(struct mst_diagnosis *d, mst_served_pods pods, struct mst_arena *arena,
                           struct mst_explanation *e);

@@ -3,11 +3,18 @@
  */
 #include "diagnosis/survival.h"
 
+#include "api/unmodelled.h"
+#include "codec/doc.h"
+#include "controllers/job_prerequisites.h"
+#include "diagnosis/fragility.h"
+
 enum { BASE_RETRIES = 6 };
 
 uint32_t mst_survival_retries(const struct mst_plan *plan)
 {
     uint32_t retries = BASE_RETRIES;
+    if (!plan->sets.n) /* A TrainJob that has ended is not expanded. */
+        retries += (uint16_t)mst_value_int_at(plan->source, "spec.trainer.numNodes", 1);
     MST_EACH_ITEM (set, plan->sets)
         retries += MST_MIN(set->parallelism, set->total);
     return retries;
@@ -32,4 +39,28 @@ struct mst_str mst_survival_job_set_advice(uint32_t retries, struct mst_arena *a
                             "maxRestarts: %u (six, plus one for each pod) and rules that restart "
                             "it after an eviction (examples/pytorch/jobset.yaml)",
                             retries);
+}
+
+struct mst_str mst_survival_advice(const struct mst_plan *plan, struct mst_arena *arena)
+{
+    const struct mst_str kind = mst_workload_title(plan->kind);
+    const struct mst_owner *owner = mst_controlling_owner(&plan->head.meta);
+    if (mst_plan_is_job_set(plan) || plan->kind->has_runtime ||
+        (owner && mst_str_is(owner->kind, "JobSet")))
+        return mst_survival_job_set_advice(mst_survival_retries(plan), arena);
+    if (mst_word_in(kind, "PyTorchJob TFJob JAXJob XGBoostJob PaddleJob"))
+        return MST_STR("its operator replaces an evicted pod only with restartPolicy: OnFailure or "
+                       "ExitCode");
+    if (mst_str_is(kind, "RayJob"))
+        return MST_STR("with a spec.backoffLimit, a RayJob starts again after losing its head");
+    if (mst_str_is(kind, "SparkApplication"))
+        return MST_STR("with restartPolicy.type: OnFailure and onFailureRetries, it starts again "
+                       "after losing its driver");
+    if (!mst_str_is(kind, "Job"))
+        return MST_STR_NONE;
+    struct mst_job_prerequisites missing = { 0 };
+    mst_job_prerequisites_add(&missing, plan);
+    return mst_arena_printf(arena, "%s%s",
+                            mst_survival_job_advice(mst_survival_retries(plan), arena).p,
+                            mst_job_prerequisites_text(missing, arena).p);
 }

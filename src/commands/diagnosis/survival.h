@@ -10,5 +10,7 @@
 uint32_t mst_survival_retries(const struct mst_plan *plan);
 struct mst_str mst_survival_job_advice(uint32_t retries, struct mst_arena *arena);
 struct mst_str mst_survival_job_set_advice(uint32_t retries, struct mst_arena *arena);
+/* Returns the advice for a workload that an eviction has ended, or an absent span. */
+struct mst_str mst_survival_advice(const struct mst_plan *plan, struct mst_arena *arena);
 
 #endif

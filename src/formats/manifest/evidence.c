@@ -3,8 +3,12 @@
  */
 #include "manifest/evidence.h"
 
+#include "api/unmodelled.h"
 #include "codec/doc.h"
 #include "controllers/plan.h"
+
+/* The reasons of the Event that a scheduler puts on each pod that it evicts. */
+#define VICTIM_REASONS "Preempted Moved GangReleased"
 
 enum { QUOTE_BYTES_MAX = 1024 };
 
@@ -67,7 +71,7 @@ bool mst_event_is_wanted(const struct mst_value *event)
     if (mst_str_is(reason, "WaitingToStart") || mst_str_is(reason, MST_REASON_EXPECTED_START))
         return true;
     const bool scales = mst_str_is(source, "karpenter") || mst_str_is(source, "cluster-autoscaler");
-    return mst_str_is(kind, "Pod") && (scales || mst_str_is(reason, "Preempted"));
+    return mst_str_is(kind, "Pod") && (scales || mst_word_in(reason, VICTIM_REASONS));
 }
 
 struct mst_failure_event *mst_evidence_add_event(struct mst_evidence *evidence,
@@ -150,6 +154,14 @@ struct mst_failure_event *mst_evidence_add_condition(struct mst_evidence *eviden
                                      : NULL;
 }
 
+/* On a pod, the reason Evicted is the kubelet's. */
+bool mst_event_is_eviction(const struct mst_failure_event *event)
+{
+    if (mst_str_is(event->kind, "Pod"))
+        return mst_word_in(event->reason, VICTIM_REASONS);
+    return event->said == MST_SAID_WARNING && mst_str_is(event->reason, "Evicted");
+}
+
 /* Within one second, the longer message says more. */
 static bool supersedes(const struct mst_failure_event *a, const struct mst_failure_event *b)
 {
@@ -158,7 +170,7 @@ static bool supersedes(const struct mst_failure_event *a, const struct mst_failu
 
 struct wanted {
     unsigned said;
-    const char *reason; /* NULL: any */
+    bool eviction;
 };
 
 static const struct mst_failure_event *newest_about(const struct mst_evidence *evidence,
@@ -175,7 +187,7 @@ static const struct mst_failure_event *newest_about(const struct mst_evidence *e
     while (at) {
         const struct mst_failure_event *e = &evidence->list.v[at - 1];
         at = e->previous;
-        if (!(e->said & wanted.said) || (wanted.reason && !mst_str_is(e->reason, wanted.reason)))
+        if (!(e->said & wanted.said) || (wanted.eviction && !mst_event_is_eviction(e)))
             continue;
         if ((!e->uid.n || !meta->uid.n || mst_str_eq(e->uid, meta->uid)) &&
             (!newest || supersedes(e, newest)))
@@ -188,7 +200,7 @@ const struct mst_failure_event *mst_evidence_about(const struct mst_evidence *ev
                                                    const struct mst_syms *syms, struct mst_str kind,
                                                    const struct mst_meta *meta, unsigned said)
 {
-    return newest_about(evidence, syms, kind, meta, (struct wanted){ said, NULL });
+    return newest_about(evidence, syms, kind, meta, (struct wanted){ .said = said });
 }
 
 const struct mst_failure_event *mst_evidence_evicted(const struct mst_evidence *evidence,
@@ -196,7 +208,8 @@ const struct mst_failure_event *mst_evidence_evicted(const struct mst_evidence *
                                                      struct mst_str kind,
                                                      const struct mst_meta *meta)
 {
-    return newest_about(evidence, syms, kind, meta, (struct wanted){ MST_SAID_WARNING, "Evicted" });
+    const struct wanted wanted = { MST_SAID_WARNING | MST_SAID_NORMAL, .eviction = true };
+    return newest_about(evidence, syms, kind, meta, wanted);
 }
 
 /* An evicted pod is soon gone, so only its name ties its Event to the workload. */
@@ -208,7 +221,7 @@ const struct mst_failure_event *mst_evidence_eviction(const struct mst_evidence 
     for (uint32_t i = 0; i < all->list.n; i++) {
         const struct mst_failure_event *e = &all->list.v[i];
         if (e->ns == plan->head.meta.namespace_ && e->at_s >= (last ? last->at_s : since_s) &&
-            mst_str_is(e->reason, "Preempted") && mst_plan_names_pod(plan, e->name))
+            mst_word_in(e->reason, VICTIM_REASONS) && mst_plan_names_pod(plan, e->name))
             last = e;
     }
     return last;

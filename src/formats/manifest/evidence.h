@@ -58,13 +58,15 @@ struct mst_failure_event *mst_evidence_add_condition(struct mst_evidence *eviden
 const struct mst_failure_event *mst_evidence_about(const struct mst_evidence *evidence,
                                                    const struct mst_syms *syms, struct mst_str kind,
                                                    const struct mst_meta *meta, unsigned said);
-/* Returns the newest Event in which muster reports the eviction of a workload or group, or NULL. */
+/* Returns whether a scheduler reports in it that it has evicted a pod, a group or a workload. */
+bool mst_event_is_eviction(const struct mst_failure_event *event);
+/* Returns the newest such Event about the object, or NULL. */
 const struct mst_failure_event *mst_evidence_evicted(const struct mst_evidence *evidence,
                                                      const struct mst_syms *syms,
                                                      struct mst_str kind,
                                                      const struct mst_meta *meta);
 struct mst_plan;
-/* Returns the newest Event about the preemption of one of its pods, or NULL. */
+/* Returns the newest Event about the eviction of one of its pods, or NULL. */
 const struct mst_failure_event *mst_evidence_eviction(const struct mst_evidence *all,
                                                       const struct mst_plan *plan, int64_t since_s);
 /* Returns "Reason: message" as one line of limited length. Either part may be absent. */
