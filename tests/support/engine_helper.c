@@ -209,6 +209,12 @@ void host_print(struct host *h, const struct mst_effect *e)
         mst_buf_printf(b, "%s %.*s/%.*s%s", e->probe_for.n ? "probe" : "rehearse", MST_ARG(e->ns),
                        MST_ARG(e->name), e->condition_set ? " with its condition" : "");
         break;
+    case MST_EFFECT_TRACKING:
+        mst_buf_printf(b, "%s %.*s/%.*s at %lld%s%.*s",
+                       e->tracking == MST_TRACK ? "track" : "untrack", MST_ARG(e->ns),
+                       MST_ARG(e->name), (long long)e->version, e->condition_set ? " " : "",
+                       MST_ARG(e->condition.reason));
+        break;
     case MST_EFFECT_EVENT:
         mst_buf_printf(b, "event %.*s/%.*s %.*s: %.*s", MST_ARG(e->ns), MST_ARG(e->name),
                        MST_ARG(e->reason), MST_ARG(e->note));
@@ -347,6 +353,8 @@ void host_carry_out(struct host *h, const struct mst_effect *e)
             host_answer(h, e->id, is_protected ? "it is protected" : NULL);
         return;
     }
+    if (e->kind == MST_EFFECT_TRACKING)
+        h->last_tracking = e->id;
     if (e->kind == MST_EFFECT_EVICT) {
         h->last_eviction = e->id;
         if (is_protected)

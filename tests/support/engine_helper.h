@@ -60,6 +60,7 @@ struct host {
     const char *protected_pod; /* Its deletion and the rehearsal of that are refused. */
     bool rehearsals_hang;      /* Probes always do. */
     uint64_t last_rehearsal;   /* id; also of a probe */
+    uint64_t last_tracking;    /* id; the test answers these itself */
     uint64_t uids;
     bool unchecked;                /* no mst_engine_check after each event: for large clusters */
     bool live, rehearses;          /* for host_start */

@@ -184,6 +184,94 @@ static void test_no_victim_goes_for_a_group_without_pods(struct mst_test *t)
     }
 }
 
+static void join_nodes(struct host *h)
+{
+    host_node(h, "m0", "cpu: 1", NULL);
+    host_node(h, "m1", "cpu: 1", NULL);
+    host_node(h, "m2", "cpu: 1", NULL);
+}
+
+static void lose_member(struct host *h)
+{
+    host_remove(h, MST_KIND_POD, "h1");
+}
+
+static void delete_member(struct host *h)
+{
+    host_delete(h, "h1");
+}
+
+static void lose_node(struct host *h)
+{
+    host_remove(h, MST_KIND_NODE, "n2");
+}
+
+static void cordon_node(struct host *h)
+{
+    host_node(h, "n2", "cpu: 1", "unschedulable: true");
+}
+
+static void replace_member(struct host *h)
+{
+    lose_member(h);
+    host_add(h, (struct host_pod_spec){ .name = "h3", .group = "high", .priority = 9 });
+}
+
+static void join_useless_node(struct host *h)
+{
+    host_node(h, "m0", "cpu: 100m", NULL);
+}
+
+static void test_an_answer_releases_no_stale_decision(struct mst_test *t)
+{
+    static const struct {
+        const char *name;
+        void (*meanwhile)(struct host *h);
+        int evicted, bound;
+    } cases[] = {
+        { "enough empty nodes join", join_nodes, 0, 3 },
+        { "a member is gone", lose_member, 0, 0 },
+        { "a member is being deleted", delete_member, 0, 0 },
+        { "a nominated node is gone", lose_node, 0, 0 },
+        { "a nominated node is cordoned", cordon_node, 0, 0 },
+        { "a member is replaced", replace_member, 3, 0 },
+        { "a useless node joins", join_useless_node, 3, 0 },
+    };
+    for (size_t i = 0; i < MST_COUNT(cases) * MST_COUNT(gates); i++) {
+        const size_t k = i / MST_COUNT(gates);
+        t_case(t, cases[k].name);
+        struct host *h = contested(gates[i % MST_COUNT(gates)]);
+        h->rehearsals_hang = true;
+        host_run(h);
+        const uint64_t last = h->last_rehearsal;
+        cases[k].meanwhile(h);
+        host_run(h);
+        h->rehearsals_hang = false;
+        for (uint64_t id = last - 2; id <= last; id++)
+            host_answer(h, id, NULL);
+        host_wait(h, 20);
+        t_int(t, host_count(h, "evict default/"), cases[k].evicted);
+        t_int(t, host_count(h, "bind default/h"), cases[k].bound);
+        host_free(h);
+    }
+}
+
+static void test_no_victim_goes_for_a_pod_that_is_being_deleted(struct mst_test *t)
+{
+    struct host *h = rehearsing(NULL);
+    host_node(h, "n1", "cpu: 1", NULL);
+    add_victim(h, "a", "n1", NULL);
+    host_add(h, (struct host_pod_spec){ .name = "high", .priority = 9 });
+    h->rehearsals_hang = true;
+    host_run(h);
+    host_delete(h, "high");
+    host_answer(h, h->last_rehearsal, NULL);
+    host_wait(h, 60);
+    t_int(t, host_count(h, "rehearse "), 1);
+    t_int(t, host_count(h, "evict default/"), 0);
+    host_free(h);
+}
+
 /* A victim of `first` has gone by itself, and the rehearsal of `second` is the last effect. */
 static void test_an_answer_reaches_its_own_eviction(struct mst_test *t)
 {
@@ -271,12 +359,11 @@ static void test_only_deleted_pods_are_counted(struct mst_test *t)
     mst_stats_done(&stats);
 }
 
-MST_TEST_MAIN(T(test_no_victim_goes_unless_all_can),
-              T(test_a_later_pod_takes_no_node_of_the_waiting_gang),
-              T(test_the_preemptor_uses_what_appears),
-              T(test_one_failed_binding_afterwards_suspends_nothing),
-              T(test_no_victim_goes_for_a_preemptor_that_has_left),
-              T(test_no_victim_goes_for_a_group_without_pods),
-              T(test_an_answer_reaches_its_own_eviction),
-              T(test_64_victims_and_one_pod_of_each_further_job),
-              T(test_a_survivor_keeps_no_disruption_target), T(test_only_deleted_pods_are_counted))
+MST_TEST_MAIN(
+    T(test_no_victim_goes_unless_all_can), T(test_a_later_pod_takes_no_node_of_the_waiting_gang),
+    T(test_the_preemptor_uses_what_appears), T(test_one_failed_binding_afterwards_suspends_nothing),
+    T(test_no_victim_goes_for_a_preemptor_that_has_left),
+    T(test_no_victim_goes_for_a_group_without_pods), T(test_an_answer_releases_no_stale_decision),
+    T(test_no_victim_goes_for_a_pod_that_is_being_deleted),
+    T(test_an_answer_reaches_its_own_eviction), T(test_64_victims_and_one_pod_of_each_further_job),
+    T(test_a_survivor_keeps_no_disruption_target), T(test_only_deleted_pods_are_counted))

@@ -8,17 +8,6 @@
 #include "codec/doc.h"
 #include "sim/apiserver_internal.h"
 
-static void set_finalizer(struct mst_apiserver *server, struct mst_meta *meta, bool present)
-{
-    mst_strs list = { MST_NEW_N(&server->arena, struct mst_str, meta->finalizers.n + 1), 0 };
-    for (uint32_t i = 0; i < meta->finalizers.n; i++)
-        if (!mst_str_is(meta->finalizers.v[i], MST_CLAIM_FINALIZER))
-            list.v[list.n++] = meta->finalizers.v[i];
-    if (present)
-        list.v[list.n++] = MST_STR(MST_CLAIM_FINALIZER);
-    meta->finalizers = list;
-}
-
 static void remove_consumer(struct mst_doc *list, struct mst_str uid)
 {
     list->last = NULL;
@@ -108,7 +97,7 @@ void mst_apiserver_unreserve(struct mst_apiserver *server, struct mst_served *cl
     const uint32_t finalizers = meta->finalizers.n;
     remove_consumer(consumers, uid);
     if (!consumers->first)
-        set_finalizer(server, meta, false);
+        mst_apiserver_set_finalizer(server, meta, MST_CLAIM_FINALIZER, false);
     if (meta->finalizers.n < finalizers)
         mst_doc_remove(doc, "status");
     if (store_claim(server, claim, doc, &arena))
@@ -135,7 +124,7 @@ static const char *patch_status(struct mst_apiserver *server, struct mst_served 
         return "status.allocation: Invalid value: field is immutable";
     if (results) {
         report_devices_ready(&arena, status, results);
-        set_finalizer(server, &served->object.u.meta, true);
+        mst_apiserver_set_finalizer(server, &served->object.u.meta, MST_CLAIM_FINALIZER, true);
     }
     return store_claim(server, served, doc, &arena);
 }

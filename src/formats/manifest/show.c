@@ -85,6 +85,8 @@ static void show_meta(const struct showing *s, struct mst_doc *doc, const struct
         mst_doc_clear(list);
         for (uint32_t i = 0; i < meta->finalizers.n; i++)
             mst_doc_append(s->arena, list, MST_STRING)->text = meta->finalizers.v[i];
+    } else {
+        mst_doc_remove(m, "finalizers"); /* A victim may have lost its last one. */
     }
 }
 

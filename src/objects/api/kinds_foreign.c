@@ -81,7 +81,7 @@ SELECT(template_spec, KEEP("schedulerName"), PRESENCE("schedulingGroup"));
 SELECT(template, INLINE(mst_schema_meta, "metadata"), INLINE(template_spec, "spec"));
 SELECT(role, KEEP("replicas"), INLINE(template, "template"));
 SELECT(minimum, KEEP("minAvailable"), KEEP("minReplicas"));
-SELECT(run_policy, KEEP("suspend"), INLINE(minimum, "schedulingPolicy"));
+SELECT(run_policy, KEEP("suspend"), KEEP("backoffLimit"), INLINE(minimum, "schedulingPolicy"));
 SELECT(kubeflow_spec, ROLES("pytorchReplicaSpecs"), ROLES("tfReplicaSpecs"),
        ROLES("jaxReplicaSpecs"), ROLES("xgbReplicaSpecs"), ROLES("paddleReplicaSpecs"),
        INLINE(run_policy, "runPolicy"), INLINE(minimum, "elasticPolicy"),
@@ -95,7 +95,8 @@ SELECT(mpi_spec,
        INLINE(run_policy, "runPolicy"), KEEP("launcherCreationPolicy"));
 
 SELECT(job_spec, KEEP("podFailurePolicy"), KEEP("backoffLimit"), KEEP("backoffLimitPerIndex"),
-       KEEP("suspend"), KEEP("parallelism"), KEEP("completions"), INLINE(template, "template"));
+       KEEP("suspend"), KEEP("parallelism"), KEEP("completions"), KEEP("managedBy"),
+       INLINE(template, "template"));
 
 /*
  * A replicated job that waits gets placeholders, which need these fields (follower_model.c).
@@ -109,15 +110,16 @@ SELECT(late_spec, KEEP("schedulerName"), PRESENCE("schedulingGroup"), KEEP("prio
        INLINE(late_container, "containers"), INLINE(late_container, "initContainers"));
 SELECT(late_template, INLINE(mst_schema_meta, "metadata"), INLINE(late_spec, "spec"));
 SELECT(replicated_spec, KEEP("suspend"), KEEP("parallelism"), KEEP("completions"),
+       KEEP("podFailurePolicy"), KEEP("backoffLimit"), KEEP("backoffLimitPerIndex"),
        INLINE(late_template, "template"));
 SELECT(job, INLINE(mst_schema_meta, "metadata"), INLINE(replicated_spec, "spec"));
 SELECT(replicated_job, KEEP("name"), KEEP("replicas"), KEEP("dependsOn"), INLINE(job, "template"));
-SELECT(job_set_spec, KEEP("suspend"), KEEP("startupPolicy"),
+SELECT(job_set_spec, KEEP("suspend"), KEEP("startupPolicy"), KEEP("failurePolicy"),
        INLINE(replicated_job, "replicatedJobs"));
 SELECT(job_condition, KEEP("type"), KEEP("status"), KEEP("lastTransitionTime"));
 SELECT(job_counts, KEEP("name"), KEEP("succeeded"));
 SELECT(job_set_status, INLINE(job_condition, "conditions"), KEEP("restarts"),
-       INLINE(job_counts, "replicatedJobsStatus"));
+       KEEP("restartsCountTowardsMax"), INLINE(job_counts, "replicatedJobsStatus"));
 
 /* Workers that follow their leader get placeholders, so these templates are read like pods. */
 SELECT(replica, KEEP("size"), INLINE(mst_schema_pod, "leaderTemplate"),

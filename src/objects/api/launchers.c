@@ -43,6 +43,12 @@ struct mst_str mst_launched_by(const struct mst_syms *syms, const struct mst_met
     return MST_STR_NONE;
 }
 
+bool mst_launcher_retries(const struct mst_syms *syms, const struct mst_meta *pod)
+{
+    (void)syms;
+    return mst_meta_annotation(pod, MST_ANN_METAFLOW_USER).n > 0;
+}
+
 struct mst_launched_job mst_launched_job_of(const struct mst_syms *syms, const struct mst_meta *pod)
 {
     if (pod->owners.n || !pod->labels.n)

@@ -22,6 +22,9 @@ const struct mst_launcher *mst_launchers(uint32_t *ret_count);
 /* Returns the user that a launcher has recorded on the pod, or an empty span. */
 struct mst_str mst_launched_by(const struct mst_syms *syms, const struct mst_meta *pod);
 
+/* Returns whether the pod's launcher starts its work again by itself, or expects no second pod. */
+bool mst_launcher_retries(const struct mst_syms *syms, const struct mst_meta *pod);
+
 struct mst_launched_job {
     const struct mst_launcher *launcher; /* NULL: the pod has an owner, or no such label */
     struct mst_str name;

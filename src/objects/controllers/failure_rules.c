@@ -33,7 +33,7 @@ static bool matches_code(const struct mst_value *rule, struct mst_pod_exit end)
     return listed != mst_str_is(mst_value_text(rule, "onExitCodes.operator"), "NotIn");
 }
 
-static bool matches_disruption(const struct mst_value *rule)
+bool mst_rule_matches_disruption(const struct mst_value *rule)
 {
     const struct mst_value *patterns = mst_value_at(rule, "onPodConditions");
     if (!patterns || patterns->type != MST_ARRAY)
@@ -47,7 +47,7 @@ static bool matches_disruption(const struct mst_value *rule)
 
 static bool matches(const struct mst_value *rule, struct mst_pod_exit end)
 {
-    return matches_code(rule, end) || (end.disrupted && matches_disruption(rule));
+    return matches_code(rule, end) || (end.disrupted && mst_rule_matches_disruption(rule));
 }
 
 mst_failure_action mst_failure_action_for(const struct mst_value *rules, struct mst_pod_exit end)

@@ -13,6 +13,8 @@ struct mst_pod_exit {
     bool disrupted;           /* The pod has the condition DisruptionTarget. */
 };
 
+/* Returns whether the rule is one for pods with DisruptionTarget. */
+bool mst_rule_matches_disruption(const struct mst_value *rule);
 /* Returns the action of the first rule that matches. `rules` is an array, or NULL. */
 mst_failure_action mst_failure_action_for(const struct mst_value *rules, struct mst_pod_exit end);
 

@@ -4,6 +4,7 @@
 #include "health/overdue.h"
 
 #include "backlog/backlog.h"
+#include "cluster/job_records.h"
 #include "cluster/node_index.h"
 #include "cluster/tree.h"
 #include "context/context.h"
@@ -39,6 +40,7 @@ static void unmark(struct mst_cluster *c, uint32_t pod)
         at++;
     c->overdue.v[at] = c->overdue.v[--c->overdue.n];
     c->pods.v[pod].overdue = false;
+    mst_job_records_recount(c, pod);
     mst_node_entry_forget(c, c->pods.v[pod].node);
 }
 
@@ -53,6 +55,7 @@ static void review(struct mst_engine *engine, uint32_t pod)
         s->due_ns = MST_MIN(s->due_ns, mst_overdue_from(p->runtime.deleted_s));
     } else if (!p->overdue) {
         p->overdue = true;
+        mst_job_records_recount(c, pod);
         mst_node_entry_forget(c, p->node);
         mst_vec_push(&c->overdue, pod);
         if (p->node != MST_ROW_NONE)

@@ -77,7 +77,7 @@ void mst_release(struct mst_engine *engine, struct mst_ref job, uint32_t profile
     } else {
         mst_effect_event(engine, job.row, true, "GangReleased", "Releasing", why);
     }
-    struct mst_eviction *e = mst_eviction_rest_new(engine, why, n, true);
+    struct mst_eviction *e = mst_eviction_release_new(engine, why, n, false);
     for (uint32_t pod = next_pod(c, job, MST_ROW_NONE); pod != MST_ROW_NONE;
          pod = next_pod(c, job, pod)) {
         if (is_victim(c, pod)) {

@@ -136,8 +136,7 @@ struct mst_restarts {
     struct mst_map gangs, services;
     /* These map ReplicaSets and StatefulSets to their service, plus 1 if they want pods. */
     struct mst_map sets[2];
-    struct mst_map workloads;     /* It has mst_workload_replicas of each that still makes pods. */
-    struct mst_map retrying_jobs; /* by namespace and hashed name; see mst_restart_note_job */
+    struct mst_map workloads; /* It has mst_workload_replicas of each that still makes pods. */
     MST_VEC(struct mst_restart_gang *) open;    /* These have changed, or have holds. */
     MST_VEC(struct mst_restart_member) members; /* The index is the pod's row. */
     MST_VEC(uint32_t) hold_at; /* The stand-in of each row is at this index of its gang's holds. */
@@ -266,10 +265,6 @@ void mst_restart_review_rights(struct mst_engine *engine, struct mst_restart_gan
 
 /* Returns whether the displaced gang may evict the pod. `ctx` is the engine. O(the pod's gang). */
 bool mst_restart_pod_yields(const void *ctx, uint32_t root, uint32_t pod);
-/* Notes whether the Job would replace pods that are evicted. */
-void mst_restart_note_job(struct mst_engine *engine, const struct mst_object *job, bool exists);
-/* Returns whether the pod's job outlives its eviction, and creates it again. */
-bool mst_restart_is_recreated(const struct mst_engine *engine, uint32_t pod);
 
 /* ---- spare_ranks.c ---- */
 

@@ -238,7 +238,6 @@ static void done(struct mst_engine *engine)
     mst_map_done(&s->sets[1]);
     mst_map_done(&s->gangs);
     mst_map_done(&s->workloads);
-    mst_map_done(&s->retrying_jobs);
     mst_vec_done(&s->open);
     mst_vec_done(&s->hold_at);
     mst_vec_done(&s->members);

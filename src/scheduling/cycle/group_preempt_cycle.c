@@ -5,10 +5,13 @@
  *
  * Source: spec/preemption.md 3, 6, 7; kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
  */
+#include "cluster/budgets.h"
+#include "cluster/victims.h"
 #include "context/engine_marks.h"
 #include "context/work.h"
 #include "cycle/tree_cycle.h"
 #include "framework/post_filter.h"
+#include "rules/rules.h"
 
 /* Upstream leaves the nomination of a member that was not placed. */
 static bool keeps_nomination(const struct mst_engine *engine)
@@ -84,6 +87,31 @@ struct preempting {
     struct mst_preemption *result;
 };
 
+/* Each victim of a restart is within its budgets, but several jobs can share one. */
+static void respect_budgets(struct mst_engine *engine, struct mst_ref gang,
+                            struct mst_preemption *found)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    if (found->code != MST_SUCCESS || !found->victims.violations || !mst_is_displaced(c, gang))
+        return;
+    const bool reclaims =
+        mst_victim_rule_for(c, gang) && mst_rights_of(c, gang) >= MST_RIGHTS_ENTITLED;
+    uint32_t *yielding = MST_NEW_N(&engine->arena, uint32_t, found->victims.n), n = 0;
+    for (uint32_t i = 0; i < found->victims.n; i++) {
+        const uint32_t pod = found->victims.pods[i];
+        if (!c->pods.v[pod].evictions && !mst_outranks(c, gang, pod) &&
+            !(reclaims && mst_pod_team(c, pod) != mst_job_team(c, gang)))
+            yielding[n++] = pod;
+    }
+    const struct mst_budget *budget = mst_budget_exceeded(c, yielding, n);
+    if (budget && mst_rule_acts(c->rules, MST_RULE_restart_respects_budgets, yielding[0]))
+        *found = (struct mst_preemption){
+            .code = MST_UNSCHEDULABLE,
+            .message =
+                MST_STR("a PodDisruptionBudget protects the younger jobs that are in the way"),
+        };
+}
+
 static void preempt(void *ctx, struct mst_status *status)
 {
     const struct preempting *p = ctx;
@@ -99,6 +127,7 @@ static void preempt(void *ctx, struct mst_status *status)
     struct mst_preempt x = mst_engine_preempt(engine, t->fw);
     mst_mark_begin(engine->marks, MST_PART_PREEMPTION);
     mst_preempt_group(&x, &group, out);
+    respect_budgets(engine, mst_group_ref(&engine->cluster, t->group), out);
     struct mst_own_victims own = { 0 };
     if (engine->pass.real && (out->code == MST_UNSCHEDULABLE || out->code == MST_UNRESOLVABLE))
         MST_CALL_HOOKS(list_own_victims, engine, t->group, &own);

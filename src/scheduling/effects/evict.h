@@ -42,10 +42,13 @@ int64_t mst_evictions_deadline(const struct mst_engine *engine);
 
 /*
  * An eviction without a preemptor, of at most n pods, which is sent with the next step. It is the
- * rest of a unit that another process began to evict, or with `release` a broken gang.
+ * rest of a unit that another process began to evict.
  */
 struct mst_eviction *mst_eviction_rest_new(struct mst_engine *engine, struct mst_str why,
-                                           uint32_t n, bool release);
+                                           uint32_t n);
+/* The same for a job that is released. One that `repairs` another gang uses no retry. */
+struct mst_eviction *mst_eviction_release_new(struct mst_engine *engine, struct mst_str why,
+                                              uint32_t n, bool repairs);
 void mst_eviction_rest_add(struct mst_engine *engine, struct mst_eviction *e, uint32_t pod);
 /*
  * The same for pods that are moved. One whose eviction fails is spared, unless another pod of its
@@ -56,6 +59,11 @@ void mst_eviction_move_add(struct mst_engine *engine, struct mst_eviction *e, ui
                            struct mst_str why);
 /* Spares the pods of a move that has deleted none yet, because it is being rehearsed. */
 void mst_eviction_moves_cancel(struct mst_engine *engine);
+
+/* Returns whether one of our profiles has written this message of DisruptionTarget. */
+bool mst_eviction_is_ours(const struct mst_engine *engine, struct mst_str why);
+/* Returns whether the pod runs without its Job's finalizer because of an eviction of ours. */
+bool mst_pod_lacks_tracking(const struct mst_engine *engine, uint32_t pod);
 
 /* A nominated pod whose job waits for a refused deletion reports that (evict_refused.c). */
 void mst_eviction_report_refusal(const struct mst_engine *engine, uint32_t pod,

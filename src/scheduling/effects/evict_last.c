@@ -4,6 +4,7 @@
  * Invariants: a unit goes whole; in profile upstream nobody is spared.
  * Source:     spec/preemption.md 8, 14.
  */
+#include "cluster/eligible.h"
 #include "cluster/tree.h"
 #include "cluster/victims.h"
 #include "effects/evict_internal.h"
@@ -19,6 +20,14 @@ bool mst_eviction_preemptor_lives(const struct mst_engine *engine, const struct 
     return mst_ref_exists(&engine->cluster, e->entity, e->uid);
 }
 
+static void promise(const struct mst_cluster *c, struct mst_eviction *e, uint32_t pod,
+                    uint32_t node)
+{
+    e->promises[e->promise_count++] =
+        (struct mst_eviction_promise){ pod, c->nodes.name[node],
+                                       .withdrawn = mst_node_is_withdrawn(&c->nodes, node) };
+}
+
 void mst_eviction_promises(const struct mst_engine *engine, struct mst_eviction *e,
                            const struct mst_preemption *preemption)
 {
@@ -26,15 +35,13 @@ void mst_eviction_promises(const struct mst_engine *engine, struct mst_eviction 
     uint32_t n = mst_ref_is_group(e->entity) ? preemption->nomination_count : 1;
     e->promises = MST_NEW_N(&e->arena, struct mst_eviction_promise, n);
     if (!mst_ref_is_group(e->entity)) {
-        e->promises[e->promise_count++] =
-            (struct mst_eviction_promise){ e->entity.row, c->nodes.name[preemption->victims.node] };
+        promise(c, e, e->entity.row, preemption->victims.node);
         return;
     }
     for (uint32_t i = 0; i < n; i++) {
         const struct mst_nomination *seat = &preemption->nominations[i];
         if (seat->node != MST_ROW_NONE)
-            e->promises[e->promise_count++] =
-                (struct mst_eviction_promise){ seat->pod, c->nodes.name[seat->node] };
+            promise(c, e, seat->pod, seat->node);
     }
 }
 

@@ -111,7 +111,7 @@ bool mst_eviction_refused(struct mst_engine *engine, const struct mst_eviction *
                                               .name = mst_arena_str(&r->arena, v->name),
                                               .uid = mst_arena_str(&r->arena, v->uid),
                                               .pod = v->pod };
-    if (e->sent)
+    if (e->sent || e->step == MST_EVICTION_UNTRACKS)
         r->why = mst_arena_str(&r->arena, e->why);
     r->message = mst_arena_printf(&r->arena, MST_SAYS_CANNOT_EVICT "%.*s/%.*s: %.*s",
                                   MST_ARG(mst_sym_str(engine->syms, v->ns)), MST_ARG(v->name),

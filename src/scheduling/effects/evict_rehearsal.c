@@ -8,48 +8,84 @@
  *             their deletions frees capacity that no job can use.
  * Source:     spec/preemption.md 8.
  */
+#include "cluster/eligible.h"
+#include "cluster/tree.h"
 #include "effects/evict_internal.h"
 #include "effects/pre_bind.h"
 
 /* Beyond so many victims, one pod stands for its job, so that a large eviction is not slowed. */
 enum { REHEARSED_MAX = 64 };
 
+struct mst_effect *mst_eviction_ask(struct mst_engine *engine, struct mst_eviction *e,
+                                    mst_effect_kind kind, struct mst_eviction_victim *v)
+{
+    struct mst_effect *effect = mst_victim_effect(engine, kind, v);
+    v->asked_id = e->last_asked_id = effect->id;
+    if (!e->asked++)
+        e->first_asked_id = effect->id;
+    return effect;
+}
+
 bool mst_eviction_rehearse(struct mst_engine *engine, struct mst_eviction *e)
 {
-    if (!engine->rehearses || e->rehearsed)
+    if (!engine->rehearses || e->step != MST_EVICTION_NEW)
         return false;
-    mst_assert(!e->sent && !e->rehearsals);
-    e->rehearsed = true;
+    mst_assert(!e->sent && !e->asked);
+    e->step = MST_EVICTION_REHEARSES;
     for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++) {
         /* A pod whose binding can still be cancelled is not deleted. */
         if (!mst_eviction_same_pod(engine, v) || mst_engine_may_cancel_bind(engine, v->pod))
             continue;
         const struct mst_victim_job *job = mst_victim_job_once(engine, e, v);
-        if (!job && e->rehearsals >= REHEARSED_MAX)
-            continue;
-        struct mst_effect *effect = mst_victim_effect(engine, MST_EFFECT_REHEARSAL, v);
-        effect->victim_job = job;
-        v->rehearsal_id = effect->id;
-        e->last_rehearsal_id = effect->id;
-        if (!e->rehearsals++)
-            e->first_rehearsal_id = effect->id;
+        if (job || e->asked < REHEARSED_MAX)
+            mst_eviction_ask(engine, e, MST_EFFECT_REHEARSAL, v)->victim_job = job;
     }
-    return e->rehearsals > 0;
+    return e->asked > 0;
 }
 
-bool mst_eviction_rehearsal_answered(struct mst_eviction *e, const struct mst_event *event)
+bool mst_eviction_ask_answered(struct mst_engine *engine, struct mst_eviction *e,
+                               const struct mst_event *event)
 {
     const uint64_t id = event->effect_id;
-    if (!e->rehearsals || id < e->first_rehearsal_id || id > e->last_rehearsal_id)
+    if (!e->asked || id < e->first_asked_id || id > e->last_asked_id)
         return false;
     struct mst_eviction_victim *v = e->victims;
-    while (v < e->victims + e->n && v->rehearsal_id != id)
+    while (v < e->victims + e->n && v->asked_id != id)
         v++;
     if (v == e->victims + e->n)
         return false;
-    v->rehearsal_id = 0;
-    e->rehearsals--;
-    if (event->kind == MST_EVENT_EFFECT_FAILED)
+    v->asked_id = 0;
+    e->asked--;
+    if (event->kind == MST_EVENT_EFFECT_DONE)
+        return true;
+    if (e->step == MST_EVICTION_UNTRACKS)
+        mst_victim_untracking_failed(engine, e, v, event);
+    else
         mst_eviction_fail(e, v, event->reason);
     return true;
+}
+
+/* A member's row may be another pod's by now. */
+static bool is_void(const struct mst_cluster *c, struct mst_ref preemptor,
+                    const struct mst_eviction_promise *promise)
+{
+    const struct mst_pod_row *p = &c->pods.v[promise->pod];
+    const uint32_t node = mst_nodes_row(&c->nodes, promise->node);
+    if (!p->live || p->deleting || node == MST_ROW_NONE)
+        return true;
+    if (mst_ref_is_group(preemptor) &&
+        (p->assigned || mst_pod_root(c, promise->pod) != preemptor.row))
+        return true;
+    return !promise->withdrawn && mst_node_is_withdrawn(&c->nodes, node);
+}
+
+bool mst_eviction_is_stale(const struct mst_engine *engine, const struct mst_eviction *e)
+{
+    struct mst_ref preemptor = e->entity;
+    if (!mst_preemptor_find(engine, &preemptor, e->ns, e->name, e->uid))
+        return true;
+    for (uint32_t i = 0; i < e->promise_count; i++)
+        if (is_void(&engine->cluster, preemptor, &e->promises[i]))
+            return true;
+    return false;
 }

@@ -54,7 +54,7 @@ void mst_eviction_sync_rest(struct mst_engine *engine)
     if (!e || !e->in_attempt)
         return;
     e->in_attempt = false;
-    if (e->rehearsals)
+    if (e->asked)
         return;
     while (e->sent < e->n)
         mst_eviction_send(engine, e);

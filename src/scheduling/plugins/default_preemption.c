@@ -7,6 +7,7 @@
  * cluster; the framework only knows by this plugin that it is wanted, and with which arguments.
  */
 #include "cluster/preemptors.h"
+#include "cluster/returning.h"
 #include "cluster/tree.h"
 #include "config/plugin_args.h"
 #include "framework/post_filter.h"
@@ -154,6 +155,11 @@ static void pre_enqueue(const struct mst_view *view, const void *instance, uint3
     const struct mst_pod_row *p = &view->cluster->pods.v[pod];
     if (!view->gates->on[MST_GATE_SchedulerAsyncPreemption] && !view->behaviour.account_for_victims)
         return;
+    if (mst_awaits_predecessors(view->cluster, pod)) {
+        out->code = MST_UNRESOLVABLE;
+        out->reason = MST_STR(MST_SAYS_AWAITS_PREDECESSORS);
+        return;
+    }
     if (p->group == MST_ROW_NONE) {
         if (mst_preemptor_waits(view->cluster, p->uid)) {
             out->code = MST_UNRESOLVABLE;

@@ -124,6 +124,8 @@ void mst_queue_event(struct mst_queue *queue, const struct mst_cluster_event *ev
  * sends no event.
  */
 void mst_queue_activate(struct mst_queue *queue, struct mst_ref entity, int64_t now_ns);
+/* Runs PreEnqueue again for the entity of a queued pod, which becomes gated or active. */
+void mst_queue_ask_again(struct mst_queue *queue, uint32_t pod, int64_t now_ns);
 /* Timers (1.6): backoff flush on each whole second, unschedulable flush every 30 s. */
 void mst_queue_tick(struct mst_queue *queue, int64_t now_ns);
 /* When mst_queue_tick or mst_queue_held next has something to do; INT64_MAX: never. */

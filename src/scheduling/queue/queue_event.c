@@ -334,6 +334,13 @@ void mst_queue_activate(struct mst_queue *queue, struct mst_ref entity, int64_t 
         mst_q_requeue(queue, id, MST_REQUEUE_NOW, now_ns);
 }
 
+void mst_queue_ask_again(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
+{
+    mst_q_cause(queue, "ForceActivate");
+    if (queue->pods.v[pod].at == MST_AT_ENTITY)
+        mst_q_requeue(queue, mst_q_id_of(queue, pod), MST_REQUEUE_NOW, now_ns);
+}
+
 /* ---- timers ---- */
 
 /* First whole second at which the entity is not backing off any more. */

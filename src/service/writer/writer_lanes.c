@@ -70,6 +70,8 @@ mst_write_class mst_write_class_of(const struct mst_effect *effect)
 {
     switch (effect->kind) {
     case MST_EFFECT_BIND: return MST_CLASS_BINDING;
+    case MST_EFFECT_TRACKING:
+        return effect->tracking == MST_TRACK ? MST_CLASS_STATUS : MST_CLASS_EVICTION;
     case MST_EFFECT_EVICT:
     case MST_EFFECT_REHEARSAL: return MST_CLASS_EVICTION;
     case MST_EFFECT_POD_STATUS:

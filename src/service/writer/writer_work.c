@@ -74,7 +74,8 @@ struct mst_work *mst_work_new(const struct mst_writer_options *options,
     e->victim_job = NULL;
     memset(&e->pods, 0, sizeof(e->pods));
     memset(&e->before, 0, sizeof(e->before));
-    if (mst_write_class_of(effect) == MST_CLASS_EVICTION && effect->condition_set)
+    if (mst_write_class_of(effect) == MST_CLASS_EVICTION && effect->condition_set &&
+        !effect->tracking)
         draft.stage = MST_STAGE_MARK;
     const bool writes = effect->kind == MST_EFFECT_WRITE;
     if (writes &&

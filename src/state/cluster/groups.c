@@ -7,6 +7,7 @@
  */
 #include "adapters/adapters.h"
 #include "cluster/cluster_internal.h"
+#include "cluster/job_records.h"
 #include "cluster/journal.h"
 #include "cluster/topology.h"
 #include "cluster/tree.h"
@@ -272,6 +273,7 @@ void mst_cluster_count_eviction(struct mst_cluster *cluster, uint32_t pod, int c
     mst_assert(change > 0 ? p->evictions < UINT32_MAX : p->evictions > 0);
     mst_group_count(cluster, p, -1);
     p->evictions += (uint32_t)change;
+    mst_job_records_recount(cluster, pod);
     mst_journal_pod(cluster, pod);
     mst_group_count(cluster, p, +1);
     if (p->group != MST_ROW_NONE)

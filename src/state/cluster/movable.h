@@ -10,11 +10,10 @@
 #ifndef MST_MOVABLE_H
 #define MST_MOVABLE_H
 
+#include "api/tracking.h"
 #include "cluster/cluster.h"
 
 #define MST_ANN_MOVABLE "scheduling.muster/movable"
-/* Of the condition DisruptionTarget. */
-#define MST_REASON_MOVED "MovedByScheduler"
 
 /*
  * Identifies the controller by namespace, kind and name, which a restarted workload keeps. 0 unless

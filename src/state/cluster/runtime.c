@@ -3,7 +3,6 @@
  */
 #include "cluster/runtime.h"
 
-#include "api/operator_labels.h"
 #include "base/time_text.h"
 #include "cluster/tree.h"
 #include "cluster/volumes.h"
@@ -16,15 +15,6 @@ int64_t mst_runtime_declared(const struct mst_meta *meta)
     if (!text.p)
         return 0;
     return mst_duration_parse(text, &ns, &err) || !ns ? MST_RUNTIME_INVALID : ns;
-}
-
-static uint32_t index_failures(const struct mst_meta *meta)
-{
-    const struct mst_str text = mst_meta_annotation(meta, MST_JOB_INDEX_FAILURES);
-    int64_t count;
-    if (!text.n || !mst_str_int64(text, &count) || count < 0)
-        return 0;
-    return (uint32_t)MST_MIN(count, (int64_t)INT32_MAX);
 }
 
 void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
@@ -52,10 +42,8 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
         const struct mst_owner *owner = &pod->meta.owners.v[i];
         if (!owner->controller.value)
             continue;
-        if (mst_str_is(owner->kind, "Job")) {
+        if (mst_str_is(owner->kind, "Job"))
             runtime->job = mst_hash(owner->name.p, owner->name.n);
-            runtime->index_failures = index_failures(&pod->meta);
-        }
         runtime->of_kubeflow |= mst_str_has_prefix(owner->api_version, "kubeflow.org/");
         runtime->daemon = mst_str_is(owner->kind, "DaemonSet");
         for (size_t k = 0; k < MST_COUNT(services); k++)

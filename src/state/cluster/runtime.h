@@ -28,7 +28,6 @@ struct mst_runtime {
     uint64_t job;           /* a hash of the name of the Job that controls the pod, or 0 */
     int32_t deadline_s;     /* activeDeadlineSeconds; 0: absent */
     int32_t long_grace_s;   /* terminationGracePeriodSeconds beyond MST_USUAL_GRACE_S */
-    uint32_t index_failures; /* of the pods that had its index in the Job before */
     mst_sym restart_policy;
     bool of_kubeflow; /* A Kubeflow job controls the pod. */
     bool overran;     /* an Event has reported it */

@@ -275,6 +275,7 @@ static void take(struct sim *s, const struct mst_effect *e)
         if (e->probe_for.n)
             mst_vec_push(&s->probes, e->id);
         break;
+    case MST_EFFECT_TRACKING: sim_fail(s, "a pod without a finalizer is untracked"); break;
     case MST_EFFECT_EXTENDER: sim_fail(s, "an extender is called where there are none"); break;
     }
 }

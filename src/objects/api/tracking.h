@@ -1,0 +1,33 @@
+/*
+ * tracking.h - the finalizer by which the Job controller knows the pods that it has yet to count.
+ *
+ * Source: kubernetes v1.37 pkg/controller/job/job_controller.go, getValidPodsWithFilter.
+ */
+#ifndef MST_TRACKING_H
+#define MST_TRACKING_H
+
+#include "api/types.h"
+#include "api/unmodelled.h"
+
+#define MST_JOB_FINALIZER "batch.kubernetes.io/job-tracking"
+
+/* The reasons of DisruptionTarget in a move, and in a release that repairs another gang. */
+#define MST_REASON_MOVED "MovedByScheduler"
+#define MST_REASON_YIELDED "GangYielded"
+
+/* Returns whether this reason of DisruptionTarget is that of a victim whose job is to go on. */
+static inline bool mst_reason_returns(struct mst_str reason)
+{
+    return mst_word_in(reason, "PreemptionByScheduler " MST_REASON_MOVED " " MST_REASON_YIELDED);
+}
+
+/* Returns whether the pod has the finalizer. */
+static inline bool mst_is_tracked(const struct mst_meta *pod)
+{
+    MST_EACH_ITEM (finalizer, pod->finalizers)
+        if (mst_str_eq(*finalizer, MST_STR(MST_JOB_FINALIZER)))
+            return true;
+    return false;
+}
+
+#endif

@@ -1,0 +1,115 @@
+/*
+ * evict_untrack.c - removes the Job's finalizer from victims, so that they use none of its retries.
+ *
+ * All victims lose it before the first is deleted, because their peers may crash at once. The patch
+ * is the one that sets DisruptionTarget, so the eviction takes no further request.
+ *
+ * Invariants: a victim that is `untracked` counts in its pod's `untracked_by`.
+ * Not here:   which Jobs keep the finalizer (cluster/returning.h); how a pod that stays gets it
+ *             back (returns/retracking.c).
+ */
+#include "cluster/returning.h"
+#include "effects/evict_internal.h"
+#include "effects/pre_bind.h"
+#include "rules/rules.h"
+
+bool mst_victim_is_excused(const struct mst_engine *engine, const struct mst_eviction *e,
+                           const struct mst_eviction_victim *v)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    /* Otherwise a job that hangs, or that cannot finish within its limit, would return for ever. */
+    if ((e->release && !e->repairs) || c->pods.v[v->pod].clock.expired)
+        return false;
+    return mst_victim_counts(c, v->pod) == MST_COUNTS_NOT &&
+           mst_rule_acts(c->rules, MST_RULE_eviction_uses_no_retry, v->pod);
+}
+
+bool mst_eviction_is_ours(const struct mst_engine *engine, struct mst_str why)
+{
+    for (uint32_t i = 0; i < engine->framework_count; i++) {
+        const struct mst_str name = engine->frameworks[i].scheduler_name;
+        if (why.n > name.n && why.p[name.n] == ':' &&
+            mst_str_eq((struct mst_str){ why.p, name.n }, name))
+            return true;
+    }
+    return false;
+}
+
+/* After two minutes, Kubernetes resets a stale condition to False, without a reason. */
+static bool has_our_mark(const struct mst_engine *engine, const struct mst_cond *disruption)
+{
+    if (mst_str_is(disruption->status, "False"))
+        return !disruption->reason.n;
+    return mst_reason_returns(disruption->reason) &&
+           mst_eviction_is_ours(engine, disruption->message);
+}
+
+bool mst_pod_lacks_tracking(const struct mst_engine *engine, uint32_t row)
+{
+    const struct mst_job_pod *pod = mst_job_pod_of(&engine->cluster, row);
+    const struct mst_pod_row *p = &engine->cluster.pods.v[row];
+    return pod && !pod->tracked && pod->version && !p->deleting &&
+           has_our_mark(engine, &p->disruption);
+}
+
+/* The watch may not show yet that a pod has got the finalizer back. */
+static bool may_be_tracked(const struct mst_engine *engine, uint32_t row)
+{
+    const struct mst_job_pod *pod = mst_job_pod_of(&engine->cluster, row);
+    return pod && pod->version && !engine->cluster.pods.v[row].deleting &&
+           (pod->tracked || mst_pod_lacks_tracking(engine, row));
+}
+
+bool mst_eviction_untrack(struct mst_engine *engine, struct mst_eviction *e)
+{
+    if (!engine->rehearses || e->step == MST_EVICTION_UNTRACKS)
+        return false;
+    mst_assert(!e->sent && !e->asked);
+    e->step = MST_EVICTION_UNTRACKS;
+    for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++) {
+        mst_assert(!v->untracked);
+        if (!mst_eviction_same_pod(engine, v) || mst_engine_may_cancel_bind(engine, v->pod) ||
+            !may_be_tracked(engine, v->pod) || !mst_victim_is_excused(engine, e, v))
+            continue;
+        struct mst_job_pod *pod = mst_job_pod_of(&engine->cluster, v->pod);
+        struct mst_effect *effect = mst_eviction_ask(engine, e, MST_EFFECT_TRACKING, v);
+        mst_victim_set_condition(engine, e, v, effect);
+        effect->tracking = MST_UNTRACK;
+        effect->version = pod->version;
+        v->untracked = true;
+        v->survives = false;
+        pod->untracked_by++;
+    }
+    return e->asked > 0;
+}
+
+void mst_victim_end_untracking(struct mst_engine *engine, struct mst_eviction_victim *v)
+{
+    if (!v->untracked)
+        return;
+    v->untracked = false;
+    if (!mst_eviction_same_pod(engine, v))
+        return;
+    /* A pod that has changed its Job meanwhile has a new count. */
+    struct mst_job_pod *pod = mst_job_pod_of(&engine->cluster, v->pod);
+    if (pod && pod->untracked_by && !--pod->untracked_by)
+        MST_CALL_HOOKS(untracking_ended, engine, v->pod);
+}
+
+void mst_victim_untracking_failed(struct mst_engine *engine, struct mst_eviction *e,
+                                  struct mst_eviction_victim *v, const struct mst_event *event)
+{
+    if (!event->survives) { /* An outage must not fail the Job, so the eviction is tried again. */
+        mst_eviction_fail(e, v, event->reason);
+        return;
+    }
+    mst_victim_end_untracking(engine, v); /* Its deletion will set the condition alone. */
+    if (engine->untracking_refused)
+        return;
+    engine->untracking_refused = true;
+    mst_log(
+        engine->log, 0,
+        "The API server refuses to remove a Job's finalizer, so evictions use the Job's retries",
+        MST_KSTR("namespace", mst_sym_str(engine->syms, v->ns)), MST_KSTR("pod", v->name),
+        MST_KSTR("err", event->reason));
+}

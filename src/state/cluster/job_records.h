@@ -1,0 +1,95 @@
+/*
+ * job_records.h - a record for each batch/v1 Job that has an object or a pod.
+ *
+ * A JobSet or MPIJob has a record too, which counts the pods of all its Jobs.
+ *
+ * Owns:       cluster->job_records, which profile upstream lacks.
+ * Invariants: a record exists while its object, one of its pods or one of its Jobs does. Its counts
+ *             are those of its pods' roles.
+ * Not here:   what follows for an eviction (returning.h).
+ */
+#ifndef MST_JOB_RECORDS_H
+#define MST_JOB_RECORDS_H
+
+#include "cluster/members.h"
+
+/* What a Job's manifest says about lost pods. All is zero for a Job that muster has not seen. */
+struct mst_job_terms {
+    bool known;
+    bool active;        /* The Job still makes pods. */
+    bool delegated;     /* Another controller than that of Kubernetes manages the Job. */
+    bool ignores;       /* The first rule for DisruptionTarget is Ignore. */
+    bool asks_to_count; /* That rule is another one. */
+    bool ends_by_code;  /* A rule may fail the Job on the exit code of an evicted pod. */
+    bool once;          /* The Job has one pod and no retries. */
+    int8_t slack; /* -1, 0 or 1: the sign of the retries left once all pods but one have failed */
+};
+
+typedef enum {
+    MST_JOB_POD_OTHER, /* about to be evicted, overdue, or terminating for another reason */
+    MST_JOB_POD_PENDING,
+    MST_JOB_POD_RUNNING, /* bound, and no victim of an eviction in flight */
+    MST_JOB_POD_LEAVING, /* a victim that may still be saving its work */
+    MST_JOB_POD_ROLES
+} mst_job_pod_role;
+
+struct mst_job_template {
+    uint64_t role; /* a hash of the replicated job's name */
+    struct mst_job_terms terms;
+};
+
+struct mst_job_record {
+    uint64_t key[3]; /* the kind, the namespace, and a hash of the name */
+    bool exists;     /* as an object */
+    uint32_t counts[MST_JOB_POD_ROLES];
+    /* Of a Job */
+    struct mst_job_terms terms;
+    MST_VEC(uint32_t) pods;
+    /* Of a JobSet or MPIJob */
+    uint32_t members;
+    bool has_restart; /* A failure of one of its Jobs restarts them all. */
+    MST_VEC(struct mst_job_template) templates;
+};
+
+struct mst_job_pod {
+    struct mst_job_record *job; /* NULL: no Job controls the pod */
+    struct mst_job_record *set; /* NULL: its Job stands alone */
+    uint64_t template_role;
+    int64_t version;       /* its resourceVersion; 0: unknown */
+    uint32_t at;           /* in the Job's pods */
+    uint32_t untracked_by; /* So many evictions have removed its finalizer, and will delete it. */
+    uint8_t role;
+    bool tracked; /* The pod has the finalizer MST_JOB_FINALIZER. */
+    bool launcher_retries;
+};
+
+struct mst_job_records {
+    struct mst_map by_key;
+    MST_VEC(struct mst_job_pod) pods; /* by row */
+    struct mst_group_log changed;     /* mst_awaits_predecessors may have changed for these pods. */
+    bool (*has_accelerator)(const void *ctx, uint32_t pod);
+    const void *ctx;
+};
+
+/* Returns NULL unless a Job controls the pod. Valid until the next pod is added. */
+static inline struct mst_job_pod *mst_job_pod_of(const struct mst_cluster *cluster, uint32_t pod)
+{
+    const struct mst_job_records *all = cluster->job_records;
+    return all && pod < all->pods.n && all->pods.v[pod].job ? &all->pods.v[pod] : NULL;
+}
+
+/* Returns the terms of the pod's Job or, if that has no object, of its template. */
+struct mst_job_terms mst_job_terms_of(const struct mst_job_pod *pod);
+
+/* No effect for other kinds than Job, JobSet and MPIJob. */
+void mst_job_records_object(struct mst_cluster *cluster, const struct mst_object *object,
+                            bool exists);
+void mst_job_records_pod_set(struct mst_cluster *cluster, uint32_t row, const struct mst_pod *pod);
+void mst_job_records_pod_remove(struct mst_cluster *cluster, uint32_t row);
+/* The pod's `evictions` or `overdue` has changed. */
+void mst_job_records_recount(struct mst_cluster *cluster, uint32_t row);
+/* Asserts the invariants. O(pods). */
+void mst_job_records_check(const struct mst_cluster *cluster);
+void mst_job_records_done(struct mst_job_records *records);
+
+#endif

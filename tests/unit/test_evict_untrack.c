@@ -1,0 +1,216 @@
+/* Victims lose their Job's finalizer before any is deleted, and get it back if they stay. */
+#include "api/tracking.h"
+#include "engine_helper.h"
+#include "tap.h"
+
+#define JOB                                                                                        \
+    "apiVersion: batch/v1\nkind: Job\nmetadata: {name: j, uid: j}\n"                               \
+    "spec: {parallelism: 2, completions: 2, backoffLimit: 0%s}\n"
+#define OURS "status: 'True', reason: PreemptionByScheduler, message: 'default-scheduler: go'"
+
+/* `mark` has the fields of its DisruptionTarget, or is NULL. */
+static void member(struct host *h, int index, int version, bool tracked, const char *mark)
+{
+    host_apply(h, mst_arena_printf(
+                      &h->arena,
+                      "apiVersion: v1\nkind: Pod\nmetadata:\n  name: j%d\n  resourceVersion: '%d'\n"
+                      "  finalizers: [%s]\n  ownerReferences: [{apiVersion: batch/v1, kind: Job, "
+                      "name: j, uid: j, controller: true}]\n"
+                      "spec: {nodeName: n1, containers: [{name: c, image: i, resources: "
+                      "{requests: {cpu: 1}}}]}\nstatus: {conditions: [%s%s%s]}\n",
+                      index, version, tracked ? MST_JOB_FINALIZER : "",
+                      mark ? "{type: DisruptionTarget, " : "", mark ? mark : "", mark ? "}" : "")
+                      .p);
+}
+
+static struct host *running(const char *config, const char *gates)
+{
+    struct host *h = host_with(false, config, gates);
+    h->rehearses = true;
+    host_restart(h);
+    host_node(h, "n1", "cpu: 2", NULL);
+    host_apply(h, mst_arena_printf(&h->arena, JOB, "").p);
+    member(h, 0, 10, true, NULL);
+    member(h, 1, 11, true, NULL);
+    host_run(h);
+    return h;
+}
+
+/* Both patches are in flight, and the watch shows their result. */
+static struct host *untracking(const char *gates)
+{
+    struct host *h = running(NULL, gates);
+    host_add(h, (struct host_pod_spec){ .name = "high", .cpu = "2", .priority = 9 });
+    host_run(h);
+    member(h, 0, 20, false, OURS);
+    member(h, 1, 21, false, OURS);
+    host_run(h);
+    return h;
+}
+
+static void fail(struct host *h, uint64_t id, bool refused)
+{
+    const struct mst_event event = { .kind = MST_EVENT_EFFECT_FAILED,
+                                     .effect_id = id,
+                                     .survives = refused,
+                                     .reason = MST_STR("no") };
+    mst_engine_event(h->engine, &event, h->now);
+    host_run(h);
+}
+
+static void pass(struct host *h, uint64_t id)
+{
+    host_answer(h, id, NULL);
+    host_run(h);
+}
+
+static void pass_both(struct host *h)
+{
+    const uint64_t last = h->last_tracking;
+    pass(h, last - 1);
+    pass(h, last);
+}
+
+static void test_none_is_deleted_before_all_are_untracked(struct mst_test *t)
+{
+    static const char *const gates[] = { NULL, "SchedulerAsyncPreemption=false" };
+    for (size_t i = 0; i < MST_COUNT(gates); i++) {
+        struct host *h = untracking(gates[i]);
+        t_ok(t, host_saw(h, "untrack default/j0 at 10 PreemptionByScheduler"));
+        t_ok(t, host_saw(h, "untrack default/j1 at 11 PreemptionByScheduler"));
+        pass(h, h->last_tracking - 1);
+        host_wait(h, 20);
+        t_int(t, host_count(h, "evict default/"), 0);
+        pass(h, h->last_tracking);
+        host_wait(h, 20);
+        /* The deletions come without a second patch. */
+        t_ok(t, host_saw(h, "evict default/j0") && host_saw(h, "evict default/j1"));
+        t_int(t, host_count(h, "\ntrack "), 0);
+        host_free(h);
+    }
+}
+
+static void test_a_refused_removal_falls_back_to_the_plain_eviction(struct mst_test *t)
+{
+    struct host *h = running(NULL, NULL);
+    host_add(h, (struct host_pod_spec){ .name = "high", .cpu = "2", .priority = 9 });
+    host_run(h);
+    fail(h, h->last_tracking - 1, true);
+    fail(h, h->last_tracking, true);
+    t_ok(t, host_saw(h, "evict default/j0 DisruptionTarget: *"));
+    t_ok(t, host_saw(h, "evict default/j1 DisruptionTarget: *"));
+    t_int(t, host_count(h, "EvictionRefused"), 0);
+    host_free(h);
+}
+
+static void test_an_outage_deletes_nothing_and_restores_all(struct mst_test *t)
+{
+    struct host *h = untracking(NULL);
+    const uint64_t last = h->last_tracking;
+    pass(h, last - 1);
+    fail(h, last, false);
+    t_int(t, host_count(h, "evict default/"), 0);
+    t_ok(t, host_saw(h, "track default/j0 at 20 Spared"));
+    t_ok(t, host_saw(h, "track default/j1 at 21 Spared"));
+    t_int(t, host_count(h, " with its condition"), 1);
+    host_free(h);
+}
+
+static void test_a_refused_deletion_restores_the_finalizer_until_it_shows(struct mst_test *t)
+{
+    struct host *h = untracking(NULL);
+    h->evictions = HOST_BINDS_FAIL;
+    pass_both(h);
+    t_int(t, host_count(h, "\ntrack "), 2);
+    t_int(t, host_count(h, "\npod default/j"), 0); /* No other patch may withdraw the mark. */
+    member(h, 0, 30, true, "status: 'False', reason: Spared");
+    host_wait(h, 25);
+    t_int(t, host_count(h, "\ntrack default/j0"), 1);
+    t_int(t, host_count(h, "\ntrack default/j1 at 21"), 3);
+    member(h, 1, 31, false, OURS);
+    host_run(h);
+    t_ok(t, host_saw(h, "track default/j1 at 31 Spared"));
+    host_free(h);
+}
+
+static void test_victims_are_restored_if_the_preemptor_leaves_meanwhile(struct mst_test *t)
+{
+    struct host *h = untracking(NULL);
+    host_remove(h, MST_KIND_POD, "high");
+    pass_both(h);
+    t_int(t, host_count(h, "evict default/"), 0);
+    t_int(t, host_count(h, "\ntrack "), 2);
+    host_free(h);
+}
+
+static void test_a_new_leader_restores_only_what_muster_has_untracked(struct mst_test *t)
+{
+    static const struct {
+        const char *name, *mark, *job;
+        int restored;
+    } cases[] = {
+        { "our mark", OURS, "", 1 },
+        { "Kubernetes has reset the mark", "status: 'False'", "", 1 },
+        { "no mark", NULL, "", 0 },
+        { "restored before", "status: 'False', reason: Spared", "", 0 },
+        { "a drain", "status: 'True', reason: EvictionByEvictionAPI", "", 0 },
+        { "another muster", "status: 'True', reason: PreemptionByScheduler, message: 'm: go'", "",
+          0 },
+        { "suspended", OURS, ", suspend: true", 0 },
+        { "another controller", OURS, ", managedBy: example.com/other", 0 },
+    };
+    const char *config =
+        "apiVersion: kubescheduler.config.k8s.io/v1\n"
+        "kind: KubeSchedulerConfiguration\n"
+        "profiles: [{pluginConfig: [{name: GangScheduling, args: {evictions: []}}]}]";
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        t_case(t, cases[i].name);
+        struct host *h = running(config, NULL);
+        host_apply(h, mst_arena_printf(&h->arena, JOB, cases[i].job).p);
+        member(h, 0, 20, false, cases[i].mark);
+        host_restart(h);
+        host_forget(h);
+        host_run(h);
+        t_int(t, host_count(h, "track default/j0 at 20 Spared"), cases[i].restored);
+        t_int(t, host_count(h, "track "), cases[i].restored);
+        host_free(h);
+    }
+}
+
+static void test_a_pod_that_has_ended_gets_nothing_back(struct mst_test *t)
+{
+    struct host *h = untracking(NULL);
+    host_get(h, MST_KIND_POD, "j0")->u.pod.status.phase = mst_sym_of(h->syms, MST_STR("Succeeded"));
+    host_update(h, MST_KIND_POD, "j0");
+    host_delete(h, "j1");
+    host_remove(h, MST_KIND_POD, "high");
+    host_restart(h);
+    host_wait(h, 30);
+    t_int(t, host_count(h, "\ntrack "), 0);
+    host_free(h);
+}
+
+static void test_a_pod_without_the_finalizer_or_a_known_job_goes_as_before(struct mst_test *t)
+{
+    for (int known = 0; known < 2; known++) {
+        struct host *h = running(NULL, NULL);
+        if (!known)
+            host_remove(h, MST_KIND_JOB, "j");
+        member(h, 0, 12, !known, NULL);
+        member(h, 1, 13, !known, NULL);
+        host_add(h, (struct host_pod_spec){ .name = "high", .cpu = "2", .priority = 9 });
+        host_run(h);
+        t_int(t, host_count(h, "track "), 0);
+        t_int(t, host_count(h, " DisruptionTarget: "), 2);
+        host_free(h);
+    }
+}
+
+MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
+              T(test_a_refused_removal_falls_back_to_the_plain_eviction),
+              T(test_an_outage_deletes_nothing_and_restores_all),
+              T(test_a_refused_deletion_restores_the_finalizer_until_it_shows),
+              T(test_victims_are_restored_if_the_preemptor_leaves_meanwhile),
+              T(test_a_new_leader_restores_only_what_muster_has_untracked),
+              T(test_a_pod_that_has_ended_gets_nothing_back),
+              T(test_a_pod_without_the_finalizer_or_a_known_job_goes_as_before))
