@@ -22,9 +22,6 @@ const struct mst_launcher *mst_launchers(uint32_t *ret_count);
 /* Returns the user that a launcher has recorded on the pod, or an empty span. */
 struct mst_str mst_launched_by(const struct mst_syms *syms, const struct mst_meta *pod);
 
-/* Returns whether the pod's launcher starts its work again by itself, or expects no second pod. */
-bool mst_launcher_retries(const struct mst_syms *syms, const struct mst_meta *pod);
-
 struct mst_launched_job {
     const struct mst_launcher *launcher; /* NULL: the pod has an owner, or no such label */
     struct mst_str name;
@@ -32,5 +29,13 @@ struct mst_launched_job {
 /* Returns the job that a launcher's label puts the pod in. */
 struct mst_launched_job mst_launched_job_of(const struct mst_syms *syms,
                                             const struct mst_meta *pod);
+
+/*
+ * Whether the pod's launcher takes the end of a Job's only pod as the end of its task, and retries
+ * by itself if at all. A second pod of that Job would run the task twice, or break the launcher.
+ *
+ * Cost     O(labels + annotations + owners). Allocates nothing.
+ */
+bool mst_launcher_retries(const struct mst_syms *syms, const struct mst_meta *pod);
 
 #endif
