@@ -6,6 +6,7 @@
  * usage to it, and a resource that it does not request cannot stop it. No eviction gets a job
  * past a maxRunningJobs (caps.c) or a userLimit (user_limits.c).
  */
+#include "rules/rules.h"
 #include "share/share_internal.h"
 
 struct test {
@@ -49,15 +50,34 @@ static int64_t reserved_under(struct test *t, struct mst_stop *at)
     return MST_MAX(for_room, for_nodes);
 }
 
+/*
+ * Other nominees start only once the terminating pods have gone, so a nominee need not count both.
+ * Running and terminating pods still fit beside it, and its start changes no sum for other jobs.
+ * `yielding` is the part of the nominees that the job does not count anyway.
+ */
+static bool fits_between_nominees(const struct test *t, const struct mst_stop *at, int64_t lack,
+                                  int64_t yielding)
+{
+    const struct mst_load *load = &t->s->teams[at->team].loads[at->counter];
+    const int64_t own = t->job->nominations[at->counter];
+    return at->requested <= own &&
+           lack <= MST_MIN(load->terminating, load->nominated - own - yielding) &&
+           mst_rule_acts(t->s->engine->cluster.rules, MST_RULE_nominee_awaits_own_victim,
+                         mst_job_next_pod(t->s, t->slot, MST_ROW_NONE));
+}
+
 /* `at.kept` is the unlent amount to leave. */
 static void test_limit(struct test *t, struct mst_stop at, int64_t terminating)
 {
     at.used += terminating;
     const int64_t reserved = reserved_under(t, &at);
-    if (at.bound - at.used - at.requested < at.kept + reserved)
-        at.used -= mst_holds_yielding(t->s, t->slot, &at);
+    if (at.bound - at.used - at.requested >= at.kept + reserved)
+        return;
+    const int64_t yielding = mst_holds_yielding(t->s, t->slot, &at);
+    at.used -= yielding;
     const int64_t room = at.bound - at.used - at.requested;
-    if (room >= at.kept + reserved)
+    if (room >= at.kept + reserved ||
+        fits_between_nominees(t, &at, at.kept + reserved - room, yielding))
         return;
     at.kind = at.requested > at.bound ? MST_STOP_TOO_LARGE
               : room < 0              ? MST_STOP_LIMIT

@@ -299,6 +299,7 @@ void mst_loads_add(struct mst_share *s, uint32_t pod, int sign)
             *(terminating ? &load->terminating : &load->used) += sign * amounts[r];
             if (s->pods.v[pod].fixed && !terminating)
                 load->fixed += sign * amounts[r];
+            load->nominated += charge.state == MST_CHARGE_NOMINATED ? sign * amounts[r] : 0;
             load->lingering += s->pods.v[pod].lingers ? sign * amounts[r] : 0;
             if (s->has_unlent)
                 mst_load_settle(s, team, r);

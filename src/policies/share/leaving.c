@@ -9,7 +9,7 @@
 #include "share/share_internal.h"
 
 #define SOON_NS (300 * MST_NS_PER_S)
-#define VICTIM_NS (3600 * MST_NS_PER_S) /* so a job evicts one set of slow victims an hour */
+#define VICTIM_NS (3600 * MST_NS_PER_S) /* Then a job may evict quicker pods instead. */
 
 /* `ret_until_ns`: when time alone changes it. */
 static mst_prospect prospect_of(const struct mst_pod_row *p, int64_t now_ns, int64_t *ret_until_ns)

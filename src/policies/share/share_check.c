@@ -7,7 +7,7 @@
 
 /* By team, times the counters. */
 struct sums {
-    int64_t *usage, *terminating, *fixed, *pending;
+    int64_t *usage, *terminating, *fixed, *nominated, *pending;
     int64_t capacity[MST_COUNTERS_MAX];
     uint32_t listed, *jobs; /* The latter is by team only. */
     struct mst_map *stakes;
@@ -60,6 +60,9 @@ static void check_pod(const struct mst_share *s, uint32_t pod, struct sums *sums
         if (uses && mst_pod_is_protected(p) && l->args.reclaim != MST_RECLAIM_NEVER)
             MST_EACH_ANCESTOR (team, s, charge.leaf)
                 sums->fixed[team * n + r] += amounts[r];
+        if (charge.state == MST_CHARGE_NOMINATED)
+            MST_EACH_ANCESTOR (team, s, charge.leaf)
+                sums->nominated[team * n + r] += amounts[r];
         MST_EACH_ANCESTOR (team, s,
                            charge.state == MST_CHARGE_PENDING ? MST_TEAM_NONE : charge.leaf)
             (uses ? sums->usage : sums->terminating)[team * n + r] += amounts[r];
@@ -89,7 +92,7 @@ static void check_team(const struct mst_share *s, uint32_t team, uint32_t counte
     mst_assert(b->lingering == load->lingering && load->lingering <= load->terminating);
     mst_assert(b->usage == load->used + b->lingering &&
                b->terminating == load->terminating - b->lingering);
-    mst_assert(load->fixed == sums->fixed[at]);
+    mst_assert(load->fixed == sums->fixed[at] && load->nominated == sums->nominated[at]);
     mst_assert(load->idle_below == idle && load->idle == MST_MAX(idle, b->unlent - load->used));
     mst_assert(s->teams[team].wants[counter].sum == wanted);
     mst_assert(b->demand == (l->counters.v[counter].shared ? mst_demand_of(s, team, counter) : 0));
@@ -177,6 +180,7 @@ void mst_share_check(struct mst_engine *engine)
                          .usage = MST_NEW_N(&arena, int64_t, cells),
                          .terminating = MST_NEW_N(&arena, int64_t, cells),
                          .fixed = MST_NEW_N(&arena, int64_t, cells),
+                         .nominated = MST_NEW_N(&arena, int64_t, cells),
                          .pending = MST_NEW_N(&arena, int64_t, cells) };
     uint32_t rostered = 0;
     mst_assert(!s->trial.open && !c->limits && l->tree == mst_team_store_tree(s->store));
