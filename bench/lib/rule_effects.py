@@ -11,7 +11,8 @@ from lib.month_runs import Result, simulate
 from site_months import SITES
 
 ROWS = Path(__file__).resolve().parents[2] / "src/objects/rules/rules.def"
-RULES = re.findall(r"^MST_RULE\((\w+),", ROWS.read_text(), re.MULTILINE)
+# A rule with a unit test acts only on refused writes, which no simulation has.
+RULES = re.findall(r'^MST_RULE\((\w+),\s+"\w+\.py', ROWS.read_text(), re.MULTILINE)
 # The values are the least differences that are marked.
 FIGURES = {"wait of its jobs, h": 0.05, "wait of all jobs, h": 0.05, "never started": 0.2, "lost work, h": 10}
 

@@ -3,6 +3,7 @@ import contextlib
 import json
 import subprocess
 import threading
+import time
 
 from harness import procs
 from harness.env import CPU, GROUPS, PODS, condition
@@ -11,7 +12,7 @@ from harness.scheduler import USER
 from harness.tap import Skip, test
 from test_binding import ADMISSION
 from test_faults import through
-from test_queues import add_gang, nodes, set_queues, team_queues
+from test_queues import add_gang, add_pod, nodes, set_queues, team_queues
 
 METRIC = "muster_refused_writes_total"
 SAYS = "a policy says no"
@@ -99,6 +100,26 @@ def victim_is_protected(env):
             assert len([pod for pod, _ in sent if pod.startswith("free-")]) == 8, sent
         env.wait_bound(10, "claim-")
         assert scheduler.gauges("muster_queue_reclaimed_pods_total") == {'{queue="a"}': 10}
+
+
+@test("a job takes another victim while a policy protects the best one")
+def other_victim_goes(env):
+    with team_queues(env), env.scheduler():
+        set_queues(env, a={}, b={"guarantee": nodes(1)})
+        for i in range(9):
+            add_pod(env, f"free-{i}", "a")
+        env.wait_bound(9)
+        time.sleep(1.5)  # Start times have whole seconds, and the youngest borrower is the first choice.
+        add_pod(env, "kept-0", "a")
+        env.wait_bound(10)
+        with refusing(env, "deletion", "kept-", "kept-0"):
+            began = time.monotonic()
+            add_pod(env, "claim-0", "b")
+            env.wait_bound(1, "claim-")
+            assert time.monotonic() - began >= 10
+            assert [e for e in env.events("EvictionRefused") if SAYS in e["note"]]
+            deleted = [pod for pod, rehearsed in deletions(env) if not rehearsed]
+            assert len(deleted) == 1 and deleted[0].startswith("free-"), deleted
 
 
 @test("a gang whose bindings are refused is told why, and is promised no start")

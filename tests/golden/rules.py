@@ -10,7 +10,8 @@ from timeline import Case, Run, job, main, nodes, team
 
 HERE = Path(__file__).resolve().parent
 ROWS = re.sub(r'"\s+"', "", (HERE.parents[1] / "src/objects/rules/rules.def").read_text())
-RULES = re.findall(r'^MST_RULE\((\w+),\s+"(\S+) (\S+)",', ROWS, re.MULTILINE)
+ALL_RULES = re.findall(r'^MST_RULE\((\w+),\s+"(\S+) (\S+)",', ROWS, re.MULTILINE)
+RULES = [row for row in ALL_RULES if not row[1].endswith(".c")]
 # Runs each simulation of a test a second time for its log, since the test may read standard error.
 WRAPPER = """#!/bin/sh
 if [ "$1" = simulate ]; then
@@ -40,7 +41,15 @@ def simulate(*flags, off=""):
 
 class Rows(Case):
     def test_every_row_is_read(self):
-        self.assertEqual(len(RULES), ROWS.count("\nMST_RULE("))
+        self.assertEqual(len(ALL_RULES), ROWS.count("\nMST_RULE("))
+
+    def test_a_unit_test_leaves_its_rule_out(self):
+        """`simulate` refuses no write, so it cannot reach these rules."""
+        for name, file, test in sorted(set(ALL_RULES) - set(RULES)):
+            with self.subTest(name):
+                text = (HERE.parent / "unit" / file).read_text()
+                self.assertIn(f"MST_RULE_{name}", text.partition(f"void {test}(")[2].partition("\n}\n")[0])
+                self.assertIn(f"T({test})", text)
 
     def test_a_rule_acts_in_its_test(self):
         for name, script, test in RULES:

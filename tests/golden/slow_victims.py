@@ -1,8 +1,12 @@
 """Under team queues, a victim that is slow to stop costs no further victims, and delays only its own preemptor."""
+import json
+from pathlib import Path
 
+from builders import make, muster
 from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
 
 TEAMS = [team("a"), team("b", 16)]
+FILLER = make("PriorityClass", "filler", "scheduling.k8s.io/v1", value=-10)
 
 
 def borrowers(count, grace):
@@ -24,6 +28,84 @@ class SmallJobs(Case):
         run = Run(nodes(2), job("a/t"), pod("a/ending", grace=3000, delete=HOUR - 10), pod("b/nb", gpus=1, at=HOUR),
                   teams=TEAMS, until=HOUR + 100)
         self.expect(run, {"t": [HOUR]}, nb=[HOUR + 30])
+
+
+class Hours(Case):
+    def test_a_job_evicts_one_slow_borrower(self):
+        run = Run(nodes(4), borrowers(4, 4 * HOUR), job("b/owner", at=2 * HOUR), teams=TEAMS)
+        self.expect(run, {"t3": [2 * HOUR]}, owner=[6 * HOUR])
+
+    def test_so_does_a_bare_pod(self):
+        run = Run(nodes(4), borrowers(4, 4 * HOUR), pod("b/owner", at=2 * HOUR), teams=TEAMS)
+        self.expect(run, {"t3": [2 * HOUR]}, owner=[6 * HOUR])
+
+    def test_a_gang_evicts_one_set(self):
+        run = Run(nodes(6), borrowers(6, 4 * HOUR), job("b/owner", 2, at=2 * HOUR), teams=TEAMS)
+        self.expect(run, {"t4": [2 * HOUR], "t5": [2 * HOUR]}, owner=[6 * HOUR])
+
+    def test_notebooks_share_one_victim_for_hours(self):
+        notebooks = [pod(f"b/nb{i}", gpus=1, at=HOUR + 10 * i) for i in range(3)]
+        run = Run(nodes(4), borrowers(4, 4 * HOUR), notebooks, teams=TEAMS)
+        self.expect(run, {"t3": [HOUR]}, **{f"nb{i}": [5 * HOUR] for i in range(3)})
+
+    def test_a_teammate_without_a_guarantee_evicts_one(self):
+        for make_urgent, limit in ((job, 0), (job, 24), (pod, 0), (pod, 24)):
+            with self.subTest(f"{make_urgent.__name__}, limit {limit}"):
+                run = Run(nodes(3), borrowers(3, 4 * HOUR), make_urgent("a/urgent", at=HOUR, rank="high"),
+                          teams=[team("a", limit=limit)])
+                self.expect(run, {"t2": [HOUR]}, urgent=[5 * HOUR])
+
+    def test_a_slow_filler_goes_before_a_quick_training(self):
+        """A grace period is only an upper bound, so it does not change the first choice."""
+        run = Run(FILLER, nodes(2), job("a/train"), job("a/fill", at=60, rank="filler", grace=2 * HOUR),
+                  job("b/owner", at=5 * HOUR), teams=TEAMS, until=6 * HOUR - 1)
+        self.expect(run, {"fill": [5 * HOUR]})
+
+    def test_after_an_hour_a_quick_borrower_goes(self):
+        run = Run(nodes(3), job("a/quick"), job("a/slow", at=60, grace=24 * HOUR),
+                  job("a/young", at=120, grace=24 * HOUR), job("b/owner", at=2 * HOUR), teams=TEAMS)
+        self.expect(run, {"young": [2 * HOUR], "quick": [3 * HOUR]}, owner=[3 * HOUR + 30])
+
+    def test_so_does_a_slow_one_that_leaves_sooner(self):
+        run = Run(nodes(3), borrowers(2, 2 * HOUR), job("a/young", at=600, grace=24 * HOUR),
+                  job("b/owner", at=2 * HOUR), teams=TEAMS)
+        self.expect(run, {"young": [2 * HOUR], "t1": [3 * HOUR]}, owner=[5 * HOUR])
+
+    def test_a_quick_borrower_that_starts_later_goes(self):
+        for size in (1, 2):
+            with self.subTest(size):
+                late = [[node(f"m{i}", at=4 * HOUR), pod(f"a/quick-{i}", at=4 * HOUR, grace=30, nodeName=f"m{i}")]
+                        for i in range(size)]
+                run = Run(nodes(4), borrowers(4, 8 * HOUR), *late, job("b/owner", size, at=2 * HOUR), teams=TEAMS)
+                slow = {f"t{3 - i}": [2 * HOUR] for i in range(size)}
+                self.expect(run, slow | {"quick": [4 * HOUR]}, owner=[4 * HOUR + 30])
+
+    def test_the_slow_victim_of_another_job_protects_nobody(self):
+        """The node of the victim of `second` is deleted, while that of `first` still stops."""
+        cluster = [node("n0"), node("n1"), node("n2", delete=3 * HOUR + 600)]
+        placed = [job(f"a/t{i}", at=60 * i, grace=4 * HOUR, on=f"n{i}") for i in range(3)]
+        run = Run(cluster, placed, job("b/first", at=2 * HOUR, on="n0"), job("b/second", at=3 * HOUR), teams=TEAMS)
+        self.assertEqual(run.evictions, {"t0": [2 * HOUR], "t2": [3 * HOUR], "t1": [3 * HOUR + 600]})
+
+    def test_a_victim_on_a_cordoned_node_is_no_reason_to_wait(self):
+        cordoned = node("n1", at=4 * HOUR) | {"spec": {"unschedulable": True}}
+        placed = [job(f"a/t{i}", at=60 * i, grace=4 * HOUR, on=f"n{i}") for i in range(2)]
+        for owner in (job("b/owner", at=2 * HOUR), pod("b/owner", at=2 * HOUR)):
+            with self.subTest(owner["kind"]):
+                run = Run(nodes(2), cordoned, placed, owner, teams=TEAMS)
+                self.expect(run, {"t1": [2 * HOUR], "t0": [4 * HOUR]}, owner=[8 * HOUR])
+
+    def test_a_new_leader_evicts_no_further_pod(self):
+        for size in (1, 2):
+            with self.subTest(size):
+                run = Run(nodes(4), borrowers(4, 4 * HOUR), job("b/owner", size, at=2 * HOUR), teams=TEAMS)
+                Path("dump.json").write_text(json.dumps({"kind": "List", "apiVersion": "v1",
+                                                         "items": run.snapshot(4 * HOUR)}))
+                text = muster("simulate", "-f", "dump.json", "--config", "config.yaml", "--until", "12h",
+                              "-o", "effects")
+                effects = [json.loads(line) for line in text.splitlines()]
+                self.assertEqual([e for e in effects if e.get("op") == "delete"], [])
+                self.assertEqual(sum(e.get("op") == "bind" and "/owner-" in e["object"] for e in effects), size)
 
 
 class Limit(Case):

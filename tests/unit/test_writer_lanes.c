@@ -186,6 +186,32 @@ static void test_only_a_sure_survivor_is_reported(struct mst_test *t)
     }
 }
 
+static void test_only_a_denied_probe_is_reported(struct mst_test *t)
+{
+    static const struct {
+        const char *name;
+        int status;
+        bool denied;
+    } cases[] = {
+        { "a policy", 403, true },           { "a webhook", 400, true },
+        { "a webhook is down", 500, false }, { "a gateway", 504, false },
+        { "throttling", 429, false },        { "an expired token", 401, false },
+        { "a slow request", 408, false },    { "a conflict", 409, false },
+    };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        struct rig r;
+        t_case(t, cases[i].name);
+        rig_start(&r, (struct mst_writer_options){ .tries_max = 1, .answer = note_survival });
+        survives = !cases[i].denied;
+        struct mst_effect probe = rehearsal(1, NULL);
+        probe.probe_for = MST_STR("preemptor");
+        rig_want(&r, probe);
+        rig_reply(&r, 0, cases[i].status, "no");
+        t_bool(t, survives, cases[i].denied);
+        rig_stop(&r, t);
+    }
+}
+
 /* ---- reports ---- */
 
 struct lines {
@@ -266,5 +292,6 @@ MST_TEST_MAIN(T(test_a_namespace_cannot_take_all_connections),
               T(test_failures_do_not_narrow_a_lane), T(test_events_arrive_after_others_have_failed),
               T(test_events_pass_bindings_that_hang), T(test_a_repeat_waits_and_stops_no_attempt),
               T(test_a_rehearsal_is_a_dry_run), T(test_only_a_sure_survivor_is_reported),
+              T(test_only_a_denied_probe_is_reported),
               T(test_the_log_quotes_the_server_ten_times_a_minute),
               T(test_the_metric_counts_only_lasting_refusals))

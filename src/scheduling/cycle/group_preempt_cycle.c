@@ -10,6 +10,7 @@
 #include "context/engine_marks.h"
 #include "context/work.h"
 #include "cycle/tree_cycle.h"
+#include "effects/evict.h"
 #include "framework/post_filter.h"
 #include "rules/rules.h"
 
@@ -125,6 +126,7 @@ static void preempt(void *ctx, struct mst_status *status)
         .placer = &placer,
     };
     struct mst_preempt x = mst_engine_preempt(engine, t->fw);
+    x.protected_pods = mst_protected_pods(engine, mst_group_ref(&engine->cluster, t->group));
     mst_mark_begin(engine->marks, MST_PART_PREEMPTION);
     mst_preempt_group(&x, &group, out);
     respect_budgets(engine, mst_group_ref(&engine->cluster, t->group), out);

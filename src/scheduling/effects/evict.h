@@ -68,6 +68,10 @@ bool mst_pod_lacks_tracking(const struct mst_engine *engine, uint32_t pod);
 /* A nominated pod whose job waits for a refused deletion reports that (evict_refused.c). */
 void mst_eviction_report_refusal(const struct mst_engine *engine, uint32_t pod,
                                  const struct mst_failure *failure, struct mst_pod_report *report);
+/* Returns the UIDs of the pods that the API server keeps the job from evicting, or NULL. */
+const struct mst_map *mst_protected_pods(const struct mst_engine *engine, struct mst_ref job);
+/* Forgets those pods of the jobs that wait no more. O(1) without any. */
+void mst_refused_evictions_poll(struct mst_engine *engine);
 
 /* ---- volumes that victims leave attached (evict_awaited.c) ---- */
 

@@ -686,6 +686,16 @@ static void preempt_on(const struct mst_preempt *x, const struct mst_preempting_
         (void)search_permitted(x, least, &units, out);
 }
 
+static void preempt_anywhere(const struct mst_preempt *x, const struct mst_preempting_group *g,
+                             struct mst_preemption *out)
+{
+    const bool *rows = mst_victim_rows_for(x, g), *sample = mst_sampled_rows(x, g, rows);
+    if (sample)
+        preempt_on(x, g, sample, out);
+    if (!sample || (out->code != MST_WAIT && (out->code != MST_SUCCESS || out->victims.violations)))
+        preempt_on(x, g, rows, out);
+}
+
 void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_group *g,
                        struct mst_preemption *out)
 {
@@ -693,11 +703,18 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
     /* Upstream reports a member on an unknown node before anything else. */
     if (x->fw->view.behaviour.evict_on_unknown_nodes && answer_early(x, g, out))
         return;
-    const bool *rows = mst_victim_rows_for(x, g), *sample = mst_sampled_rows(x, g, rows);
-    if (sample)
-        preempt_on(x, g, sample, out);
-    if (out->code != MST_WAIT && (out->code != MST_SUCCESS || out->victims.violations))
-        preempt_on(x, g, rows, out);
+    const int64_t steps = *g->placer->steps;
+    struct mst_second_search s = { mst_group_ref(x->fw->view.cluster, g->attempt->group),
+                                   g->attempt->members, g->attempt->member_count,
+                                   .placer = g->placer };
+    preempt_anywhere(x, g, out);
+    if (!mst_second_search_begin(x, &s, out))
+        return;
+    struct mst_preemption second;
+    *g->placer->steps = steps; /* The first search may have spent them all. */
+    preempt_anywhere(&s.x, g, &second);
+    if (!mst_second_search_end(&s, &second, out))
+        keep_seats(x, g, out);
 }
 
 /* Spare members would only take the places of other spare members. */

@@ -73,8 +73,8 @@ static void search(struct mst_seats *seats, const struct mst_placer *placer, uin
     choose(seats, units, forbidden, out);
 }
 
-void mst_preempt_limited_pod(const struct mst_preempt *x, const struct mst_placer *placer,
-                             uint32_t pod, struct mst_preemption *out)
+static void preempt(const struct mst_preempt *x, const struct mst_placer *placer, uint32_t pod,
+                    struct mst_preemption *out)
 {
     struct mst_cluster *c = x->fw->view.cluster;
     *out = (struct mst_preemption){ .victims = { .node = MST_ROW_NONE } };
@@ -100,4 +100,19 @@ void mst_preempt_limited_pod(const struct mst_preempt *x, const struct mst_place
         mst_txn_rollback(c, savepoint);
     } while (out->code != MST_SUCCESS && out->code != MST_WAIT &&
              mst_ration_narrow(x, &ration, &forbidden));
+}
+
+void mst_preempt_limited_pod(const struct mst_preempt *x, const struct mst_placer *placer,
+                             uint32_t pod, struct mst_preemption *out)
+{
+    const int64_t steps = *placer->steps;
+    struct mst_second_search s = { mst_pod_ref(pod), &(struct mst_member){ .pod = pod },
+                                   .member_count = 1, .placer = placer };
+    preempt(x, placer, pod, out);
+    if (!mst_second_search_begin(x, &s, out))
+        return;
+    struct mst_preemption second;
+    *placer->steps = steps; /* The first search may have spent them all. */
+    preempt(&s.x, placer, pod, &second);
+    (void)mst_second_search_end(&s, &second, out);
 }

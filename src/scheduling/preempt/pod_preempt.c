@@ -73,7 +73,7 @@ bool mst_preempt_eligible(const struct mst_preempt *x, uint32_t pod, const struc
     if (hopeless)
         return true;
     if (mst_victim_is_leaving(c, row, mst_pod_ref(pod)))
-        *ret_why = MST_STR("not eligible due to a terminating pod on the nominated node.");
+        *ret_why = MST_STR(MST_AWAITS_VICTIM_TEXT);
     else if (volumes_are_leaving(x, pod, pick, row))
         *ret_why = MST_STR("not eligible due to volumes of preempted pods that are still attached "
                            "to the nominated node.");
@@ -407,8 +407,8 @@ static void search(struct search *s, uint32_t pod, struct mst_eval *eval,
     mst_eval_dry_end(eval);
 }
 
-void mst_preempt_pod(const struct mst_preempt *x, uint32_t pod, const struct mst_pick *pick,
-                     mst_preempt_trials *trials, struct mst_preemption *out)
+static void preempt(const struct mst_preempt *x, uint32_t pod, const struct mst_pick *pick,
+                    mst_preempt_trials *trials, struct mst_preemption *out)
 {
     *out =
         (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims = { .node = MST_ROW_NONE } };
@@ -432,4 +432,17 @@ void mst_preempt_pod(const struct mst_preempt *x, uint32_t pod, const struct mst
         choose(&s, out);
     mst_vec_done(&s.fresh);
     mst_vec_done(&s.errors);
+}
+
+void mst_preempt_pod(const struct mst_preempt *x, uint32_t pod, const struct mst_pick *pick,
+                     mst_preempt_trials *trials, struct mst_preemption *out)
+{
+    preempt(x, pod, pick, trials, out);
+    struct mst_second_search s = { mst_pod_ref(pod), &(struct mst_member){ .pod = pod },
+                                   .member_count = 1, .eval = pick->eval };
+    if (!mst_second_search_begin(x, &s, out))
+        return;
+    struct mst_preemption second;
+    preempt(&s.x, pod, pick, NULL, &second);
+    (void)mst_second_search_end(&s, &second, out);
 }

@@ -27,7 +27,11 @@ struct mst_preempt {
     const struct mst_framework *fw; /* the preemptor's */
     int64_t now_ns;                 /* the start time of pods that have none */
     struct mst_arena *arena;
-    struct mst_dry_cache *cache; /* NULL: none */
+    struct mst_dry_cache *cache;          /* NULL: none */
+    const struct mst_map *protected_pods; /* UIDs that are the preemptor's last choice, or NULL */
+    /* second_search.c sets these. */
+    bool is_second;
+    int64_t awaited_s; /* The preemptor's slow victims are due by then; 0: it has none. */
     /* The search sets these for a preemptor that may evict from other teams. */
     bool coarse; /* see mst_victim_rule.importance */
     const struct mst_victim_rule *rule;
@@ -112,7 +116,7 @@ struct mst_preempting_group {
 };
 /*
  * Would these pods, in scheduling order, pass their filters where they are to go, if those were
- * gone? `placer` may be NULL for one pod. O(pods * plugins).
+ * gone? O(pods * plugins).
  */
 bool mst_preempt_fits(const struct mst_preempt *x, const struct mst_placer *placer,
                       const struct mst_assignment *v, uint32_t n, const uint32_t *gone,

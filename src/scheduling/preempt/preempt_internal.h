@@ -211,6 +211,29 @@ struct mst_ration {
 bool mst_ration_narrow(const struct mst_preempt *x, struct mst_ration *ration,
                        const struct mst_units *forbidden);
 
+/* ---- victims that would be evicted in vain (second_search.c), profile muster ---- */
+
+#define MST_AWAITS_VICTIM_TEXT "not eligible due to a terminating pod on the nominated node."
+
+struct mst_second_search {
+    struct mst_ref job;
+    const struct mst_member *members;
+    uint32_t member_count;
+    const struct mst_placer *placer; /* NULL for a standalone pod that has `eval` */
+    struct mst_eval *eval;
+    /* mst_second_search_begin sets the rest. */
+    struct mst_preempt x; /* for the second search */
+    bool meets_protected, meets_slower;
+};
+/* Returns whether the first result needs a second search, with `s->x`. */
+bool mst_second_search_begin(const struct mst_preempt *x, struct mst_second_search *s,
+                             const struct mst_preemption *first);
+/* `out` has the first result. False: nobody goes, and the job must keep its nominations. */
+bool mst_second_search_end(const struct mst_second_search *s, const struct mst_preemption *second,
+                           struct mst_preemption *out);
+/* Whether the second search `x` may not evict the unit. */
+bool mst_unit_is_passed_over(const struct mst_preempt *x, const struct mst_unit *unit);
+
 /* ---- where a small group looks first (shortlist.c), profile muster ---- */
 
 /* A pod chooses among so many of the `n` nodes that may help it. */
