@@ -79,6 +79,7 @@ enum world {
     NUISANCE,
     BORDER,
     REPAIR,
+    SLOW_STOPS,
     CONTEST /* Further rounds follow. */
 };
 
@@ -92,7 +93,8 @@ static const struct sim_script *const scripts[] = {
     [TRICKLE] = &sim_trickle,       [LINE] = &sim_line,
     [UPGRADE] = &sim_upgrade,       [COLLEAGUES] = &sim_colleagues,
     [NUISANCE] = &sim_nuisance,     [BORDER] = &sim_border,
-    [REPAIR] = &sim_repair,         [CONTEST] = &sim_contest,
+    [REPAIR] = &sim_repair,         [SLOW_STOPS] = &sim_slow_stops,
+    [CONTEST] = &sim_contest,
 };
 
 /* The findings of a repeated run count for the first one. */
@@ -243,6 +245,8 @@ static void run_worlds(uint64_t seed, struct sim_outcome *outcome)
         run_seed(seed, BORDER, outcome);
     if (one_in(seed, 48, 4))
         run_seed(seed, REPAIR, outcome);
+    if (one_in(seed, 49, 4))
+        run_seed(seed, SLOW_STOPS, outcome);
     if (one_in(seed, 34, 8))
         run_seed(seed, SLOTS, outcome);
     if (one_in(seed, 35, 8))

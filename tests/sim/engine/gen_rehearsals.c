@@ -57,6 +57,7 @@ void sim_answer_probes(struct sim *s, int failure_percent)
         const struct mst_event event = { .kind = fails ? MST_EVENT_EFFECT_FAILED
                                                        : MST_EVENT_EFFECT_DONE,
                                          .effect_id = s->probes.v[i],
+                                         .survives = fails,
                                          .reason = fails ? MST_STR("refused") : MST_STR_NONE };
         sim_trace(s, "  answer probe: %s\n", fails ? "refused" : "done");
         s->counts[SIM_COUNT_PROBE_REFUSED] += fails;
@@ -65,8 +66,13 @@ void sim_answer_probes(struct sim *s, int failure_percent)
     }
 }
 
+/* Some refusals last for so long that the job looks for other victims. */
 static void op(struct sim *s)
 {
+    if (s->probes.n && sim_chance(&s->world, 50)) {
+        sim_answer_probes(s, 100);
+        sim_wait(s, 10 * SIM_SECOND);
+    }
     sim_answer_probes(s, 70);
 }
 

@@ -328,6 +328,8 @@ struct mst_object *sim_plain_pod_object(struct sim_world *w, int i)
                                       : p->meek          ? "meek"
                                                          : "default-scheduler");
     spec->priority = (struct mst_opt_int){ p->priority, true };
+    if (w->saves_s)
+        spec->termination_grace_s = (struct mst_opt_int){ w->saves_s, true };
     if (p->never && !p->meek)
         spec->preemption_policy = sim_sym(w, "Never");
     sim_pod_wishes(w, p, spec);

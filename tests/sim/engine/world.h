@@ -367,6 +367,7 @@ struct sim_world {
     struct sim_moves moves;
     int delay_max_s; /* This is smallJobsFirst. */
     int reserve_after_s;
+    int saves_s;  /* terminationGracePeriodSeconds of all pods; 0: none is set */
     int timers_s; /* how long a feature's own timers can delay a binding or an eviction */
     enum sim_placeholders placeholders;
     bool grows, always_grows;

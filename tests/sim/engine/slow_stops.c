@@ -1,0 +1,96 @@
+/*
+ * slow_stops.c - a world in which jobs arrive while earlier victims take minutes or hours to stop.
+ *
+ * The jobs reclaim, or outrank teammates under a limit. They must evict no more nodes than they
+ * need together, and each must start within one grace period. The first victim may be protected.
+ */
+#include "script.h"
+
+enum { NODE_CPU = 4000, TICK_S = 100, JOBS_MAX = 4, BORROWERS = 0, OWNERS = 1 };
+
+static void configure(struct sim *s, struct mst_buf *args)
+{
+    mst_buf_text(args, "queues: {reclaim: Guarantee}, ");
+    s->rehearses = true;
+}
+
+/* Denies the deletion of the job's first victim for ten seconds. Returns that pod. */
+static int protect_victim(struct sim *s)
+{
+    while (!s->evictions.n && sim_step(s))
+        continue;
+    if (!s->evictions.n) {
+        sim_flaw(s, SIM_FLAW_SCRIPT, "the first job evicts nothing");
+        return SIM_NONE;
+    }
+    const int pod = s->evictions.v[0].pod;
+    s->calm = false; /* Otherwise each probe would pass. */
+    sim_refuse_eviction(s, 0);
+    for (int i = 0; i < 2; i++) {
+        sim_wait(s, 10 * SIM_SECOND);
+        sim_answer_probes(s, 100);
+    }
+    s->calm = true;
+    return pod;
+}
+
+static int count_pods(const struct sim_world *w, bool (*is)(const struct sim_pod *))
+{
+    int n = 0;
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
+        n += p->live && is(p);
+    return n;
+}
+
+static bool is_untouched_borrower(const struct sim_pod *p)
+{
+    return p->extras.queue == BORROWERS + 1 && !p->priority && !p->deleting;
+}
+
+static void pass_tick(struct sim *s)
+{
+    sim_wait(s, (TICK_S - 1) * SIM_SECOND);
+    sim_pass(s, 1);
+    sim_wait(s, 0);
+}
+
+static void run(struct sim *s)
+{
+    struct sim_world *w = &s->world;
+    struct sim_queue *teams = sim_declare_teams(s);
+    const int jobs = 1 + sim_draw(w, JOBS_MAX), filled = jobs + 1 + sim_draw(w, 2);
+    const bool limited = sim_chance(w, 40);
+    s->grace_s = w->saves_s = sim_chance(w, 60) ? 600 : 4200;
+    w->queues.reclaim = SIM_RECLAIM_GUARANTEE;
+    if (limited)
+        teams[BORROWERS].limit.n[SIM_CPU] = filled * NODE_CPU;
+    else
+        teams[OWNERS].guarantee.n[SIM_CPU] = jobs * NODE_CPU;
+    SIM_FEATURES(s, list);
+    for (int i = 0; i < filled + limited; i++)
+        sim_add_plain_node(s, i, NODE_CPU);
+    for (int i = 0; i < filled; i++)
+        (void)sim_submit(s, sim_shape(SIM_NONE, NODE_CPU, BORROWERS));
+    pass_tick(s);
+    const int per_node = limited ? 1 : 1 << sim_draw(w, 3);
+    struct sim_pod shape = sim_shape(SIM_NONE, NODE_CPU / per_node, limited ? BORROWERS : OWNERS);
+    shape.priority = 10 * limited;
+    const int patience = s->grace_s / TICK_S + 1;
+    for (int tick = 0; tick < jobs + patience && !s->failed; tick++) {
+        if (tick < jobs)
+            (void)sim_submit(s, shape);
+        const int kept = !tick && sim_chance(w, 30) ? protect_victim(s) : SIM_NONE;
+        pass_tick(s);
+        if (kept != SIM_NONE && w->pods[kept].deleting)
+            sim_flaw(s, SIM_FLAW_VICTIM, "p%d is chosen again, although it is protected", kept);
+        if (count_pods(w, sim_waits) > MST_MAX(jobs + patience - 2 - tick, 0))
+            sim_flaw(s, SIM_FLAW_WAIT, "a job waits for longer than its own victim takes");
+    }
+    const int victims = filled - count_pods(w, is_untouched_borrower);
+    if (!s->failed && victims != (jobs + per_node - 1) / per_node)
+        sim_flaw(s, SIM_FLAW_VICTIM, "%d jobs of 1/%d node evict %d pods", jobs, per_node, victims);
+}
+
+const struct sim_script sim_slow_stops = {
+    .name = "slow_stops", .run = run, .configure = configure, .features = { &sim_feature_queues }
+};
