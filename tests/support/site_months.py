@@ -67,6 +67,7 @@ class Site(NamedTuple):
     zones: str = ""  # a letter for the zone of each node
     pooled: bool = False  # Each team has its guarantee in one model, which it prefers. Fillers have their own queue.
     min_runtime: str = ""  # of each team
+    limit: int = 0  # of the first team
 
 
 STUDENTS = tuple(f"student{i}" for i in range(12))
@@ -200,6 +201,14 @@ SITES = {
         Kind("owner's test", "job", 300, (1, 2), 0.5, owner="team1"),
         Kind("owner's gang", "gang", 30, (8,), 1, (3, 4), owner="team1"),
     ), guarantees=(0, 40)),
+    "saving": Site("borrowers that save for minutes or hours when they stop, in a team with a limit", "a" * 6, (
+        Kind("saves for 10 minutes", "job", 90, (4, 8), 20, owner="team0", grace=600),
+        Kind("saves for 3 hours", "job", 40, (8,), 30, owner="team0", grace=3 * HOUR),
+        Kind("urgent sweep", "array", 20, (4,), 1, (2, 3), owner="team0", rank="high"),
+        Kind("urgent job", "job", 60, (2, 4), 1, owner="team0", rank="high", rushed=True),
+        Kind("owner's notebook", "job", 80, (1,), 2, owner="team1", rushed=True),
+        Kind("owner's job", "job", 60, (8,), 3, owner="team1"),
+    ), guarantees=(0, 24), limit=40),
 }
 
 
@@ -243,6 +252,7 @@ class Month:
         if site.pooled:
             o |= {"guarantee": {f"{site.resource}@{pools[index]}": guarantee}, "pools": pools[index:] + pools[:index]}
         o |= {"userLimit": {GPU: site.user_limit}} if site.user_limit else {}
+        o |= {"limit": {GPU: site.limit}} if site.limit and not index else {}
         return o | ({"minRuntime": site.min_runtime} if site.min_runtime else {})
 
     def add_node(self, name: str, begin: int, end: int, upgraded: bool, zone: str = "") -> None:
