@@ -19,12 +19,18 @@ def manifests(env, *source):
         text = text[end:]
 
 
-class Controller:
-    """Paths are relative to the controller's Go module."""
+def without_cel(crd):
+    return json.loads(json.dumps(crd), object_hook=lambda one: {
+        key: value for key, value in one.items() if key != "x-kubernetes-validations"})
 
-    def __init__(self, env, addons, name):
+
+class Controller:
+    """Paths are relative to the controller's Go module. Without `cel`, its CRDs lose their validation rules."""
+
+    def __init__(self, env, addons, name, cel=True):
         self.env, self.name, self.binary, self.source = env, name, addons / name, addons / f"{name}.source"
         self.port, self.directory = procs.free_port(), Path(env.plane.path(name))
+        self.program, self.cel = None, cel
         # controller-runtime's default below $TMPDIR; Trainer has no option for another.
         self.certificates = self.directory / "k8s-webhook-server/serving-certs"
         self.certificates.mkdir(parents=True)
@@ -39,7 +45,7 @@ class Controller:
         """Only the stored version of each, which needs no conversion."""
         for crd in manifests(self.env, flag, self.source / path):
             crd["spec"].update(spec, versions=[v for v in crd["spec"]["versions"] if v["storage"]])
-            self.env.api.create(CRDS, crd)
+            self.env.api.create(CRDS, crd if self.cel else without_cel(crd))
             url = f"{CRDS}/{crd['metadata']['name']}"
             procs.until(f"{url} is established", 60, every=0.5,
                         condition=lambda url=url: condition(self.env.api.get(url), "Established")[0] == "True")
@@ -56,8 +62,9 @@ class Controller:
 
     def start(self, ready, *flags):
         """Returns once it has logged `ready`."""
-        program = procs.Program(self.name, [self.binary, *flags], self.directory / "log",
-                                {"KUBECONFIG": self.env.plane.kubeconfig, "TMPDIR": str(self.directory)}).start()
+        variables = {"KUBECONFIG": self.env.plane.kubeconfig, "TMPDIR": str(self.directory)}
+        self.program = program = procs.Program(self.name, [self.binary, *flags], self.directory / "log", variables)
+        program.start()
         procs.until(f"{self.name} logs {ready!r}", 120, every=0.5,
                     condition=lambda: ready in program.tail(10000) or not program.alive)
         assert program.alive, program.tail()

@@ -53,6 +53,7 @@ class Hollow:
         self.seen = set()   # uid of pods that were told to run
         self.refused = set()  # "namespace/name" of pods that fail their admission
         self.unstartable = set()  # likewise, of pods whose containers end with StartError
+        self.tended = set()  # namespaces whose deleted pods the test ends itself
         self.stopping = threading.Event()
         self.threads = [threading.Thread(target=work, daemon=True)
                         for work in (self._heartbeats, self._follow, self._finish)]
@@ -146,7 +147,8 @@ class Hollow:
             if meta.get("deletionTimestamp"):
                 if self.launcher:
                     self.launcher.end(pod)
-                self._terminate(pod)
+                if meta["namespace"] not in self.tended:
+                    self._terminate(pod)
             elif pod["status"].get("phase") == "Pending" and uid not in self.seen:
                 if self.names[uid] in self.refused:
                     refuse(self.api, meta["namespace"], meta["name"], now())
