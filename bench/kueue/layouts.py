@@ -1,15 +1,17 @@
 """Turns the JSON lines of `run` into the rows that bench/tables writes into the manual."""
-from itertools import chain
-from statistics import mean, median
+from statistics import median
 from typing import Any
+
+import ratios
 
 Lines = list[dict[str, Any]]
 Rows = list[list[str]]
 
 SIZES = {"all": "All jobs", "small": "1 to 4 GPUs", "medium": "5 to 8", "large": "Over 8"}
 WAIT_TITLES = [*SIZES.values(), "Longest"]
-TEAM_TITLES = ["Mean over teams", "Evictions", "Lost work, %", "Owed GPU hours"]
-SIDE_TITLES = {"model": "Kueue", "muster": "muster", "protect-covered": "muster, `protectCovered`"}
+SIDE_TITLES = {"muster": "muster", "unprotected": "`protectCovered: false`", "before": "before"}
+KINDS = [("cut run times", "cut", True), ("uncut", "cut", False),
+         ("no widened jobs", "wide", False), ("widened jobs", "wide", True)]
 
 
 def grouped(lines: Lines, key: str) -> dict[str, Lines]:
@@ -37,18 +39,8 @@ def evictions(lines: Lines) -> str:
     return f"{sum(line['evictions'] for line in lines):,}"
 
 
-def lost_work(lines: Lines) -> str:
-    return f"{100 * sum(line['lost_gpu_hours'] for line in lines) / sum(line['gpu_hours'] for line in lines):.1f}"
-
-
 def owed(lines: Lines) -> str:
     return f"{sum(line['owed_gpu_hours'] for line in lines):,.0f}"
-
-
-def team_figures(lines: Lines) -> list[str]:
-    """In the mean over teams, each team counts once for each week."""
-    team_wait = mean(hours for line in lines for hours in line["team_wait_h"].values())
-    return [f"{team_wait:.2f}", evictions(lines), lost_work(lines), owed(lines)]
 
 
 def paired(*sides: list[str]) -> list[str]:
@@ -63,22 +55,43 @@ def weeks(lines: Lines) -> Rows:
     return rows
 
 
-def by_side(title: str, groups: dict[str, Lines]) -> Rows:
-    return [[title, "Rules", "Jobs", *WAIT_TITLES, *TEAM_TITLES],
-            *([name, SIDE_TITLES[side], f"{job_count(runs):,}", *waits(runs), *team_figures(runs)]
-              for name, lines in groups.items() for side, runs in grouped(lines, "scheduler").items())]
+def draws(lines: Lines) -> Rows:
+    """The first row gives the scale, and each other row compares two sides."""
+    sides = grouped(lines, "scheduler")
+
+    def row(title: str, ours: Lines, theirs: Lines) -> list[str]:
+        return [title, *(ratios.text(figure, ours, theirs) for figure in ratios.FIGURES.values())]
+
+    def scale(figure: ratios.Figure) -> str:
+        values = ratios.values(figure, sides["model"])
+        return f"{median(values):.2f} {figure.unit}" if values else "-"
+
+    rows = [["Rules", *WAIT_TITLES, "Lost work", "Owed"]]
+    if "model" in sides:
+        rows.append(["Kueue's median", *map(scale, ratios.FIGURES.values())])
+        rows += [row(f"{title} / Kueue", sides[side], sides["model"])
+                 for side, title in SIDE_TITLES.items() if side in sides]
+    if {"model", "muster"} <= sides.keys():
+        for title, key, value in KINDS:
+            ours, theirs = ([line for line in sides[side] if line[key] == value] for side in ("muster", "model"))
+            if ours:
+                rows.append(row(f"muster / Kueue, {title}", ours, theirs))
+    if "before" in sides:
+        rows += [row(f"{title} / before", sides[side], sides["before"])
+                 for side, title in SIDE_TITLES.items() if side in sides and side != "before"]
+    if len(rows) == 1:
+        raise ValueError("a ratio needs the side model or before, and another")
+    return rows
 
 
-def sites(lines: Lines) -> Rows:
-    return by_side("Clusters", grouped(lines, "site"))
-
-
-def totals(*runs: Lines) -> Rows:
-    groups: dict[str, Lines] = {}
-    for line in chain(*runs):
-        saving = f", saving every {line['checkpoint_minutes']} min" if line["checkpoint_minutes"] else ""
-        groups.setdefault(line["set"] + saving, []).append(line)
-    return by_side("Weeks", groups)
+def guarantees(lines: Lines) -> Rows:
+    sides = grouped(lines, "scheduler")
+    titles = {"all": "Mean wait of a job", "lost": "Work lost to evictions, if jobs save no checkpoints",
+              "owed": "GPU hours that teams were guaranteed, but had to wait for"}
+    return [[f"Ratio to a model of Kueue in {len(sides['model'])} simulated weeks (95 % interval)", "muster",
+             "With `protectCovered: false`"],
+            *([title, *(ratios.text(ratios.FIGURES[name], sides[side], sides["model"])
+                        for side in ("muster", "unprotected"))] for name, title in titles.items())]
 
 
 def stream(lines: Lines) -> Rows:

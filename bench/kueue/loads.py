@@ -11,8 +11,7 @@ from typing import NamedTuple
 GPU, NODE_GPUS = "nvidia.com/gpu", 8
 HOUR, DAY, WEEK = 3600, 86400, 7 * 86400
 UTILISATION = 0.8
-# The first days of each set of weeks. Each held-out week follows a tuning week; tune no rule on those.
-WEEK_SETS = {"tuning": [4, 18, 32, 46], "held-out": [11, 25, 39, 53]}
+FIRST_DAYS = [4, 18, 32, 46]  # of the fixed weeks
 CHECKED_DAYS = (33, 36, 43)
 BUSY_DAY = 21
 CHECKED_GUARANTEES = {"team-2": 32, "team-3": 56, "team-6": 40}
@@ -68,9 +67,8 @@ SITES = {"ITP 2, 3, 6": (ITP, {"2", "3", "6"}), "ITP 1, 4, 5": (ITP, {"1", "4", 
          "ITP 7 to 10": (ITP, {"7", "8", "9", "10"}), "Philly": (PHILLY, None)}
 
 
-def read(data: Path, site: str) -> list[Job]:
+def read(data: Path, trace: Trace, clusters: set[str] | None = None) -> list[Job]:
     """Leaves out the jobs without a run time."""
-    trace, clusters = SITES[site]
     jobs = []
     try:
         with gzip.open(data / trace.path, "rt") as file:
@@ -87,17 +85,20 @@ def read(data: Path, site: str) -> list[Job]:
     return sorted(jobs)
 
 
-def window(jobs: list[Job], first_day: int, length: int, duration_max: int) -> list[Job]:
+def window(jobs: list[Job], first_day: int, length: int) -> list[Job]:
     begin = first_day * DAY
-    return [job._replace(submit=job.submit - begin, duration=min(job.duration, duration_max))
-            for job in jobs if begin <= job.submit < begin + length]
+    return [job._replace(submit=job.submit - begin) for job in jobs if begin <= job.submit < begin + length]
+
+
+def cut_at(duration_max: int, jobs: list[Job]) -> list[Job]:
+    return [job._replace(duration=min(job.duration, duration_max)) for job in jobs]
 
 
 def sized_for(period: int, jobs: list[Job]) -> Load:
     """Gives each team whole nodes for its mean demand. The largest job's team gets more if that job needs them."""
     demand: Counter[str] = Counter()
     for job in jobs:
-        demand[job.team] += job.gpus * job.duration
+        demand[job.team] += job.gpus * min(job.duration, period)
     guarantees = {team: NODE_GPUS * max(1, round(demand[team] / period / UTILISATION / NODE_GPUS))
                   for team in sorted(demand)}
     largest = max(jobs, key=lambda job: job.gpus)
@@ -105,25 +106,25 @@ def sized_for(period: int, jobs: list[Job]) -> Load:
     return Load(jobs, guarantees)
 
 
-def weeks(data: Path, first_days: list[int]) -> Iterator[tuple[str, int, Load]]:
-    """Yields the site, first day and load of each week that has jobs."""
+def weeks(data: Path, first_days: list[int]) -> Iterator[tuple[dict[str, object], Load]]:
+    """Yields the labels and load of each week that has jobs."""
     for site in SITES:
-        history = read(data, site)
+        history = read(data, *SITES[site])
         for day in first_days:
-            if jobs := window(history, day, WEEK, duration_max=DAY):
-                yield site, day, sized_for(WEEK, jobs)
+            if jobs := window(history, day, WEEK):
+                yield {"site": site, "day": day}, sized_for(WEEK, cut_at(DAY, jobs))
 
 
 def checked_day(data: Path, day: int) -> Load:
-    jobs = window(read(data, "ITP 2, 3, 6"), day, DAY, duration_max=8 * HOUR)
+    jobs = cut_at(8 * HOUR, window(read(data, *SITES["ITP 2, 3, 6"]), day, DAY))
     if not jobs:
         sys.exit(f"bench/kueue: {data / ITP.path} has no jobs of clusters 2, 3 and 6 on day {day}")
     return Load(jobs, CHECKED_GUARANTEES)
 
 
 def busy_day(data: Path) -> Load:
-    """Of the tuning weeks' days with up to 250 jobs, this one has the most evictions in the model."""
-    jobs = window(read(data, "Philly"), BUSY_DAY, DAY, duration_max=8 * HOUR)
+    """Of the fixed weeks' days with up to 250 jobs, this one has the most evictions in the model."""
+    jobs = cut_at(8 * HOUR, window(read(data, PHILLY), BUSY_DAY, DAY))
     if not jobs:
         sys.exit(f"bench/kueue: {data / PHILLY.path} has no jobs on day {BUSY_DAY}")
     return sized_for(DAY, jobs)

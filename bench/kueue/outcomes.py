@@ -2,7 +2,6 @@
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
-from statistics import mean
 from typing import Any
 
 from loads import HOUR, Job, Load
@@ -91,7 +90,6 @@ def figures(load: Load, outcomes: list[Outcome]) -> Line:
         teams.setdefault(outcome.job.team, []).append(outcome)
     return totals([(outcome.job.gpus, 1, outcome.wait) for outcome in outcomes]) | {
         "longest_wait_h": max(outcome.wait for outcome in outcomes) / HOUR,
-        "team_wait_h": {name: mean(outcome.wait for outcome in team) / HOUR for name, team in teams.items()},
         "owed_gpu_hours": sum(owed_gpu_hours(team, load.guarantees[name]) for name, team in teams.items()),
         "evictions": sum(len(outcome.lost) for outcome in outcomes),
         "lost_gpu_hours": sum(sum(outcome.lost) * outcome.job.gpus for outcome in outcomes) / HOUR}

@@ -13,8 +13,9 @@ from loads import GPU, HOUR, NODE_GPUS, Load
 from outcomes import Line, figures, totals
 
 FEWEST_GPUS = {"1": 1, "2-4": 2, "5-8": 5, "9-32": 9, "33+": 33}  # in each of muster's classes of size
-QUEUE_ARGUMENTS: dict[str, Line] = {"muster": {}, "protect-covered": {"protectCovered": True}}  # of muster's sides
-SIDES = ["model", *QUEUE_ARGUMENTS]
+# The sides that are muster. "before" is another program.
+QUEUE_ARGUMENTS: dict[str, Line] = {"muster": {}, "unprotected": {"protectCovered": False}, "before": {}}
+SIDES = ["model", "muster", "unprotected"]
 TIMEOUT_S = 900
 
 
@@ -41,39 +42,36 @@ def simulate(muster: Path, load: Load, side: str = "muster", timeout: int = TIME
     waits = run["waits"]
     assert waits["all"]["jobs"] == len(load.jobs)
     groups = [(FEWEST_GPUS[name], group["jobs"], group["meanSeconds"]) for name, group in waits["byGPUs"].items()]
-    teams = {name: team["meanSeconds"] / HOUR for name, team in waits["byTeam"].items()}
     return totals(groups) | {"longest_wait_h": waits["all"]["longestSeconds"] / HOUR, "evictions": run["evictions"],
-                             "lost_gpu_hours": run["lostGPUHours"], "owed_gpu_hours": run["owedGPUHours"],
-                             "team_wait_h": teams}
+                             "lost_gpu_hours": run["lostGPUHours"], "owed_gpu_hours": run["owedGPUHours"]}
 
 
 class Settings(NamedTuple):
-    sides: list[str]
+    sides: dict[str, Path | None]  # the program of each, or None for the model
     one_queue: bool
     checkpoint_interval: int
     timeout: int
 
 
-def weeks(muster: Path, data: Path, first_days: list[int], settings: Settings) -> Iterator[Line]:
-    """A replay that times out fails the run, but only after the others."""
-    chosen = list(loads.weeks(data, first_days))
+def replays(chosen: list[tuple[Line, Load]], settings: Settings) -> Iterator[Line]:
+    """Each load comes with its labels. A replay that times out fails the run, but only after the others."""
     if not chosen:
-        sys.exit(f"bench/kueue: the traces in {data} have no jobs in these weeks")
+        sys.exit("bench/kueue: the traces have no jobs in these weeks")
     unfinished = []
-    for site, day, with_teams in chosen:
+    for origin, with_teams in chosen:
         load = with_teams.in_one_queue() if settings.one_queue else with_teams
         load = load._replace(checkpoint_interval=settings.checkpoint_interval)
-        labels = {"site": site, "day": day, "nodes": load.nodes, "checkpoint_minutes": load.checkpoint_interval // 60,
-                  "set": next((name for name, days in loads.WEEK_SETS.items() if day in days), "other"),
-                  "gpu_hours": sum(job.gpus * job.duration for job in load.jobs) / HOUR}
-        for side in dict.fromkeys(settings.sides):
-            if side == "model":
+        labels = origin | {"nodes": load.nodes, "queues": len(load.guarantees),
+                           "checkpoint_minutes": load.checkpoint_interval // 60,
+                           "gpu_hours": sum(job.gpus * job.duration for job in load.jobs) / HOUR}
+        for side, program in settings.sides.items():
+            if not program:
                 yield {"scheduler": side, **labels, **figures(load, model.replay(load))}
                 continue
             try:
-                yield {"scheduler": side, **labels, **simulate(muster, load, side, settings.timeout)}
+                yield {"scheduler": side, **labels, **simulate(program, load, side, settings.timeout)}
             except subprocess.TimeoutExpired:
-                unfinished.append(f"{side} on {site} from day {day}")
+                unfinished.append(f"{side} on {json.dumps(origin)}")
     if unfinished:
         sys.exit(f"bench/kueue: not finished in {settings.timeout} s: {'; '.join(unfinished)}; raise --timeout")
 

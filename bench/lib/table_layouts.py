@@ -1,9 +1,12 @@
 """The tables that bench/tables writes. A layout gets the JSON lines of each of its commands, and returns rows."""
+import sys
 from collections.abc import Callable
+from pathlib import Path
 from statistics import mean
 from typing import Any, NamedTuple
 
-from kueue import layouts as kueue
+sys.path.append(str(Path(__file__).resolve().parents[1] / "kueue"))
+import layouts as kueue  # noqa: E402
 
 Line = dict[str, Any]
 Lines = list[Line]
@@ -32,10 +35,6 @@ def percent(lines: Lines, key: str, **labels: object) -> str:
 
 def whole(line: Line, *keys: str) -> list[str]:
     return [f"{line[key]:,.0f}" for key in keys]
-
-
-def total(lines: Lines, key: str) -> float:
-    return float(sum(line[key] for line in lines))
 
 
 def ratios(lines: Lines, peer: str, load: int | str) -> Line:
@@ -181,30 +180,6 @@ def gains(stream: Lines, unreserved: Lines, week: Lines, cards: Lines) -> Rows:
              f"{used['spread']} under kube-scheduler, or {used['most-allocated']} if that is set to pack pods tightly"]]
 
 
-def guarantees(*sets: Lines) -> Rows:
-    """A cell is the range over the sets of weeks, or one figure if they round alike."""
-    def cell(side: str, figure: Callable[[Lines], float], form: str) -> str:
-        values = sorted(figure(where(lines, scheduler=side)) for lines in sets)
-        low, high = (format(value, form) for value in (values[0], values[-1]))
-        return low if low == high else f"{low} to {high}"
-
-    def wait(lines: Lines) -> float:
-        return float(sum(line["total_wait_h"]["all"] for line in lines)) / kueue.job_count(lines)
-
-    def lost(lines: Lines) -> float:
-        return 100 * total(lines, "lost_gpu_hours") / total(lines, "gpu_hours")
-
-    def owed(lines: Lines) -> float:
-        return round(total(lines, "owed_gpu_hours"), -2)
-
-    figures = (("Mean wait of a job", wait, ".1f", " h"),
-               ("Work lost to evictions, if jobs save no checkpoints", lost, ".1f", " %"),
-               ("GPU hours that teams were guaranteed, but had to wait for", owed, ",.0f", ""))
-    return [["Two sets of 16 simulated weeks", "muster", "With `protectCovered`", "A model of Kueue"],
-            *([title, *(cell(side, figure, form) + unit for side in ("muster", "protect-covered", "model"))]
-              for title, figure, form, unit in figures)]
-
-
 def rules(lines: Lines) -> Rows:
     def pair(cell: Line, digits: int) -> str:
         text = f"{cell['old']:,.{digits}f} / {cell['new']:,.{digits}f}"
@@ -221,8 +196,7 @@ STREAMS = ["backlog waits --only gang-*", "backlog waits --only gang-* --reserve
 SHARING = [f"queues philly DATA --seed {seed}" for seed in (42, 43, 44)]
 WEEK = "restarts"
 CARDS = "packing whole DATA --lists default multigpu50"
-TUNING = "kueue/run weeks DATA"
-HELD_OUT = f"{TUNING} --set held-out"
+DRAWS = "kueue/run draws DATA"
 TABLES = {
     "waits": Table(waits, ["waits DATA"]),
     "queues": Table(queues, SHARING),
@@ -238,13 +212,12 @@ TABLES = {
                                        for limit in ("Never", "24h")]),
     "causes": Table(causes, ["causes", "causes --hungry --seeds 64"]),
     "rules": Table(rules, ["sites MUSTER --rules --json"]),
-    "kueue-totals": Table(kueue.totals, [TUNING, f"{TUNING} --checkpoint-minutes 30", HELD_OUT]),
-    "kueue-teams": Table(kueue.sites, [TUNING]),
+    "kueue-draws": Table(kueue.draws, [DRAWS]),
     "kueue-one-queue": Table(kueue.weeks, ["kueue/run weeks DATA --one-queue --sides model muster"]),
     "kueue-stream": Table(kueue.stream, ["kueue/run stream"]),
     "kueue-check": Table(kueue.check, ["kueue/run check DATA"], simulated=False),
     "kueue-live": Table(kueue.live, ["kueue/run live"], simulated=False),
     "notebooks": Table(notebooks, ["notebooks --json"], "docs/guide/launchers.md"),
     "gains": Table(gains, [*STREAMS, WEEK, CARDS], "README.md"),
-    "guarantees": Table(guarantees, [TUNING, HELD_OUT], "README.md"),
+    "guarantees": Table(kueue.guarantees, [DRAWS], "README.md"),
 }

@@ -1,15 +1,20 @@
 """bench/kueue: the rules of its model, the loads, the figures of both sides, and when the real Kueue has settled."""
+import json
 import os
+import random
+import subprocess
 import sys
 import unittest
 from pathlib import Path
-from unittest.mock import Mock
+from unittest.mock import Mock, patch
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "bench/kueue"), str(ROOT / "tests/e2e")]
+import draws  # noqa: E402
 import layouts  # noqa: E402
 import loads  # noqa: E402
 import model  # noqa: E402
+import ratios  # noqa: E402
 import simulated  # noqa: E402
 import stepped  # noqa: E402
 from loads import DAY, HOUR, Job, Load  # noqa: E402
@@ -113,7 +118,6 @@ class Figures(unittest.TestCase):
                 (3 * HOUR, HOUR, 4, "a")]
         for line in both_sides(load(rows, a=16, b=8)):
             self.assertAlmostEqual(line["owed_gpu_hours"], 2 * 4 + 6, places=2)
-            self.assertEqual({team: round(hours, 2) for team, hours in line["team_wait_h"].items()}, {"a": 1.6, "b": 0})
 
     def test_both_sides_resume_from_a_checkpoint(self):
         """The gang loses 15 of its 75 minutes and waits for an hour, so the last job waits from hour 3 to 4:15."""
@@ -122,19 +126,88 @@ class Figures(unittest.TestCase):
             self.assertAlmostEqual(line["lost_gpu_hours"], 4, places=1)
             self.assertAlmostEqual(line["total_wait_h"]["large"], 2.25, places=1)
 
-    def test_totals_have_a_row_for_each_set_and_side(self):
-        case = loads.blocked_claim(for_days=True)
-        line = figures(case, model.replay(case)) | {"set": "tuning", "checkpoint_minutes": 0, "gpu_hours": 1}
-        sides = [line | {"scheduler": side} for side in simulated.SIDES]
-        _, *rows = layouts.totals(sides * 2, [sides[0] | {"checkpoint_minutes": 30}])
-        self.assertEqual([(*row[:2], row[-4], row[-1]) for row in rows], [
-            ("tuning", "Kueue", "7.75", "992"), ("tuning", "muster", "7.75", "992"),
-            ("tuning", "muster, `protectCovered`", "7.75", "992"),
-            ("tuning, saving every 30 min", "Kueue", "7.75", "496")])
+    def test_a_job_of_months_counts_as_a_week_of_demand(self):
+        self.assertEqual(loads.sized_for(7 * DAY, [Job(0, 90 * DAY, 32, "a")]).guarantees, {"a": 40})
+
+    def test_the_unprotected_side_evicts_a_covered_job_with_its_borrower(self):
+        line = simulated.simulate(Path(os.environ["MUSTER"]), loads.blocked_claim(for_days=True), "unprotected")
+        self.assertEqual((line["evictions"], round(line["owed_gpu_hours"])), (2, 0))
 
     def test_tables_weight_replays_by_their_jobs(self):
         lines = [{"jobs": {"all": 1}, "total_wait_h": {"all": 8}}, {"jobs": {"all": 3}, "total_wait_h": {"all": 0}}]
         self.assertEqual(layouts.mean_wait(lines, "all"), "2.00")
+
+
+class Draws(unittest.TestCase):
+    """Six teams submit 400 jobs a week each for four weeks, and a seventh one job a day."""
+    HISTORY = sorted([*(Job(252 * i, HOUR * (1 + i % 47), 1 + i % 5, f"t{i % 6}") for i in range(9600)),
+                      *(Job(day * DAY, HOUR, 1, "rare") for day in range(28))])
+
+    def drawn(self, seed, count):
+        with patch("loads.read", return_value=self.HISTORY):
+            return list(draws.drawn(Path(), seed, count))
+
+    def test_the_manuals_draws_stay_the_same(self):
+        found = [(labels["day"], list(case.guarantees), case.nodes, sum(j.submit * j.gpus for j in case.jobs))
+                 for labels, case in self.drawn(draws.SEED, 5)[::4]]
+        self.assertEqual(found, [(21, ["t0", "t1", "t3", "t4", "t5"], 100, 1815609600),
+                                 (12, ["t1", "t4"], 40, 826838316)])
+
+    def test_a_draw_depends_on_the_seed_but_not_on_the_count(self):
+        self.assertEqual(self.drawn(2, 1), self.drawn(2, 3)[:1])
+        self.assertNotEqual(self.drawn(2, 1)[0][1], self.drawn(3, 1)[0][1])
+
+    def test_each_trace_gets_each_kind_of_load(self):
+        chosen = self.drawn(2, 16)
+        self.assertEqual(len({(labels["trace"], labels["cut"], labels["wide"]) for labels, _ in chosen}), 8)
+        for labels, case in chosen:
+            self.assertNotIn("rare", case.guarantees)
+            self.assertEqual(max(job.duration for job in case.jobs), DAY if labels["cut"] else 47 * HOUR)
+            self.assertEqual([job.pods for job in case.jobs if job.gpus > 5],
+                             [(case.nodes + 1) // 2] * 3 if labels["wide"] else [])
+
+    def test_a_trace_without_two_teams_is_refused(self):
+        for history in [], [Job(0, 1, 1, "a")] * 99:
+            with self.assertRaisesRegex(SystemExit, "no week in which 2 clusters"):
+                draws.week_of_some_teams(history, random.Random(1))
+
+
+def result(side, draw, wait, lost=0):
+    """Only small jobs run, for 100 GPU hours."""
+    jobs = {"all": 2, "small": 2, "medium": 0, "large": 0}
+    return {"scheduler": side, "draw": str(draw), "cut": draw == 0, "wide": False, "queues": 2, "gpu_hours": 100,
+            "checkpoint_minutes": 0, "jobs": jobs, "total_wait_h": {size: wait * jobs[size] for size in jobs},
+            "longest_wait_h": wait, "lost_gpu_hours": lost, "owed_gpu_hours": 0}
+
+
+class Ratios(unittest.TestCase):
+    MODEL = [result("model", 0, 0, lost=0), result("model", 1, 1 / 6, lost=4)]
+    MUSTER = [result("muster", 1, 1 / 6, lost=1), result("muster", 0, 1 / 2, lost=1)]
+
+    def test_waits_are_a_geometric_mean_and_lost_work_a_ratio_of_sums(self):
+        """With ten minutes added, the waits of the two draws have the ratios 4 and 1."""
+        waits, same = "2.00 (1.00 to 4.00)", "1.00 (1.00 to 1.00)"
+        self.assertEqual(layouts.draws(self.MODEL + self.MUSTER)[1:3], [
+            ["Kueue's median", "0.08 h", "0.08 h", "-", "-", "0.08 h", "2.00 %", "0.00 %"],
+            ["muster / Kueue", waits, waits, "-", "-", waits, "0.50 (0.25 to inf)", same]])
+
+    def test_the_interval_is_about_two_standard_errors(self):
+        low, high = ratios.interval(ratios.FIGURES["lost"], [(0, 1), (2, 1)] * 50)
+        self.assertAlmostEqual(low, 0.8, delta=0.03)
+        self.assertAlmostEqual(high, 1.2, delta=0.03)
+
+    def test_two_programs_need_no_model(self):
+        before = [line | {"scheduler": "before"} for line in self.MODEL]
+        (row,) = layouts.draws(before + self.MUSTER)[1:]
+        self.assertEqual(row[:2], ["muster / before", "2.00 (1.00 to 4.00)"])
+
+    def test_lines_that_do_not_pair_up_are_refused(self):
+        saving = [line | {"checkpoint_minutes": 30} for line in self.MUSTER]
+        for lines in self.MODEL + self.MUSTER[:1], self.MODEL + saving, 2 * (self.MODEL + self.MUSTER), self.MUSTER, []:
+            done = subprocess.run([ROOT / "bench/kueue/run", "ratios"], input="\n".join(map(json.dumps, lines)),
+                                  capture_output=True, text=True, check=False)
+            self.assertEqual((done.returncode, done.stdout), (1, ""))
+            self.assertIn("must have the lines of `bench/kueue/run draws`", done.stderr)
 
 
 class Settling(unittest.TestCase):
