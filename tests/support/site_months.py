@@ -68,6 +68,7 @@ class Site(NamedTuple):
     pooled: bool = False  # Each team has its guarantee in one model, which it prefers. Fillers have their own queue.
     min_runtime: str = ""  # of each team
     limit: int = 0  # of the first team
+    unlent: int = 0  # of the last team
 
 
 STUDENTS = tuple(f"student{i}" for i in range(12))
@@ -209,6 +210,10 @@ SITES = {
         Kind("owner's notebook", "job", 80, (1,), 2, owner="team1", rushed=True),
         Kind("owner's job", "job", 60, (8,), 3, owner="team1"),
     ), guarantees=(0, 24), limit=40),
+    "promised": Site("guarantees that exceed the nodes, of which one is partly unlent", "a" * 4, (
+        Kind("small job", "job", 100, (1, 2, 4), 3),
+        Kind("whole node", "job", 60, (8,), 8, owner="team0"),
+    ), guarantees=(32, 16), unlent=8),
 }
 
 
@@ -253,6 +258,7 @@ class Month:
             o |= {"guarantee": {f"{site.resource}@{pools[index]}": guarantee}, "pools": pools[index:] + pools[:index]}
         o |= {"userLimit": {GPU: site.user_limit}} if site.user_limit else {}
         o |= {"limit": {GPU: site.limit}} if site.limit and not index else {}
+        o |= {"unlent": {GPU: site.unlent}} if site.unlent and index == len(site.guarantees) - 1 else {}
         return o | ({"minRuntime": site.min_runtime} if site.min_runtime else {})
 
     def add_node(self, name: str, begin: int, end: int, upgraded: bool, zone: str = "") -> None:

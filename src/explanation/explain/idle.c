@@ -11,7 +11,7 @@
 #include "engine/engine.h"
 #include "packing/usable.h"
 #include "remedy/remedy.h"
-#include "share/ledger.h"
+#include "share/bounds.h"
 #include "share/pools.h"
 
 const char *const mst_idle_reason_names[] = { "reserved", "held",     "unlent",
@@ -223,8 +223,8 @@ static void keep_unlent(struct survey *s, const struct mst_ledger *l, uint32_t i
     if (!kept)
         return;
     /* Both are thousandths of the ledger's unit. */
-    mst_nano lendable =
-        1000 * MST_MAX((mst_nano)counter->capacity - (all->usage - all->lingering) - kept, 0);
+    const mst_nano whole = mst_unlent_whole(l, s->cluster->rules, index);
+    mst_nano lendable = 1000 * MST_MAX(whole - (all->usage - all->lingering) - kept, 0);
     mst_nano left = 1000 * (mst_nano)kept;
     for (uint32_t i = 0; i < s->all.n; i++) {
         const int64_t weight = weight_of(s, l, counter, s->all.v[i].name);

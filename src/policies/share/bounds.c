@@ -1,6 +1,7 @@
 /*
  * bounds.c - see bounds.h.
  */
+#include "rules/rules.h"
 #include "share/share_internal.h"
 
 uint32_t mst_team_branch(const struct mst_team_tree *tree, uint32_t team, uint32_t other)
@@ -84,6 +85,15 @@ void mst_bounds_lay_out(struct mst_ledger *l)
         for (uint32_t r = 0; r < l->counters.n; r++)
             if (l->counters.v[r].shared && l->accounts[team].of[r].backed < MST_TEAM_AMOUNT_MAX)
                 back_children(l, team, r);
+}
+
+int64_t mst_unlent_whole(const struct mst_ledger *l, const struct mst_rules *rules,
+                         uint32_t counter)
+{
+    const int64_t capacity = l->counters.v[counter].capacity;
+    return mst_rule_is_on(rules, MST_RULE_unlent_within_quotas)
+               ? MST_MAX(capacity, l->quotas[counter])
+               : capacity;
 }
 
 /* ---- usage ---- */

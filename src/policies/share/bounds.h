@@ -12,6 +12,8 @@
 
 #include "share/ledger.h"
 
+struct mst_rules;
+
 /* A bound is a guarantee, changed by these bits, plus MST_BOUNDS times the level. */
 enum {
     MST_BOUND_GUARANTEE = 0,
@@ -36,6 +38,13 @@ int64_t mst_bound_amount(const struct mst_ledger *l, uint32_t team, mst_bound bo
                          uint32_t counter);
 /* Returns the guarantee that the queue shares with none outside it. */
 int64_t mst_own_guarantee(const struct mst_ledger *l, uint32_t team, uint32_t counter);
+/*
+ * Returns the amount from which the cluster keeps what queues do not lend: the capacity, or the sum
+ * of the guarantees if that is larger.
+ * Source: Kueue v0.19.2, pkg/cache/scheduler/resource_node.go, which knows only the quotas.
+ */
+int64_t mst_unlent_whole(const struct mst_ledger *l, const struct mst_rules *rules,
+                         uint32_t counter);
 /*
  * Returns whether non-preemptible pods are checked against the queue's mst_own_guarantee. A parent
  * needs that only if its children's guarantees exceed its own.

@@ -1,10 +1,10 @@
 /*
  * ceilings.c - whether queues let a job start: the one rule behind refusals, placement and reports.
  *
- * The ceilings are the limits on its path and the capacity, each less what other queues below it do
- * not lend; for a non-preemptible job also the guarantees there. The job's own nominations are no
- * usage to it, and a resource that it does not request cannot stop it. No eviction gets a job
- * past a maxRunningJobs (caps.c) or a userLimit (user_limits.c).
+ * The ceilings are the limits on its path and the cluster (mst_unlent_whole), each less what other
+ * queues below it do not lend; for a non-preemptible job also the guarantees there. The job's own
+ * nominations are no usage to it, and a resource that it does not request cannot stop it. No
+ * eviction gets a job past a maxRunningJobs (caps.c) or a userLimit (user_limits.c).
  */
 #include "rules/rules.h"
 #include "share/share_internal.h"
@@ -89,11 +89,17 @@ static void test_limit(struct test *t, struct mst_stop at, int64_t terminating)
 
 static void test_unlent(struct test *t, struct mst_stop at)
 {
-    if (at.requested + at.used + at.kept <= at.bound)
+    struct mst_rules *rules = t->s->engine->cluster.rules;
+    const int64_t capacity = t->s->ledger.counters.v[at.counter].capacity;
+    if (at.requested + at.used + at.kept <= capacity)
         return;
+    at.bound = mst_unlent_whole(&t->s->ledger, rules, at.counter);
     at.used -= mst_holds_yielding(t->s, t->slot, &at);
     if (at.requested + at.used + at.kept > at.bound)
         exceeds(t, at, 0);
+    else if (at.requested + at.used + at.kept > capacity)
+        mst_rules_report(rules, MST_RULE_unlent_within_quotas,
+                         mst_job_next_pod(t->s, t->slot, MST_ROW_NONE));
 }
 
 static void test_path(struct test *t, uint32_t counter, int64_t requested)
@@ -115,7 +121,6 @@ static void test_path(struct test *t, uint32_t counter, int64_t requested)
         if (b->limit != MST_TEAM_UNLIMITED)
             test_limit(t, at, load->terminating);
         at.kind = MST_STOP_UNLENT;
-        at.bound = s->ledger.counters.v[counter].capacity;
         if (team == MST_TEAM_ROOT && at.kept)
             test_unlent(t, at);
         own = MST_MAX(own, b->unlent - at.used - others);

@@ -232,7 +232,12 @@ static void take_amounts(struct mst_share *s, uint32_t team, const uint32_t *cou
         b->limit = MST_MIN(b->limit, in_units(t->amounts[i].limit, unit));
         b->guarantee =
             MST_MIN(MST_MAX(b->guarantee, in_units(t->amounts[i].guarantee, unit)), b->limit);
-        const int64_t unlent = MST_MIN(in_units(t->amounts[i].unlent, unit), UNLENT_MAX);
+        const int64_t given = in_units(t->amounts[i].unlent, unit);
+        const int64_t unlent = MST_MIN(given, UNLENT_MAX);
+        /* The root comes first. What is cut off a huge unlent amount must not become lendable. */
+        int64_t *quota = &s->ledger.quotas[counter_of[i]];
+        *quota =
+            team == MST_TEAM_ROOT ? b->guarantee : MST_MAX(*quota - (given - unlent), (int64_t)0);
         b->unlent = MST_MIN(MST_MAX(b->unlent, unlent), b->limit);
         b->user_limit = MST_MIN(b->user_limit, in_units(t->amounts[i].user_limit, unit));
         b->weight = t->amounts[i].weight;
@@ -249,6 +254,7 @@ static void read_tree(struct mst_share *s)
     for (uint32_t i = 0; i < l->tree->resources.n; i++)
         counter_of[i] =
             index_of(l->counters.v, l->counters.n, counter_named(s, l->tree->resources.v[i].name));
+    memset(s->ledger.quotas, 0, sizeof(s->ledger.quotas));
     for (uint32_t team = 0; team < s->team_count; team++)
         take_amounts(s, team, counter_of);
     mst_bounds_lay_out(&s->ledger);

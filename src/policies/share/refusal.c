@@ -105,6 +105,7 @@ struct mst_str mst_stop_text(const struct mst_share *s, uint32_t slot, const str
     } else if (stop->kind == MST_STOP_UNLENT) {
         what = "must leave free what other queues do not lend";
         rest = mst_arena_printf(arena, ", unlent %.*s", MST_ARG(kept));
+        bound = cluster && stop->bound > counter->capacity ? "the guarantees total" : bound;
     } else if (stop->kind == MST_STOP_RESERVED) {
         what = "keeps room for a gang that has waited longer";
     }

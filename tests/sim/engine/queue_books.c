@@ -283,6 +283,15 @@ struct sim_range sim_share_of(const struct sim_world *w, const struct sim_books 
 
 /* ---- starting ---- */
 
+int64_t sim_unlent_whole(const struct sim_queues *all, int64_t capacity, int r)
+{
+    int64_t sum = 0;
+    for (int i = 0; i < SIM_CLUSTER; i++)
+        if (all->v[i].live && all->v[i].parent == SIM_CLUSTER)
+            sum += all->v[i].guarantee.n[r];
+    return MST_MAX(capacity, sum);
+}
+
 int64_t sim_unlent_below(const struct sim_queues *all, const struct sim_books *b, int queue,
                          const struct sim_charge *c, int r)
 {
@@ -419,7 +428,7 @@ bool sim_queues_admit(const struct sim *s, const struct sim_plan *plan, int pod)
         for (int r = 0; r < SIM_COUNTERS && p->charge.maybe >> i & 1; r++) {
             const int64_t unlent = sim_unlent_below(all, &b, i, &p->charge, r);
             const int64_t bound = i < SIM_CLUSTER ? q->limit.n[r]
-                                  : unlent        ? b.capacity.low.n[r]
+                                  : unlent        ? sim_unlent_whole(all, b.capacity.low.n[r], r)
                                                   : SIM_UNLIMITED;
             if (request.n[r] && b.charged[i].high.n[r] + request.n[r] + unlent > bound)
                 return false;

@@ -60,6 +60,8 @@ void sim_books_want(const struct sim_world *w, struct sim_books *b, int leaf,
                     struct sim_amounts amounts);
 /* The queue's share is at most `high`, and at least the smaller of `low` and its demand. */
 struct sim_range sim_share_of(const struct sim_world *w, const struct sim_books *b, int queue);
+/* Unlent amounts come off this: the capacity, or the sum of the guarantees if that is larger. */
+int64_t sim_unlent_whole(const struct sim_queues *all, int64_t capacity, int r);
 /* At most: the unused unlent amounts of the others below `queue`. */
 int64_t sim_unlent_below(const struct sim_queues *all, const struct sim_books *b, int queue,
                          const struct sim_charge *c, int r);
