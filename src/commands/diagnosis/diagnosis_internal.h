@@ -154,6 +154,8 @@ bool mst_borrowers_are_protected(struct mst_diagnosis *d, struct mst_ref job,
 /* Names the covered jobs that the job may not evict, or returns an absent span. */
 struct mst_str mst_shielded_text(struct mst_diagnosis *d, struct mst_ref job,
                                  const struct mst_start *start, struct mst_arena *arena);
+/* Returns whether such jobs are the reason why the job does not get its team's guarantee. */
+bool mst_awaits_shielded(struct mst_diagnosis *d, struct mst_ref job, struct mst_arena *arena);
 /* Returns mst_share_overpromise_text if guaranteed usage leaves the job too little, or absent. */
 struct mst_str mst_overpromise_for(struct mst_diagnosis *d, struct mst_ref job,
                                    const struct mst_share_verdict *v, struct mst_arena *arena);
