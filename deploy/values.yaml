@@ -68,8 +68,9 @@ queues:
   list: []
   # Never, Guarantee or Share. Default: Guarantee; Never for Volcano, Share for KAI.
   reclaim: ""
-  # If true, reclaim spares the jobs that their own guarantee covers, so an owner may have to wait.
-  protectCovered: false
+  # Reclaim spares the jobs that their own guarantee covers, so an owner may have to wait.
+  # With false, it may evict such a job while that job's team borrows.
+  protectCovered: true
   # The resources that are shared. Default: those with a guarantee.
   resources: []
   # A duration such as 168h: teams that have used less go first.

@@ -114,6 +114,9 @@ def helm_queues(env):
         f.write(one)
     if not env.stand_in:
         assert "valid" in procs.run([env.command[0], "config", "check", f.name])
+    prompt = render("queues.source=ConfigMap", "queues.protectCovered=false")
+    assert '"queues":{"protectCovered":false,"source":"ConfigMap"}' in prompt
+    assert render("queues.protectCovered=false") == render("queues.protectCovered=true") == render()
     volcano = render("mode=replace-volcano", "queues.source=Volcano")
     assert '"queues":{"source":"Volcano"}' in volcano and "queues/status" in volcano
     assert "queues.yaml: " not in volcano

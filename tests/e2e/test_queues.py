@@ -2,6 +2,7 @@
 import contextlib
 import json
 import os
+import subprocess
 import time
 from collections.abc import Iterator
 from typing import Any
@@ -95,6 +96,40 @@ def queues_reclaim(env: Env) -> None:
             usage = env.api.get(f"{CONFIG_MAPS}/muster-queue-usage")
             assert json.loads(usage["data"]["args"])["reclaim"] == "Guarantee", usage
         procs.run([env.command[0], "simulate", "--replay", recording])
+        env.check_room()
+        env.check_permissions()
+
+
+@test("a covered pod shares a node with a borrower: it stays, and the team that needs the whole node hears why")
+def queues_covered_job_stays(env: Env) -> None:
+    def muster(*words: str) -> str:
+        command = [env.command[0], *words, "--kubeconfig", env.plane.kubeconfig, "-n", env.ns]
+        return " ".join(subprocess.run(command, capture_output=True, text=True, check=False).stdout.split())
+
+    with team_queues(env):
+        set_queues(env, a={"guarantee": {"cpu": CPU // 2}}, b={"guarantee": nodes(1)},
+                   c={"guarantee": {"cpu": 9 * (CPU - 1)}})
+        with env.scheduler():
+            for i in range(9):  # These leave too little of nine nodes for any other pod.
+                env.pod(f"rest-{i}", str(CPU - 1), labels={LABEL: "c"})
+            env.wait_bound(9, "rest")
+            for name in "half-covered", "half-late":
+                env.pod(name, str(CPU // 2), labels={LABEL: "a"})
+                env.wait_bound(1, name)
+            halves = uids(env, "half")
+            add_pod(env, "owner", "b")
+            procs.until("the owner's Event", 60, lambda: env.events("WaitingToStart", "owner"))
+            note = env.events("WaitingToStart", "owner")[0]["note"]
+            assert "another team's guarantee protects" in note and "half-" not in note, note
+            said = muster("explain", "pod/owner")
+            assert "guaranteed jobs are protected" in said, said
+            assert f"pod/{env.ns}/half-covered, which a guarantee protects (protectCovered)" in said, said
+            assert "protectCovered: false" in said, said
+            assert "safe from other teams" in muster("explain", "pod/half-covered")
+            assert uids(env, "half") == halves and not env.bound("owner") and not env.events("Preempted")
+            env.api.delete(f"{PODS.format(env.ns)}/half-covered?gracePeriodSeconds=0")
+            env.api.delete(f"{PODS.format(env.ns)}/half-late?gracePeriodSeconds=0")
+            env.wait_bound(1, "owner")
         env.check_room()
         env.check_permissions()
 

@@ -148,7 +148,7 @@ class Facts(Case):
 
     def test_a_job_that_was_evicted_above_its_share(self):
         run = Run(nodes(4), task("a/old", 2), task("a/fit", at=9), task("b/run", at=20), task("b/more", at=HOUR - 600),
-                  teams=[team("a", 8), team("b", 8)], queues={"reclaim": "Share"})
+                  teams=[team("a", 8), team("b", 8)], queues={"reclaim": "Share", "protectCovered": False})
         self.assertEqual(run.evictions, {"fit": [HOUR - 600]})
         items = json.loads(dump(run, HOUR))
         owner = next(o for o in items["items"] if (o["kind"], o["metadata"]["name"]) == ("Job", "fit"))

@@ -12,6 +12,7 @@ from timeline_dumps import BEGIN, ask, dump, exact, whole_dump
 TEAMS = [team("a", 16), team("b", 16)]
 LONG = exact(12 * HOUR)
 BEYOND = "at risk: over team's guarantee"
+UNPROTECTED = {"protectCovered": False}
 
 
 def risks(run, at=HOUR):
@@ -39,10 +40,10 @@ class Exposure(Case):
     def test_a_covered_job_is_safe_only_if_its_team_does_not_borrow_or_it_is_protected(self):
         assert verdicts(Run(nodes(4), job("a/base", 2), teams=TEAMS)) == {"base": "safe"}
         for mode in "Guarantee", "Share":
-            assert verdicts(full(queues={"reclaim": mode})) == {"base": "low", "train": BEYOND}
-            assert text_of(full(queues={"reclaim": mode}), "base").startswith(
+            assert verdicts(full(queues={"reclaim": mode} | UNPROTECTED)) == {"base": "low", "train": BEYOND}
+            assert text_of(full(queues={"reclaim": mode} | UNPROTECTED), "base").startswith(
                 "its team uses more than its guarantee, so another team may evict it")
-            run = full(queues={"reclaim": mode, "protectCovered": True})
+            run = full(queues={"reclaim": mode})
             assert verdicts(run) == {"base": "safe", "train": BEYOND}
 
     def test_without_reclaim_a_borrower_is_safe_but_for_its_time_limit(self):
@@ -125,11 +126,12 @@ class Teammates(Case):
             assert risks(self.run_with(60, **cap))["mine"]["safeFromOtherTeams"], cap
 
     def test_a_gated_teammate_counts(self):
-        run = Run(nodes(4), pod("a/next", schedulingGates=[{"name": "later"}]), job("a/mine", 2, at=60), teams=TEAMS)
+        run = Run(nodes(4), pod("a/next", schedulingGates=[{"name": "later"}]), job("a/mine", 2, at=60), teams=TEAMS,
+                  queues=UNPROTECTED)
         assert "once pod/a/next starts, its team exceeds its guarantee" in text_of(run, "mine")
 
     def test_a_job_is_not_its_own_teammate(self):
-        run = Run(nodes(2), members("a/wide", 2, range(3)), teams=[team("a", 16), team("b")])
+        run = Run(nodes(2), members("a/wide", 2, range(3)), teams=[team("a", 16), team("b")], queues=UNPROTECTED)
         assert "once its other pods start, its team exceeds its guarantee" in risks(run)["wide"]["text"]
 
     def test_a_teammate_that_fits_the_guarantee_is_no_threat(self):
@@ -283,7 +285,8 @@ class Past(Case):
         def run_with(borrower_on):
             own = job("a/train", gpus=4, on="n0"), pod("a/base", 4, on="n1"), pod("a/spare", 4, on="n1", at=10)
             late = pod("a/extra", 4, on=borrower_on, at=60), pod("a/more", 4, on="n2", at=70)
-            return Run(nodes(3), *own, *late, pod("b/fit", on="n0", at=600), teams=[team("a", 12), team("b", 8)])
+            return Run(nodes(3), *own, *late, pod("b/fit", on="n0", at=600), teams=[team("a", 12), team("b", 8)],
+                       queues=UNPROTECTED)
 
         note = notes(run_with("n0"))[0]
         assert "; it was within the guarantee, but shared its node with pod a/extra, which borrowed;" in note

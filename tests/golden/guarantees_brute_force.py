@@ -7,6 +7,7 @@ start the job if any permitted set makes room for it. The arithmetic follows the
 A leaf's units are sorted by priority, minimums before spare members, and age. A unit is covered if it fits into the
 guarantee beside the covered units ahead. A leaf must keep as much as its covered units add up to. It must give up any
 set that has only uncovered units, or that leaves it its guarantee. Between these bounds, both results pass.
+Each cluster runs with both values of protectCovered. With true, the default, the minimum of a covered job must stay.
 
 Trees have up to three levels. A job reclaims from the queues outside any of its ancestors that is within its guarantee.
 """
@@ -76,7 +77,8 @@ def total(amounts):
 class Cluster:
     """`running` is sorted by age, and so are the pods of each job."""
 
-    def __init__(self, seed, pools):
+    def __init__(self, seed, pools, protects):
+        self.protects = protects
         rng = self.rng = random.Random(seed)
         self.pools = ["H", "T"] if rng.random() < 0.3 and pools else [""]
         states = ["ready"] * rng.choice([5, 12, 40]) + ["tainted", "tainted", "cordoned", "lost", "deleted"]
@@ -326,7 +328,8 @@ class Rules:
         choices = [[lost for n in (len(j.pods), *range(len(j.pods) - j.minimum, -1, -1))
                     for lost in itertools.combinations(j.pods, n)] for j in self.c.jobs(leaf)]
         sets = (set().union(*choice) for choice in itertools.product(*choices))
-        offers = [s for s in sets if not s & self.covered or self.keeps_guarantee(leaf, s)]
+        shielded = {p for j in self.c.jobs(leaf) for p in j.pods[:j.minimum] if self.c.protects} & self.covered
+        offers = [s for s in sets if not s & shielded and (not s & self.covered or self.keeps_guarantee(leaf, s))]
         # A further victim never hurts the placement, so only a parent can make a smaller set the better one.
         return offers if leaf.parent in self.parents else [s for s in offers if not any(s < t for t in offers)]
 
@@ -358,6 +361,9 @@ class Rules:
         for leaf in self.leaves:
             if victims.intersection(c.pods(leaf)) and not self.may_reclaim(leaf):
                 yield "a job beyond its guarantee reclaims", f"from {leaf.name}"
+            for job in c.jobs(leaf) if c.protects else ():
+                if victims.issuperset(job.pods) and all(job.pods[0] in pods for pods in self.covers[leaf]):
+                    yield "a protected job is evicted", job.name
             left = c.charge(set(c.pods(leaf)) - victims)
             # Borrowed GPUs take along the CPU and memory that the guarantee does not name or has to spare.
             for unit in map(c.charge, self.lost_units(leaf, victims)):
@@ -424,6 +430,9 @@ def judge(c, rounds, bound):
         "promise 3: a permitted set exists": witness,
         "promise 3: ... only with covered units": witness and not any(
             c.fits(r.pool, {p for q in r.leaves for p in c.pods(q)} - r.covered) for r in claims),
+        "protectCovered: a guaranteed job waits although other teams' pods would make room": (
+            c.protects and not starts and any(
+                r.usage[q] - r.most[q] and c.fits(r.pool, c.pods(q)) for r in claims for q in r.leaves)),
         "promise 3: ... for a gang": witness and len(c.job.pods) > 1,
         "promise 3: ... with two levels": witness and c.queues != c.leaves,
         "promise 3: ... with three levels": witness and any(len(q.path()) == 3 for q in c.leaves),
@@ -505,6 +514,7 @@ def check(muster, c, manifest, config):
     manifest.write_text("".join(f"# {line}\n" for line in summary(c))
                         + "".join(f"---\n{json.dumps(o)}\n" for o in objects(c)))
     queues = present({"source": "ConfigMap", "poolLabel": len(c.pools) > 1 and POOL_LABEL})
+    queues |= {} if c.protects else {"protectCovered": False}
     config.write_text(json.dumps({
         "apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration", "profiles": [
             {"schedulerName": "muster", "pluginConfig": [{"name": "GangScheduling", "args": {"queues": queues}}]}]}))
@@ -534,13 +544,13 @@ def main():
     if options.count < 1:
         parser.error("--count must be positive")
     folder, tally, kinds, failed = Path(tempfile.mkdtemp(prefix="guarantees-")), Counter(), Counter(), 0
-    for seed in range(options.seed, options.seed + options.count):
-        files = folder / f"{seed}.yaml", folder / f"{seed}-config.yaml"
-        command, faults, situations = check(options.muster, Cluster(seed, not options.no_pools), *files)
+    for seed, protects in itertools.product(range(options.seed, options.seed + options.count), (True, False)):
+        files = folder / f"{seed}-{protects}.yaml", folder / f"{seed}-{protects}-config.yaml"
+        command, faults, situations = check(options.muster, Cluster(seed, not options.no_pools, protects), *files)
         tally.update({name: int(bool(value)) for name, value in situations.items()})
         kinds.update({f"FAILED: {kind}" for kind, _ in faults})
         for kind, detail in faults:
-            print(f"seed {seed}: {kind} ({detail})")
+            print(f"seed {seed}, protectCovered={protects}: {kind} ({detail})")
         if faults:
             failed += 1
             again = [sys.argv[0], options.muster, f"--seed={seed}", "--count=1"] + ["--no-pools"] * options.no_pools
@@ -550,7 +560,7 @@ def main():
                 file.unlink()
     for name, count in [*tally.items(), *sorted(kinds.items())]:
         print(f"{count:6} {name}")
-    print(f"{failed} of {options.count} clusters failed")
+    print(f"{failed} of {2 * options.count} runs on {options.count} clusters failed")
     if not failed:
         folder.rmdir()
     return failed > 0

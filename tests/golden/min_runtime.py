@@ -3,6 +3,8 @@
 from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
 from timeline_dumps import ask, dump
 
+UNPROTECTED = {"protectCovered": False}  # By default, no covered job goes in any case.
+
 
 def teams(guarantee=16):
     return [team("a", 16, minRuntime="2h"), team("b", guarantee)]
@@ -11,7 +13,7 @@ def teams(guarantee=16):
 class YoungBorrower(Case):
     def claim(self, size=2, **how):
         jobs = job("a/train", 2), job("a/try", 2, at=5 * HOUR, **how), job("b/claim", size, at=6 * HOUR)
-        return Run(nodes(4), *jobs, teams=teams())
+        return Run(nodes(4), *jobs, teams=teams(), queues=UNPROTECTED)
 
     def test_the_borrower_goes_once_its_time_is_over(self):
         for size in 1, 2:
@@ -32,7 +34,8 @@ class OtherNodes(Case):
     def claim(self, *borrowers):
         cluster = nodes(2), node("m0"), node("m1")
         covered = [pod(f"a/old{i}", on=f"n{i}", grace=30) for i in range(2)]
-        return Run(*cluster, covered, *borrowers, pod("b/claim", at=5 * HOUR + 60, on="n0"), teams=teams(8))
+        return Run(*cluster, covered, *borrowers, pod("b/claim", at=5 * HOUR + 60, on="n0"), teams=teams(8),
+                   queues=UNPROTECTED)
 
     def test_the_claim_waits_for_one_min_runtime_at_most(self):
         self.expect(self.claim(pod("a/young", at=5 * HOUR, on="m0")), {"old0": [7 * HOUR]}, claim=[7 * HOUR + 30])

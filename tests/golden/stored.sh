@@ -1,31 +1,36 @@
 #!/bin/sh
 # stored.sh - files written by the releases ade1a56, ebe6682 (v3), ac255a2 (v4), 0fbdecaa (0.3.0), c5d3d8c5 (0.4.0),
-# 0d8e9b4f (0.5.0), a299657f (0.6.0), 97bda02e (0.7.0), 28653233 (0.8.0), a6f65d49 (0.9.0) and 0b6ca9e2 (0.10.0)
-# still open.
+# 0d8e9b4f (0.5.0), a299657f (0.6.0), 97bda02e (0.7.0), 28653233 (0.8.0), a6f65d49 (0.9.0), 0b6ca9e2 (0.10.0)
+# and 9d5cc3e1 (0.11.0) still open.
 # Never regenerate them. tests/e2e/dist runs muster in a root with only those files, so pass others on standard input.
 set -eu
 stored=$PWD/tests/golden/stored
 . tests/support/expect.sh
 
+# With team queues, each write of muster-queue-usage also differs, because it lacked protectCovered.
 for recording in "$stored"/*.jsonl; do
     case $recording in
     *muster-v3-two-gangs*) # Its messages called a member that would fit scheduled, and each had an Event.
         expect 1 "replayed to the end: 3 of 15 steps differ" simulate --replay "$recording" ;;
     *v4-queues*) # Its Event of a reclaim gave the preemptor's UID, workloads had none, and no facts were stored.
         # The evicted gang was also tried three more times, which renumbered the cycles of all later effects.
-        expect 1 "replayed to the end: 19 of 126 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 23 of 126 steps differ" simulate --replay "$recording" ;;
     *0.3.0-pools*) # Its two writes of muster-queue-usage had no schedulerNames, and workloads had no Events.
         expect 1 "replayed to the end: 3 of 18 steps differ" simulate --replay "$recording" ;;
     *0.4.0-hold*) # Each waiting member had an Event, and workloads had none.
-        expect 1 "replayed to the end: 4 of 44 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 5 of 44 steps differ" simulate --replay "$recording" ;;
     *0.6.0-reclaim*) # Its Events WaitingToStart had a time and other causes, its Event Evicted no run time, and Reserved other words.
-        expect 1 "replayed to the end: 17 of 195 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 19 of 195 steps differ" simulate --replay "$recording" ;;
     *0.10.0-loss*) # Its gang kept the nodes for a new volume for 10 minutes instead of 30.
-        expect 1 "replayed to the end: 1 of 50 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 2 of 50 steps differ" simulate --replay "$recording" ;;
     *0.9.0-shrunk*) # Its Event Reserved had the words of the condition.
-        expect 1 "replayed to the end: 1 of 63 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 2 of 63 steps differ" simulate --replay "$recording" ;;
     *0.8.0-elastic*) # Its Event Evicted had no run time.
-        expect 1 "replayed to the end: 1 of 49 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 2 of 49 steps differ" simulate --replay "$recording" ;;
+    *0.7.0-setbacks*)
+        expect 1 "replayed to the end: 1 of 136 steps differ" simulate --replay "$recording" ;;
+    *0.11.0-covered*) # Its default let a reclaim evict a covered job.
+        expect 1 "replayed to the end: 4 of 26 steps differ" simulate --replay "$recording" ;;
     *) expect 0 "same effects" simulate --replay "$recording" ;;
     esac
 done

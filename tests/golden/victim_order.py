@@ -77,8 +77,10 @@ class Starvation(Case):
     def test_a_guaranteed_job_that_started_last_goes_only_once(self):
         first = pod("a/first", run=5 * HOUR), [pod(f"owner/base-{i}", 5, run=6 * HOUR) for i in range(3)]
         jobs = job("a/fit", at=10, run=6 * HOUR), sweep("a/late", 3, at=20, gpus=3), claims(9 * HOUR)
-        run = Run(nodes(4), *first, *jobs, teams=[team("a", 8), team("owner", 24)], until=24 * HOUR)
-        assert run.evictions["fit"] == [9 * HOUR], run.evictions
+        for protects, evicted in (False, [9 * HOUR]), (True, None):
+            run = Run(nodes(4), *first, *jobs, teams=[team("a", 8), team("owner", 24)], until=24 * HOUR,
+                      queues={"protectCovered": protects})
+            assert run.evictions.get("fit") == evicted, run.evictions
 
     def test_a_guaranteed_notebook_does_not_go_for_a_borrowing_gang(self):
         jobs = sweep("a/notebook", 8, gpus=1), job("a/gang", 4, at=1800), pod("owner/test", 1, at=9 * HOUR)

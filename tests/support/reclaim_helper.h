@@ -18,14 +18,17 @@ static inline void set_queues(struct host *h, const char *queues)
                        queues));
 }
 
-/* Nodes n1, n2, ... of one CPU each. */
+/*
+ * Nodes n1, n2, ... of one CPU each. protectCovered is off, because it would hide the other rules
+ * that keep a covered pod; tests/golden/protect_covered.py has the default.
+ */
 static inline struct host *start_with(int nodes, const char *queues, const char *reclaim)
 {
     char config[400];
     snprintf(config, sizeof(config),
              "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, "
              "profiles: [{pluginConfig: [{name: GangScheduling, args: {trustNonPreemptible: true, "
-             "queues: {source: ConfigMap, reclaim: %s}}}]}]}",
+             "queues: {source: ConfigMap, reclaim: %s, protectCovered: false}}}]}]}",
              reclaim);
     struct host *h = host_with(false, config, "CompositePodGroup=true");
     h->api.composite = true;

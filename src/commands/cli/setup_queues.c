@@ -175,6 +175,9 @@ static struct mst_doc *observed_argument(const struct mst_scenario *scenario,
     const struct mst_str recorded =
         usage ? mst_value_text(usage->object.u.foreign.spec, MST_QUEUE_ARGS_KEY) : MST_STR_NONE;
     struct mst_doc *queues = recorded.n ? mst_config_edit_parse(recorded, arena) : NULL;
+    /* Up to 0.11.0, the record has protectCovered only if it is true. */
+    if (queues && queues->type == MST_OBJECT && !mst_doc_get(queues, "protectCovered"))
+        (void)mst_doc_at(arena, queues, "protectCovered", MST_FALSE);
     if (mst_queue_map_find(scenario, MST_QUEUES_NAME))
         return queues ? queues : mst_config_edit_parse(MST_STR("source: ConfigMap"), arena);
     /* The record stays when queues are turned off, and alone it would hold every job. */

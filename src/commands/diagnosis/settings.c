@@ -237,7 +237,6 @@ static void remove_from_queues(const struct search *s, const char *key, struct m
 static const struct {
     const char *key, *text;
 } OF_ARGUMENTS[] = {
-    { "protectCovered", "jobs within their team's guarantee are not evicted" },
     { "usageHalfLife", "teams that have used less lately go first" },
     { "withinTeam", "the users of a team do not take turns" },
 };
@@ -268,6 +267,8 @@ static const struct mst_value *edited(const struct search *s, const struct mst_s
         mst_doc_remove(section, setting->name);
     else if (member && member->type == MST_ARRAY)
         mst_doc_append(s->arena, member, MST_STRING)->text = mst_str_of(setting->value);
+    else if (!strcmp(setting->value, "false"))
+        (void)mst_doc_at(s->arena, section, setting->name, MST_FALSE);
     else if (*setting->section) /* A profile without a list of evictions forbids none. */
         mst_doc_set_str(s->arena, section, setting->name, mst_str_of(setting->value));
     if (setting->value &&
@@ -331,7 +332,7 @@ static void find_in_section(const struct search *s, const struct mst_value *args
         return;
     MST_EACH_MEMBER (key, members) {
         const struct mst_str name = mst_arena_str(s->arena, mst_value_str(key));
-        if (mst_word_in(name, STRUCTURE " reclaim " MST_EVICTIONS_FIELD))
+        if (mst_word_in(name, STRUCTURE " reclaim protectCovered " MST_EVICTIONS_FIELD))
             continue;
         struct mst_str text = SAY(s, "the scheduler's argument %s%s%s delays it", section,
                                   *section ? "." : "", name.p);
@@ -373,6 +374,19 @@ static void find_forbidden_evictions(const struct search *s)
                             .value = mst_reclaim_mode_name(MST_RECLAIM_GUARANTEE) });
 }
 
+/* The default is tried only if it keeps the job from some pod, since a trial costs a forecast. */
+static void find_protection(const struct search *s)
+{
+    if (mst_share_is_on(s->d->options.run->engine) &&
+        mst_shielded_text(s->d, s->job, NULL, s->arena).n)
+        add_argument(s, (struct mst_setting){
+                            .name = "protectCovered",
+                            .text = MST_STR("jobs within their team's guarantee are not evicted "
+                                            "(protectCovered)"),
+                            .section = "queues",
+                            .value = "false" });
+}
+
 /* ---- the whole ---- */
 
 void mst_settings_find(struct mst_diagnosis *d, const struct mst_start *job,
@@ -383,8 +397,10 @@ void mst_settings_find(struct mst_diagnosis *d, const struct mst_start *job,
     if (s.job.row == MST_ROW_NONE)
         return;
     const bool has_arguments = s.config->behaviour.gang_options;
-    if (has_arguments)
+    if (has_arguments) {
         find_forbidden_evictions(&s);
+        find_protection(&s);
+    }
     find_of_pods(&s);
     if (!has_arguments)
         return;

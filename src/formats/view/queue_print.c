@@ -237,8 +237,8 @@ void mst_queues_print(const struct mst_queues_view *view, struct mst_queues_prin
                    mst_reclaim_mode_name(view->reclaim));
     if (!mst_evicts_for_reason(view->evictions, MST_EVICTED_RECLAIM))
         mst_buf_text(out, " (the setting evictions lacks Reclaim)");
-    if (view->protects_covered)
-        mst_buf_printf(out, ", protectCovered");
+    if (!view->protects_covered)
+        mst_buf_text(out, ", protectCovered false");
     if (hidden)
         mst_buf_printf(out, "; -o wide also shows the %u without jobs", hidden);
     mst_buf_char(out, '\n');
@@ -326,8 +326,8 @@ void mst_queues_json(const struct mst_queues_view *view, struct mst_json_writer 
     mst_jw_object_begin(w);
     mst_jw_put_nonempty(w, "source", mst_str_of(mst_team_source_name(view->source)));
     mst_jw_put_nonempty(w, "reclaim", mst_str_of(mst_reclaim_mode_name(view->reclaim)));
-    if (view->protects_covered)
-        mst_jw_put_bool(w, "protectCovered", true);
+    if (view->source != MST_TEAMS_OFF)
+        mst_jw_put_bool(w, "protectCovered", view->protects_covered);
     mst_jw_put_nonempty(w, "error", report->error);
     mst_jw_put_nonempty(w, "warning", view->warning);
     mst_jw_put_object(w, "capacity");

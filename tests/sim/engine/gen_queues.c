@@ -354,7 +354,7 @@ static void configure(struct sim *s, struct mst_buf *args)
                    "trustNonPreemptible: true, queues: {poolLabel: zone, reclaim: %s%s%s%s}, ",
                    modes[all->reclaim], all->configured ? ", resources: [cpu]" : "",
                    sim_chance(w, 20) ? ", usageHalfLife: 2m" : "",
-                   all->protects_covered ? ", protectCovered: true" : "");
+                   all->protects_covered ? "" : ", protectCovered: false");
 }
 
 static void design(struct sim *s, struct sim_extras *extras)
