@@ -51,8 +51,10 @@ struct mst_share_unit {
     uint8_t rights; /* mst_rights, of a unit that waits */
     bool claims;    /* The unit has the rights of its job at each level. */
     uint8_t covered[MST_TEAM_DEPTH_MAX]; /* a bit for each mst_bound that the unit fits into */
-    uint8_t grade;                       /* See preference.c for these four. */
-    uint32_t position, first_equal;
+    uint8_t grade;                       /* See preference.c for this and the next six. */
+    bool has_twin, splits_cover;
+    uint32_t position, first_equal, first_twin;
+    double twins_size;
     struct mst_toll toll;
     uint32_t lost; /* lending.c counts victims here. */
 };
@@ -133,6 +135,9 @@ static inline const int64_t *mst_unit_amounts(const struct mst_unit_source *sour
 {
     return list->amounts.v + (size_t)unit * source->shared_count;
 }
+
+/* Clears the `amounts` that come with the leaf's nearest guarantee for `by`, as CPU does. */
+void mst_waive_amounts(const struct mst_unit_source *source, int64_t *amounts, const int64_t *by);
 
 /* Returns whether the unit has any amount of a shared counter. */
 bool mst_unit_requests_shared(const struct mst_unit_source *source,

@@ -184,6 +184,18 @@ static void try_pass(struct task *t, pass_kind kind, const uint32_t *order, int6
     redo(t, best->evicted);
 }
 
+/* A crowded node spares many pods if a member needs a whole one, and a large victim otherwise. */
+static void try_ties(struct task *t, pass_kind kind, struct mst_choice *best)
+{
+    const struct mst_preempt *x = t->seats->x;
+    const uint32_t *order = mst_tie_order(x, best, t->movable, false);
+    if (order)
+        try_pass(t, kind, order, *t->steps, best);
+    order = x->rule && t->movable ? mst_tie_order(x, best, true, true) : NULL;
+    if (order)
+        try_pass(t, kind, order, *t->steps, best);
+}
+
 /* ---- backtracking ---- */
 
 struct walk {
@@ -373,9 +385,8 @@ bool mst_improve(struct mst_seats *seats, const struct mst_units *units, mst_vic
     out->violations = violations_of(&t, out->evicted);
     if (by_minimums)
         try_pass(&t, PASS_MINIMUMS_LAST, NULL, extra_steps, out);
-    const uint32_t *ties = t.proven ? mst_tie_order(seats->x, out, movable) : NULL;
-    if (ties)
-        try_pass(&t, by_minimums ? PASS_MINIMUMS : PASS_PLAIN, ties, *steps, out);
+    if (t.proven)
+        try_ties(&t, by_minimums ? PASS_MINIMUMS : PASS_PLAIN, out);
     bool settled = order == MST_ORDER_IMPORTANCE && !out->violations && !by_minimums;
     if (!settled && units->n && units->n <= UNITS_MAX && *steps > 0)
         search_all(&t, out);

@@ -397,10 +397,11 @@ bool mst_improve(struct mst_seats *seats, const struct mst_units *units, mst_vic
 double mst_unit_size(const struct mst_preempt *x, const struct mst_unit *unit);
 /*
  * Indices of the units, equal ones reordered: those of crowded nodes first if the preemptor is
- * `movable`, then the small ones. NULL: that is no other order, or cannot improve the choice.
+ * `movable`, then the small ones; with `size_first`, the other way round. NULL: that is no other
+ * order, or cannot improve the choice.
  */
 const uint32_t *mst_tie_order(const struct mst_preempt *x, const struct mst_choice *choice,
-                              bool movable);
+                              bool movable, bool size_first);
 
 /* ---- one node (dry_run.c) ---- */
 

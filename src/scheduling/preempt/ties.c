@@ -1,8 +1,8 @@
 /*
- * ties.c - a second order for units that only their UIDs tell apart, which tends to evict fewer.
+ * ties.c - other orders for units that only their UIDs tell apart, which tend to evict fewer.
  *
- * The fewest victims among equals is a packing problem. The search does not prove it: it tries this
- * order beside that of the UIDs, and takes the better result.
+ * The fewest victims among equals is a packing problem. The search does not prove it: it tries
+ * these orders beside that of the UIDs, and takes the best result.
  *
  * Source: spec/preemption.md 12.1.
  */
@@ -53,8 +53,8 @@ struct key {
 static int by_key(const void *a, const void *b, void *ctx)
 {
     const struct key *u = a, *v = b;
-    (void)ctx;
-    if (u->neighbours != v->neighbours)
+    const bool *size_first = ctx;
+    if (u->neighbours != v->neighbours && !(*size_first && u->size != v->size))
         return u->neighbours > v->neighbours ? -1 : 1;
     return (u->size > v->size) - (u->size < v->size);
 }
@@ -84,15 +84,15 @@ static bool are_alike(const struct mst_preempt *x, const struct mst_units *units
 }
 
 const uint32_t *mst_tie_order(const struct mst_preempt *x, const struct mst_choice *choice,
-                              bool movable)
+                              bool movable, bool size_first)
 {
     const struct mst_units *units = choice->units;
-    if (!splits_a_tie(x, choice) || (!movable && are_alike(x, units)))
+    if (!splits_a_tie(x, choice) || ((!movable || size_first) && are_alike(x, units)))
         return NULL;
     struct key *keys = keys_of(x, units, movable);
     for (uint32_t from = 0, to; from < units->n; from = to) {
         to = tie_end(x, units, from);
-        mst_sort(keys + from, to - from, sizeof(*keys), by_key, NULL);
+        mst_sort(keys + from, to - from, sizeof(*keys), by_key, &size_first);
     }
     uint32_t *order = MST_NEW_N(x->arena, uint32_t, units->n);
     bool differs = false;
