@@ -7,7 +7,7 @@
 static const char *const LABELS[MST_FACTS] = {
     [MST_FACT_NODES] = MST_SAYS_NODES, [MST_FACT_PASSABLE] = MST_SAYS_PASSABLE,
     [MST_FACT_ROOM] = MST_SAYS_ROOM,   [MST_FACT_PAUSE] = MST_SAYS_PAUSE,
-    [MST_FACT_TURN] = MST_SAYS_TURN,
+    [MST_FACT_TURN] = MST_SAYS_TURN,   [MST_FACT_FIRST] = MST_SAYS_FIRST,
 };
 
 struct mst_str mst_reservation_estimate(struct mst_str message)

@@ -14,9 +14,10 @@
 #include "effects/stored_text.h"
 
 typedef enum {
-    MST_FACT_NODES,    /* Owner: reservation_nodes.c. */
-    MST_FACT_PASSABLE, /* Owner: reservation_status.c. */
-    MST_FACT_ROOM,     /* Owner: share/room_facts.c, as of the next two. */
+    MST_FACT_NODES, /* Owner: reservation_nodes.c. */
+    MST_FACT_FIRST, /* Owner: reservation_status.c, as of the next. */
+    MST_FACT_PASSABLE,
+    MST_FACT_ROOM, /* Owner: share/room_facts.c, as of the next two. */
     MST_FACT_PAUSE,
     MST_FACT_TURN,
     MST_FACTS,

@@ -1,6 +1,6 @@
 /*
- * reservation_choice.c - chooses among a waiter's plans: by pool, whole or in part, and with or
- * without the nodes that have just closed.
+ * reservation_choice.c - chooses among a waiter's plans: by pool, whole or in part, on its own
+ * nodes or on others, and with or without the nodes that have just closed.
  *
  * A gang that awaits new nodes takes a plan for only some members if that holds more free capacity.
  * Without a sign of an autoscaler, it gets older nodes only by the ordinary rules.
@@ -10,6 +10,7 @@
 #include "backlog/facts.h"
 #include "backlog/growth.h"
 #include "cluster/closing.h"
+#include "cluster/victims.h"
 #include "cluster/whatif.h"
 #include "cycle/pool_passes.h"
 #include "rules/rules.h"
@@ -43,7 +44,7 @@ static struct mst_str plan_in_time(const struct mst_plan_trial *trial, struct ms
 }
 
 struct request {
-    bool alone, partial, avoids_overdue;
+    bool alone, partial, avoids_overdue, stays;
     bool reopens; /* The nodes that are expected back count as open. */
 };
 
@@ -60,6 +61,7 @@ static struct mst_str plan_once(struct mst_engine *engine, struct mst_waiter *w,
         mst_pool_choose(engine, w->entity, pools.v[i]);
         mst_plan_trial_begin(&trial, engine, w, how.alone);
         trial.avoids_overdue = how.avoids_overdue;
+        trial.stays = how.stays;
         struct mst_whatif whatif = { .cluster = &engine->cluster };
         if (how.reopens)
             mst_outages_suppose_over(engine, &whatif);
@@ -106,6 +108,51 @@ uint32_t mst_start_plan_free_count(const struct mst_start_plan *plan)
     for (uint32_t i = 0; i < plan->holds.n; i++)
         count += plan->holds.v[i].free;
     return count;
+}
+
+/* ---- an owner's nodes ---- */
+
+bool mst_waiter_is_owner(const struct mst_cluster *c, const struct mst_waiter *w)
+{
+    return c->victim_rule && !w->kept.awaits_nodes &&
+           mst_rights_of(c, w->entity) >= MST_RIGHTS_ENTITLED &&
+           c->victim_rule->has_owners(c->victim_rule->ctx);
+}
+
+static bool has_same_nodes(const struct mst_start_plan *a, const struct mst_start_plan *b)
+{
+    bool same = a->holds.n == b->holds.n;
+    for (uint32_t i = 0; i < a->holds.n && same; i++)
+        same = a->holds.v[i].node == b->holds.v[i].node;
+    return same;
+}
+
+/*
+ * An owner moves only to keep its first estimate, or if its nodes give no plan. Borrowers gain
+ * cover one by one, so other nodes always seem to be free sooner, and none would ever drain.
+ */
+static struct mst_str plan_steadily(struct mst_engine *engine, struct mst_waiter *w,
+                                    struct request how, struct mst_start_plan *out)
+{
+    const struct mst_str reason = plan_whole(engine, w, how, out);
+    const int64_t first_ns = w->reservation.first_ns;
+    /* The condition stores whole seconds. */
+    if (!first_ns || how.alone || !out->holds.n || out->immediate ||
+        out->start_ns / MST_NS_PER_S <= first_ns / MST_NS_PER_S ||
+        has_same_nodes(out, &w->reservation.plan) || !mst_waiter_is_owner(&engine->cluster, w))
+        return reason;
+    struct mst_start_plan staying;
+    how.stays = true;
+    how.avoids_overdue = out->avoids_overdue;
+    (void)plan_once(engine, w, how, &staying);
+    staying.valid_ns = out->valid_ns = MST_MIN(staying.valid_ns, out->valid_ns);
+    const bool stays =
+        staying.holds.n &&
+        mst_rule_acts(engine->cluster.rules, MST_RULE_owner_drains_nodes, staying.holds.v[0].pod);
+    mst_vec_done(stays ? &out->holds : &staying.holds);
+    if (stays)
+        *out = staying;
+    return reason;
 }
 
 /* ---- nodes that have just closed ---- */
@@ -166,7 +213,7 @@ static void await_closed_nodes(struct mst_engine *engine, struct mst_waiter *w, 
         return;
     const int64_t drain_ns = w->reservation.drain_ns;
     struct mst_start_plan hopeful;
-    (void)plan_whole(engine, w, (struct request){ .alone = alone, .reopens = true }, &hopeful);
+    (void)plan_steadily(engine, w, (struct request){ .alone = alone, .reopens = true }, &hopeful);
     const int64_t end_ns = mark_closed(engine, &hopeful);
     const bool helps = end_ns && misses_start(engine, plan, hopeful.start_ns);
     /* If the outage lasted, the job would miss a free node that it had left to later jobs. */
@@ -223,7 +270,7 @@ static void plan_part(struct mst_engine *engine, struct mst_waiter *w, bool alon
 struct mst_str mst_reservation_plan(struct mst_engine *engine, struct mst_waiter *w, bool alone,
                                     struct mst_start_plan *out)
 {
-    const struct mst_str reason = plan_whole(engine, w, (struct request){ .alone = alone }, out);
+    const struct mst_str reason = plan_steadily(engine, w, (struct request){ .alone = alone }, out);
     await_closed_nodes(engine, w, alone, out);
     if (!w->kept.awaits_nodes || out->immediate)
         return reason;

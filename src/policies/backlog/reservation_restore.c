@@ -30,6 +30,7 @@ static void restore_nodes(struct mst_engine *engine, struct mst_waiter *w, int64
     if (!plan->holds.n)
         return;
     plan->start_ns = start_ns;
+    w->reservation.first_ns = mst_message_time(m.facts[MST_FACT_FIRST], "", max_ns);
     plan->patience_ns = w->args->assumed_runtime_ns;
     w->reservation.members_key = mst_reservation_members_key(engine, w);
     mst_reservation_set_state(engine, w, MST_RESERVING_HELD);

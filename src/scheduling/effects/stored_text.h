@@ -42,6 +42,7 @@
 #define MST_SAYS_UNLESS "unless more follow:"
 #define MST_SAYS_NOT_BEFORE "next not before "
 #define MST_SAYS_NODES "[nodes "
+#define MST_SAYS_FIRST "[moves only to start by "
 #define MST_SAYS_PASSABLE "[teammates may pass until "
 #define MST_SAYS_ROOM "[room "
 #define MST_SAYS_PAUSE "[no room before "
