@@ -274,6 +274,11 @@ struct sim {
     MST_VEC(struct sim_moved) moved; /* by this engine */
     uint64_t single_ops;
     MST_VEC(struct sim_preemption) preemptions;
+    struct {
+        uint32_t uid;   /* The pod with this UID was called safe; 0: none. */
+        unsigned teams; /* its queues at the last question, a bit each */
+        bool evicted;   /* in this step */
+    } safe[SIM_PODS];
     unsigned reserved_at_eviction[SIM_PODS]; /* sim_reserved_for at the latest preemption */
     bool lost_success[SIM_GROUPS];           /* the last restart lost the group's condition */
     bool forsaken[SIM_NODES];                /* a pod that was nominated here was bound elsewhere */
@@ -366,8 +371,9 @@ struct sim_check {
     void (*answered)(struct sim *s, mst_effect_kind kind, const struct sim_request *r, bool done);
     void (*sending)(struct sim *s, int pod);        /* before the engine sees the pod's new state */
     void (*node_changing)(struct sim *s, int node); /* likewise, also for a deletion */
-    void (*restarted)(struct sim *s);               /* before the new engine learns anything */
-    void (*taken_over)(struct sim *s);              /* after its first step */
+    void (*hearing)(struct sim *s, const struct mst_object *object); /* likewise, for any object */
+    void (*restarted)(struct sim *s);  /* before the new engine learns anything */
+    void (*taken_over)(struct sim *s); /* after its first step */
     void (*rest)(struct sim *s, enum sim_stage stage);
 };
 

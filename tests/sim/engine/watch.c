@@ -10,6 +10,7 @@ void sim_send(struct sim *s, mst_event_kind kind, const struct mst_object *objec
     if (object->kind == MST_KIND_NODE || object->kind == MST_KIND_RESOURCE_SLICE)
         s->last_supply_ns = s->now;
     s->unchanged_ns = 0;
+    SIM_CHECKS(s, hearing, object);
     mst_engine_event(s->engine, &event, s->now);
     if (s->o.prying)
         sim_pry_standby(s);
