@@ -15,7 +15,8 @@ class Retries(Case):
         running = pod("b/one", on="n0", run=HOUR), pod("b/two", on="n1"), pod("b/far", on="x0", at=9)
         gang = job("a/gang", 2, at=60, nodeSelector={"model": "N"})
         later = pod("b/more", on="x1", at=HOUR // 2 + 7)
-        run = Run(nodes(2), node("x0"), node("x1"), *running, gang, later, teams=[team("a", 16), team("b", 16)])
+        run = Run(nodes(2), node("x0"), node("x1"), *running, gang, later, teams=[team("a", 16), team("b", 16)],
+                  queues={"protectCovered": False})
         self.expect(run, {"one": [1807], "two": [1807]})
         assert 2 <= attempts(run, "gang") <= 16, attempts(run, "gang")
 
