@@ -47,6 +47,7 @@ static bool splits_a_tie(const struct mst_preempt *x, const struct mst_choice *c
 
 struct key {
     uint32_t unit, neighbours;
+    uint32_t equals; /* those of the neighbours that tie with it; 0 without a rule */
     double size;
 };
 
@@ -54,7 +55,11 @@ static int by_key(const void *a, const void *b, void *ctx)
 {
     const struct key *u = a, *v = b;
     const bool *size_first = ctx;
-    if (u->neighbours != v->neighbours && !(*size_first && u->size != v->size))
+    if (*size_first && u->size != v->size)
+        return u->size < v->size ? -1 : 1;
+    if (u->equals != v->equals)
+        return u->equals > v->equals ? -1 : 1;
+    if (u->neighbours != v->neighbours)
         return u->neighbours > v->neighbours ? -1 : 1;
     return (u->size > v->size) - (u->size < v->size);
 }
@@ -68,10 +73,25 @@ static struct key *keys_of(const struct mst_preempt *x, const struct mst_units *
             on_row[units->v[i].rows[0]]++;
     for (uint32_t i = 0; i < units->n; i++) {
         const uint32_t row = units->v[i].rows[0];
-        keys[i] = (struct key){ i, on_row && row != MST_ROW_NONE ? on_row[row] : 0,
+        keys[i] = (struct key){ i, on_row && row != MST_ROW_NONE ? on_row[row] : 0, 0,
                                 mst_unit_size(x, &units->v[i]) };
     }
     return keys;
+}
+
+/* Lesser neighbours cannot make up for one more of the equals. `on_row` is zero, and stays so. */
+static void count_equals(const struct mst_units *units, uint32_t from, uint32_t to,
+                         uint32_t *on_row, struct key *keys)
+{
+    for (uint32_t i = from; i < to; i++)
+        if (units->v[i].rows[0] != MST_ROW_NONE)
+            on_row[units->v[i].rows[0]]++;
+    for (uint32_t i = from; i < to; i++)
+        if (units->v[i].rows[0] != MST_ROW_NONE)
+            keys[i].equals = on_row[units->v[i].rows[0]];
+    for (uint32_t i = from; i < to; i++)
+        if (units->v[i].rows[0] != MST_ROW_NONE)
+            on_row[units->v[i].rows[0]] = 0;
 }
 
 static bool are_alike(const struct mst_preempt *x, const struct mst_units *units)
@@ -90,8 +110,12 @@ const uint32_t *mst_tie_order(const struct mst_preempt *x, const struct mst_choi
     if (!splits_a_tie(x, choice) || ((!movable || size_first) && are_alike(x, units)))
         return NULL;
     struct key *keys = keys_of(x, units, movable);
+    uint32_t *on_row =
+        movable && x->rule ? MST_NEW_N(x->arena, uint32_t, x->fw->view.nodes->count) : NULL;
     for (uint32_t from = 0, to; from < units->n; from = to) {
         to = tie_end(x, units, from);
+        if (on_row)
+            count_equals(units, from, to, on_row, keys);
         mst_sort(keys + from, to - from, sizeof(*keys), by_key, &size_first);
     }
     uint32_t *order = MST_NEW_N(x->arena, uint32_t, units->n);
