@@ -1,5 +1,6 @@
 """Among a team's jobs that started together, names and nodes decide last. EQUAL_SEEDS sets the number of clusters."""
 
+import itertools
 import os
 import random
 
@@ -34,6 +35,12 @@ class Racks(Case):
     def test_so_it_does_for_an_urgent_teammate(self):
         self.assertEqual(list(self.counts("blue", [team("blue")], rank="high")), [1] * 4)
 
+    def test_a_claim_within_the_excess_takes_one_pod_while_another_team_borrows(self):
+        for sizes in itertools.permutations([8, 4, 2]):
+            blue = [pod(f"blue/j{i}x{k}", size, on=f"n{i}") for i, size in enumerate(sizes) for k in range(8 // size)]
+            parts = [node(f"n{i}") for i in range(4)], blue, pod("green/other", on="n3"), claim("red/claim", 1, False)
+            self.assertEqual(victims(*parts, teams=[team("red", 8), team("blue"), team("green")]), 1, sizes)
+
     def test_a_team_loses_only_its_part_while_another_borrows(self):
         """Each borrower has a share of two nodes. Blue's equal jobs are the younger ones, but only one is above it."""
         sweeps = [pod(f"{owner}/{owner}{i}", at=at) for owner, at in (("green", 0), ("blue", 1800)) for i in range(3)]
@@ -43,10 +50,12 @@ class Racks(Case):
 
 
 def cluster(seed, naming):
-    """Returns the objects and queues of a seed. `naming` shuffles only the names of its jobs and nodes."""
+    """Returns the objects and queues of a seed. `naming` shuffles only the names of its jobs and nodes.
+
+    One team borrows. Among several, the order of nodes can still decide which jobs lie above a share.
+    """
     rng, names = random.Random(seed), random.Random(naming).sample(range(100, 999), 99)
     racks, width = rng.choice([(2, 2), (2, 3), (3, 2)])
-    owners = ["blue"]
     starts = rng.choice([[0], [0], [0, 600]])
     objects = []
     for i in range(racks * width):
@@ -54,13 +63,13 @@ def cluster(seed, naming):
         objects.append(node(name, labels={RACK: f"r{i // width}"}))
         while free:
             gpus = rng.choice([size for size in (2, 4, 8) if size <= free])
-            objects.append(pod(f"{rng.choice(owners)}/j{names.pop()}", gpus, on=name, at=rng.choice(starts)))
+            objects.append(pod(f"blue/j{names.pop()}", gpus, on=name, at=rng.choice(starts)))
             free -= gpus
-    size, gpus, urgent = rng.randint(1, width), rng.choice([4, 8, 8]), owners == ["blue"] and rng.random() < 0.3
+    size, gpus, urgent = rng.randint(1, width), rng.choice([4, 8, 8]), rng.random() < 0.3
     how = {"rank": "high" if urgent else None, "gpus": gpus}
     objects.append(claim("blue/claim" if urgent else "red/claim", size, rng.random() < 0.6, **how))
     objects.sort(key=lambda o: o["metadata"]["name"])
-    return objects, [team("red", 24), team("blue"), team("green")]
+    return objects, [team("red", 24), team("blue")]
 
 
 class Renaming(Case):
