@@ -161,9 +161,9 @@ class Guarantee(Case):
 
     def test_a_teammate_that_borrowed_later_goes_first_if_that_is_enough(self):
         jobs = job("a/old", on="x0"), job("a/long", 4, at=60)
-        for size, victim in (1, "old"), (2, "long"):
+        for size, protects, victim in (1, False, "old"), (2, False, "long"), (1, True, "long"):
             run = Run(nodes(4), node("x0", at=HOUR), *jobs, job("b/claim", size, at=5 * HOUR),
-                      teams=[team("a", 32), team("b", 16)])
+                      teams=[team("a", 32), team("b", 16)], queues={"protectCovered": protects})
             self.expect(run, {victim: [5 * HOUR]}, claim=[5 * HOUR + 30])
 
 

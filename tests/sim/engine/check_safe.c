@@ -74,6 +74,7 @@ static void ask(struct sim *s)
         if (s->safe[pod].uid == uid || sim_may_be_victim(s, pod))
             continue;
         s->safe[pod].uid = uid;
+        sim_trace(s, "  p%d is called safe, of kind %d\n", pod, (int)kind);
         s->counts[kind == MST_SAFE_SHIELDED ? SIM_COUNT_CALLED_SHIELDED : SIM_COUNT_CALLED_SAFE]++;
     }
 }
