@@ -11,8 +11,8 @@ dedicatedNodes: {}
 # Gives muster the new pods of namespaces labelled scheduling.muster/adopt=true, with the selector
 # and tolerations for dedicatedNodes. Needs Kubernetes v1.36.
 adoptNamespaces: false
-# In those namespaces, a new Job that one eviction would fail gets a podFailurePolicy that ignores
-# evictions. Its pod on a dead node is then replaced only when that Node is deleted; see README.md.
+# In those namespaces, a new Job with several pods and fewer retries ignores drained pods. Its pod
+# on a dead node is then replaced only when that Node is deleted; see README.md.
 surviveEvictions: false
 
 image:

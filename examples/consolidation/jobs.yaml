@@ -17,9 +17,6 @@ metadata:
   name: sweep
   annotations: {simulate.muster/arrive-at: 1m, simulate.muster/run-for: 4h}
 spec:
-  podFailurePolicy:
-    rules:
-      - {action: Ignore, onPodConditions: [{type: DisruptionTarget}]}
   template:
     metadata:
       annotations: {scheduling.muster/movable: "true"}

@@ -30,7 +30,7 @@ spec:
   completionMode: Indexed
   completions: 16
   parallelism: 16
-  # Preemption evicts all 16 pods. Without this rule they would exceed backoffLimit.
+  # Without this rule, each drained pod would count against backoffLimit.
   podFailurePolicy:
     rules:
       - action: Ignore

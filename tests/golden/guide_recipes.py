@@ -7,7 +7,7 @@ from copy import deepcopy
 from pathlib import Path
 
 from builders import make, muster
-from guide_pages import read
+from guide_pages import read, recovering_job
 from timeline import HOUR, Case, Run, job, main, nodes, team, times
 
 SOONER = "run-a-job.md", "Start sooner on a full cluster"
@@ -165,7 +165,7 @@ class Settings(Case):
 class Overrun(Case):
     def runs(self, rule="", **notes):
         """Counts the runs of the guide's Job, with the guide's deadline, if it needs three hours."""
-        (text,) = read(("run-a-job.md", "Run a Job as a gang"), r"# job.yaml\n(.*?)```")
+        text = recovering_job()
         (deadline,) = read(SOONER, r" +activeDeadlineSeconds: \d+\n")
         notes["run_for"] = "3h"
         lines = "".join(f'    simulate.muster/{key.replace("_", "-")}: "{value}"\n' for key, value in notes.items())

@@ -2,6 +2,7 @@
 
 import json
 import re
+import textwrap
 from collections import defaultdict
 from pathlib import Path
 
@@ -36,6 +37,12 @@ def guides_job(namespace, at, run):
     notes = f"    simulate.muster/arrive-at: {at}s\n    simulate.muster/run-for: {run}s\n"
     text = sample(("run-a-job.md", "Run a Job as a gang"))
     return edited(text, "  annotations:\n", f"  namespace: {namespace}\n  annotations:\n{notes}")
+
+
+def recovering_job():
+    """Returns the guide's Job with the fields that let it recover from a lost pod."""
+    fields = textwrap.indent(sample(("run-a-job.md", "Recover from a lost pod")), "  ")
+    return edited(sample(("run-a-job.md", "Run a Job as a gang")), "  template:\n", fields + "  template:\n")
 
 
 def inputs(values, *parts):
