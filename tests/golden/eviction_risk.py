@@ -174,7 +174,8 @@ class OtherHazards(Case):
             sweep = job("a/train", 8, gpus=gpus)
             sweep["spec"]["backoffLimit"] = 6
             del sweep["metadata"]["annotations"]["scheduling.muster/gang"]
-            assert changed(Run(nodes(8), sweep), "Job", lambda o: None)["mayNotReturn"] == ends
+            run = Run(nodes(8), sweep, teams=[team("a", 64, maxRuntime="3h")])
+            assert changed(run, "Job", lambda o: None)["mayNotReturn"] == ends
 
     def test_a_filler_yields_to_jobs_without_a_class(self):
         low = make("PriorityClass", "low", "scheduling.k8s.io/v1", value=-5)
@@ -214,8 +215,10 @@ class OtherHazards(Case):
 
     def test_a_job_that_would_not_return(self):
         run = full(job("b/fit", 2, at=600, **LONG), minRuntime="3h")
-        assert not changed(run, "Job", lambda o: None)["mayNotReturn"]
-        risk = changed(run, "Job", lambda o: o["spec"].update(backoffLimit=0))
+        assert not changed(run, "Job", lambda o: o["spec"].update(backoffLimit=0))["mayNotReturn"]
+        rules = [{"action": "Count", "onPodConditions": [{"type": "DisruptionTarget", "status": "True"}]}]
+        assert not changed(run, "Job", lambda o: o["spec"].update(podFailurePolicy={"rules": rules}))["mayNotReturn"]
+        risk = changed(run, "Job", lambda o: o["spec"].update(backoffLimit=0, podFailurePolicy={"rules": rules}))
         assert risk["text"].endswith("end it for good: 2 pods may count as failed, and its backoffLimit allows 0"), risk
         assert risk["mayNotReturn"] and risk["summary"].endswith("may not return"), risk
         assert text_of(Run(nodes(1), pod("a/train"))).endswith("end it for good: no controller recreates the pod")

@@ -1,4 +1,4 @@
-"""doctor warns of the Jobs that an eviction would end, and its advice brings them back within seconds."""
+"""doctor warns of the Jobs that a counted eviction would end, and its advice brings them back within seconds."""
 
 import re
 
@@ -10,8 +10,13 @@ IGNORE = {"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget", "
 ONE_QUEUE = "queues: {list: [{name: default}]}"
 
 
-def borrower(size=1, gang=True, name="speech/b", rules=(), **fields):
-    o = job(name, size, schedulerName="muster")
+def limited():
+    """A Job counts an eviction past its time limit."""
+    return edited(two_teams(), "name: speech\n", "name: speech\n    maxRuntime: 30m\n")
+
+
+def borrower(size=1, gang=True, name="speech/b", rules=(), gpus=8, **fields):
+    o = job(name, size, gpus=gpus, schedulerName="muster")
     o["metadata"]["annotations"]["scheduling.muster/gang"] = str(gang and size > 1).lower()
     del o["spec"]["backoffLimit"], o["spec"]["podReplacementPolicy"]
     o["spec"] |= fields | ({"podFailurePolicy": {"rules": rules}} if rules else {})
@@ -23,14 +28,15 @@ def on_exit(action, operator, code):
 
 
 def warnings(*parts, values=None, flags=()):
-    return findings("backoff-limit", two_teams() if values is None else values, *parts, flags=flags)
+    return findings("backoff-limit", limited() if values is None else values, *parts, flags=flags)
 
 
-def seconds_away(o):
+def seconds_away(o, values=None):
     """The owner takes its GPUs back for five seconds. Returns None if the Job is never whole again."""
     o["metadata"]["annotations"]["simulate.muster/arrive-at"] = "60s"
+    own = job("speech/own", 8, at=0 if values else HOUR - 600, schedulerName="muster")
     owner = job("vision/owner", 8, at=HOUR, run=5, schedulerName="muster")
-    run = Practice(two_teams(), job("speech/own", 8, schedulerName="muster"), o, owner, hours=2)
+    run = Practice(values or limited(), own, o, owner, hours=2)
     size = o["spec"]["parallelism"]
     assert run.evicted == {"b": [HOUR] * size}, run.evicted
     return run.bound["b"][-1] - run.bound["owner"][0] if len(run.bound["b"]) == 2 * size else None
@@ -51,6 +57,7 @@ class Survival(Case):
         ):
             with self.subTest(spec=o["spec"] | {"template": None}):
                 self.assertEqual((bool(warnings(o)), seconds_away(o) is None), (ends, ends))
+                self.assertEqual((warnings(o, values=two_teams()), seconds_away(o, two_teams())), ([], 5))
 
     def test_the_advice_returns_in_seconds_and_a_rule_alone_in_minutes(self):
         (found,) = warnings(borrower(8))
@@ -90,6 +97,7 @@ class JobSets(Case):
         ):
             with self.subTest(rules=rules, limit=limit, used=used):
                 made = job_set(o) | {"status": {"restarts": 9, "restartsCountTowardsMax": used}}
+                made["metadata"]["namespace"] = "speech"
                 made["metadata"]["annotations"]["scheduling.muster/gang"] = "true"
                 made["spec"]["failurePolicy"] = {"maxRestarts": limit, "rules": rules}
                 found = warnings(made)
@@ -113,15 +121,15 @@ class Evictable(Case):
             ("queues: {reclaim: Share, list: [{name: speech, namespaces: [speech]}]}", [], True),
         ):
             with self.subTest(values=values, others=others):
-                self.assertEqual(bool(warnings(borrower(backoffLimit=0), others, values=values)), warned)
+                self.assertEqual(bool(warnings(borrower(gpus=0, backoffLimit=0), others, values=values)), warned)
 
     def test_a_movable_pod(self):
-        o = borrower(backoffLimit=0)
+        o = borrower(gpus=0, backoffLimit=0)
         o["spec"]["template"]["metadata"]["annotations"]["scheduling.muster/movable"] = "true"
         self.assertTrue(warnings(o, values="scheduling: {consolidateAfter: 5m}"))
 
     def test_owners(self):
-        o = borrower(backoffLimit=0)
+        o = borrower(gpus=0, backoffLimit=0)
         cron = make("CronJob", "c", "batch/v1", spec={"schedule": "0 0 * * *", "jobTemplate": {"spec": o["spec"]}})
         restarted = job_set(o)
         restarted["spec"]["failurePolicy"] = {"maxRestarts": 3}
@@ -131,12 +139,12 @@ class Evictable(Case):
 class OneFinding(Case):
     def test_it_names_the_selected_jobs(self):
         names = [f"speech/b{i}" for i in range(6)] + ["vision/v"]
-        jobs = [borrower(1 + i % 2, name=name, backoffLimit=0) for i, name in enumerate(reversed(names))]
+        jobs = [borrower(1 + i % 2, name=name, gpus=8 * (i % 2), backoffLimit=0) for i, name in enumerate(reversed(names))]
         for flags, expected in ((), names), (("-n", "speech"), names[:-1]):
             (found,) = warnings(jobs, borrower(name="speech/sound"), flags=flags)
             self.assertEqual(re.findall(r"Job (\S+)", found["message"]), expected)
         self.assertEqual([found["job"] for found in warnings(jobs, flags=["job/b1"])], ["job/b1"])
-        table = " ".join(muster("doctor", *inputs(two_teams(), jobs)).split())
+        table = " ".join(muster("doctor", *inputs(limited(), jobs)).split())
         self.assertRegex(table, r"each of 7 Jobs: .* Job speech/b4 \([^;]*; and 2 more, which -o wide lists")
 
 

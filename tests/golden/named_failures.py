@@ -6,8 +6,8 @@ import urllib.request
 from pathlib import Path
 
 from dumps import GPU, MUSTER, at, cluster, crashes, muster, node, pod, present, running, spec, stored, waits
+from guide_pages import recovering_job
 
-GUIDE = Path(__file__).resolve().parents[2] / "docs/guide/run-a-job.md"
 EVICTIONS = {"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget", "status": "True"}]}
 RUNS = [{"name": "c", "ready": True, "state": {"running": {"startedAt": at(1)}}}]
 DRA = "resource.k8s.io/v1"
@@ -41,6 +41,10 @@ def dead():
     made = node("n2", ready="Unknown")
     made["status"]["conditions"][0] |= {"reason": "NodeStatusUnknown", "message": "Kubelet stopped posting."}
     return made
+
+
+def cordoned():
+    return node("n2") | {"spec": {"unschedulable": True}}
 
 
 def later(items):
@@ -298,7 +302,7 @@ class Refusals(Case):
 class BackoffLimit(Case):
     def warns(self, text):
         done = muster("doctor", "-o", "json", text=text, code=0)
-        return "backoff-limit" in {one["check"] for one in json.loads(done.stdout)["findings"]}
+        return "lost-pod" in {one["check"] for one in json.loads(done.stdout)["findings"]}
 
     def test_limits(self):
         peers = {"rules": [EVICTIONS, {"action": "Ignore", "onExitCodes": {"operator": "In", "values": [1]}}]}
@@ -315,14 +319,14 @@ class BackoffLimit(Case):
     def test_a_running_pod_below_a_higher_class(self):
         high = stored("scheduling.k8s.io/v1", "PriorityClass", "high", value=10)
         del high["metadata"]["namespace"]
-        items = [node(), job(1, gang=False, backoffLimit=0, podFailurePolicy=None), rank(0)]
+        items = [node(), job(1, gang=False, backoffLimit=0, podFailurePolicy=None), rank(0, gpus=0)]
         self.assertEqual(self.findings(items, code=0), {})
         with cluster([*items, high]) as flag:
             self.assertIn("Job lab/fit: one eviction can end the Job", muster("doctor", "-A", flag, code=0).stdout)
 
     def test_the_last_retry_of_an_index(self):
         for used, warned in ("5", False), ("6", True), ("many", False):
-            items = [node(), node("n2"), job(backoffLimitPerIndex=6, maxFailedIndexes=0), rank(0), rank(1, "n2")]
+            items = [node(), cordoned(), job(backoffLimitPerIndex=6, maxFailedIndexes=0), rank(0), rank(1, "n2")]
             items[-1]["metadata"]["annotations"]["batch.kubernetes.io/job-index-failure-count"] = used
             with cluster(items) as flag:
                 live = muster("doctor", "-A", "-o", "json", flag, code=0).stdout
@@ -347,14 +351,14 @@ class BackoffLimit(Case):
             one["metadata"]["ownerReferences"][0]["name"] = "set-w-0"
             labels = {"jobset-name": "set", "jobset-uid": parent["metadata"]["uid"], "replicatedjob-name": "w"}
             one["metadata"]["labels"] |= {f"jobset.sigs.k8s.io/{key}": value for key, value in labels.items()}
-        found = self.findings([node(), node("n2"), parent, child, *pods], code=0)
+        found = self.findings([node(), cordoned(), parent, child, *pods], code=0)
         self.assertIn("used up its maxRestarts of 2", found["backoff-limit"])
-        with cluster([node(), node("n2"), parent, child, *pods]) as flag:
+        with cluster([node(), cordoned(), parent, child, *pods]) as flag:
             snapshot = muster("snapshot", "--redact", flag, code=0).stdout
         self.assertIn("maxRestarts of 2", muster("doctor", "-A", "-o", "json", text=snapshot, code=0).stdout)
 
     def test_the_guides_job_at_any_size(self):
-        manifest = re.search(r"# job.yaml\n(.*?)```", GUIDE.read_text(), re.S)[1].replace(": 4\n", ": 64\n")
+        manifest = recovering_job().replace(": 4\n", ": 64\n")
         self.assertFalse(self.warns(manifest))
         self.assertTrue(self.warns(re.sub(r" +(backoffLimitPerIndex|maxFailedIndexes).*\n", "", manifest)))
 

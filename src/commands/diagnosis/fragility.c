@@ -4,6 +4,7 @@
 #include "diagnosis/fragility.h"
 
 #include "api/unmodelled.h"
+#include "cluster/returning.h"
 #include "codec/doc.h"
 #include "controllers/failure_rules.h"
 
@@ -44,7 +45,8 @@ struct job {
     const struct mst_plan *plan;
     const struct mst_pod_set *set;
     struct mst_index_failures worst;
-    struct mst_pod_loss loss;
+    bool gang;
+    uint32_t most; /* see struct mst_pod_loss */
     struct mst_arena *arena;
 };
 
@@ -84,8 +86,8 @@ static long long counted_pods(const struct job *job)
     const long long size = MST_MIN(set->parallelism, set->total);
     if (action_on(set, EXIT_SIGTERM, true) == MST_FAILURE_COUNT &&
         action_on(set, EXIT_SIGKILL, true) == MST_FAILURE_COUNT)
-        return job->loss.gang ? size : MST_MIN(size, (long long)job->loss.most);
-    if (!job->loss.gang || action_on(set, EXIT_ERROR, false) == MST_FAILURE_IGNORE)
+        return job->gang ? size : MST_MIN(size, (long long)job->most);
+    if (!job->gang || action_on(set, EXIT_ERROR, false) == MST_FAILURE_IGNORE)
         return 0;
     return job->plan->sets.n > 1 ? size : size - 1; /* The evicted pod may be another Job's. */
 }
@@ -154,26 +156,62 @@ static bool asks_to_end(const struct job *job, struct risk by_policy)
     return rule.fatal || (!rule.uncounted && !job->plan->restarts_max);
 }
 
-struct mst_fragility mst_fragility_of(const struct mst_reconciler *r, uint32_t workload,
+static const char *why_once(mst_counting counting)
+{
+    if (counting == MST_COUNTS_ONCE)
+        return "a single pod without retries or accelerators is not run twice";
+    if (counting == MST_COUNTS_LAUNCHER)
+        return "a single pod without retries is left to its launcher, which may retry it";
+    return NULL;
+}
+
+/* `by_limits` is a risk that only a counted loss has. */
+static struct mst_fragility name_occasion(struct risk by_limits, mst_loss_kind kind,
+                                          mst_counting counting, struct mst_arena *arena)
+{
+    static const char *const occasions[MST_LOSS_KINDS] = {
+        [MST_LOSS_TIME_LIMIT] = "past its time limit",
+        [MST_LOSS_DRAIN] = "in a drain",
+    };
+    struct mst_fragility found = { by_limits.why, .worn = by_limits.worn };
+    if (why_once(counting))
+        return (struct mst_fragility){ why_once(counting), .once = true };
+    if (counting == MST_COUNTS_NOT && occasions[kind])
+        found.why = mst_arena_printf(arena, "%s, %s", occasions[kind], found.why).p;
+    return found;
+}
+
+struct mst_fragility mst_fragility_of(const struct mst_diagnosis *d, uint32_t workload,
                                       struct mst_pod_loss loss, struct mst_arena *arena)
 {
+    const struct mst_reconciler *r = d->server->reconciler;
     const struct mst_plan *plan = mst_reconciler_status(r, workload).plan;
     struct mst_fragility found = { 0 };
     if (!plan || plan->finished || !(is_plain_job(plan) || mst_plan_is_job_set(plan)))
         return found;
+    /* A JobSet counts the loss of only some pods just if it has a restart left to survive that. */
+    const mst_counting counting = mst_eviction_counts(d->cluster, loss.pod, true);
+    const bool counts = loss.kind != MST_LOSS_EVICTION || counting != MST_COUNTS_NOT;
     for (uint32_t i = 0; i < plan->sets.n; i++) {
-        const struct job job = { plan, &plan->sets.v[i], mst_reconciler_worst_index(r, workload, i),
-                                 loss, arena };
+        const struct job job = { .plan = plan,
+                                 .set = &plan->sets.v[i],
+                                 .worst = mst_reconciler_worst_index(r, workload, i),
+                                 .gang = mst_pod_has_peers(d->cluster, loss.pod),
+                                 .most = loss.most,
+                                 .arena = arena };
+        /* The rules of a podFailurePolicy also apply to a pod without the Job's finalizer. */
         const struct risk by_policy = risk_of_policy(&job);
         if (asks_to_end(&job, by_policy)) {
             found = (struct mst_fragility){ "its podFailurePolicy says so", .wanted = true };
             continue;
         }
         struct risk risk = after_restarts(&job, by_policy);
-        if (!risk.why)
-            risk = after_restarts(&job, risk_of_limits(&job));
         if (risk.why)
             return (struct mst_fragility){ risk.why, .worn = risk.worn };
+        if (counts)
+            risk = after_restarts(&job, risk_of_limits(&job));
+        if (risk.why)
+            return name_occasion(risk, loss.kind, counting, arena);
     }
     return found;
 }

@@ -57,6 +57,9 @@ static inline int64_t mst_earlier_time(int64_t a_s, int64_t b_s)
     return a_s && b_s ? MST_MIN(a_s, b_s) : MST_MAX(a_s, b_s);
 }
 
+/* `end_s` is the time by which the pod ends, or 0. */
+struct mst_closure mst_closure_of(const struct mst_diagnosis *d, uint32_t row, int64_t end_s);
+
 struct mst_hazard_survey;
 /* Before any attempt. O(objects). */
 struct mst_hazard_survey *mst_hazard_survey_new(struct mst_diagnosis *d);

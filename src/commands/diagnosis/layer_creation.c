@@ -3,6 +3,7 @@
  * admission, or waiting for an earlier stage.
  */
 #include "adapters/inference.h"
+#include "api/tracking.h"
 #include "api/unmodelled.h"
 #include "base/time_text.h"
 #include "codec/doc.h"
@@ -15,6 +16,7 @@
 /* The pods of one workload. */
 struct census {
     uint32_t present, pending, stored;
+    uint32_t excused; /* victims within their grace period that a Job does not count */
     bool defaulted;   /* it has pods and no refusal, so a LimitRange may be absent from the input */
     int64_t newest_s; /* creation of its newest stored pod */
     const struct mst_failure_event *event; /* its newest FailedCreate */
@@ -539,16 +541,21 @@ static bool check_evicted(struct mst_diagnosis *d, uint32_t workload, const stru
     MST_AUTO(mst_buf) at = { 0 };
     mst_time_print(last->at_s, 0, &at);
     hold->uncreated = wanted_pods(plan) - MST_MIN(census->present, census->stored);
-    hold->passes = d->options.now_s - last->at_s < BACKOFF_AND_GRACE_S;
+    const bool saves = census->excused && plan->sets.v[0].job;
+    hold->passes = saves || d->options.now_s - last->at_s < BACKOFF_AND_GRACE_S;
     hold->short_cause = MST_STR("evicted");
     hold->cause = TEXT(d, "evicted at %.*s: %s", MST_ARG(at),
                        mst_evidence_quote(MST_STR(""), last->message, &d->arena).p);
-    hold->advice =
-        !hold->passes ? MST_STR("its pods are overdue: see its events, and its controller's log")
-                      : TEXT(d, "wait for its controller to recreate the pods%s",
-                             plan->sets.v[0].job
-                                 ? "; a Job waits 10s, doubled for each further lost pod, up to 10m"
-                                 : "");
+    if (saves)
+        hold->advice = MST_STR("wait: its Job replaces the pods, at the latest once they have "
+                               "ended, and uses no retry");
+    else if (!hold->passes)
+        hold->advice = MST_STR("its pods are overdue: see its events, and its controller's log");
+    else
+        hold->advice = TEXT(d, "wait for its controller to recreate the pods%s",
+                            plan->sets.v[0].job ? "; a Job that counts them as failed waits 10s, "
+                                                  "doubled for each further lost pod, up to 10m"
+                                                : "");
     return true;
 }
 
@@ -671,6 +678,8 @@ void mst_find_uncreated(struct mst_diagnosis *d)
         struct census *census = &all[workload];
         const bool present = !mst_served_finished(d->server, &d->server->served.v[i]);
         census->present += present && !object->u.meta.deleted.set;
+        const bool leaves = present && object->u.meta.deleted.unix_s > d->options.now_s;
+        census->excused += leaves && mst_is_untracked_victim(&object->u.pod);
         census->pending += mst_facts_pending_pod(&d->facts, i) != NULL;
         if (!mst_facts_stored(&d->facts, i))
             continue;

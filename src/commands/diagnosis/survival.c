@@ -20,15 +20,15 @@ uint32_t mst_survival_retries(const struct mst_plan *plan)
     return retries;
 }
 
-/* Retries per index also keep the back-off short, which otherwise doubles with each evicted pod. */
+/* Retries per index also keep the back-off short, which otherwise doubles with each lost pod. */
 struct mst_str mst_survival_job_advice(uint32_t retries, struct mst_arena *arena)
 {
     return mst_arena_printf(
         arena,
-        "to return within seconds of an eviction, a Job needs completionMode: Indexed with "
+        "to outlast a drain or a time limit, a Job needs completionMode: Indexed with "
         "backoffLimitPerIndex: %u (six, plus one for each pod) and maxFailedIndexes: 0 instead of "
         "a backoffLimit, and a podFailurePolicy whose first rule ignores DisruptionTarget "
-        "(docs/guide/run-a-job.md)",
+        "(docs/guide/run-a-job.md#recover-from-a-lost-pod)",
         retries);
 }
 
@@ -58,6 +58,8 @@ struct mst_str mst_survival_advice(const struct mst_plan *plan, struct mst_arena
                        "after losing its driver");
     if (!mst_str_is(kind, "Job"))
         return MST_STR_NONE;
+    if (plan->sets.n == 1 && mst_set_size(plan->sets.v) == 1 && !plan->sets.v->backoff_limit)
+        return MST_STR(MST_ADVICE_ONE_POD);
     struct mst_job_prerequisites missing = { 0 };
     mst_job_prerequisites_add(&missing, plan);
     return mst_arena_printf(arena, "%s%s",

@@ -1,10 +1,14 @@
 /*
- * survival.h - the advice that lets a Job or a JobSet survive evictions.
+ * survival.h - the advice that lets a Job or a JobSet survive the evictions that it counts.
  */
 #ifndef MST_DIAGNOSIS_SURVIVAL_H
 #define MST_DIAGNOSIS_SURVIVAL_H
 
 #include "controllers/plan.h"
+
+#define MST_ADVICE_ONE_POD                                                                         \
+    "if a Job of one pod may run twice, give it a backoffLimit above 0; if a launcher has made "   \
+    "it, turn on that launcher's retries instead"
 
 /* Returns the retries to recommend. An upgrade drains each pod's node, which fails its peers. */
 uint32_t mst_survival_retries(const struct mst_plan *plan);

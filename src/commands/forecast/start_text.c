@@ -85,6 +85,17 @@ static mst_strs room_makers(const struct mst_start *start, struct mst_arena *are
     return jobs;
 }
 
+static bool awaits_own_victims(const struct mst_start *start)
+{
+    MST_EACH_ITEM (item, start->after) {
+        const struct mst_leaver *leaver = *item;
+        if (leaver->how != MST_LEFT_EVICTED || !mst_str_eq(leaver->ns, start->ns) ||
+            !mst_str_eq(leaver->job, start->job))
+            return false;
+    }
+    return true;
+}
+
 static const char *proviso_of(const struct mst_start *start)
 {
     return start->follows_itself ? ", if its pods are independent" : "";
@@ -96,6 +107,8 @@ struct mst_str mst_start_occasion(const struct mst_start *start, struct mst_aren
         return mst_arena_printf(arena, "if %s passes its next trial", start->tried_node.p);
     if (!start->after.n)
         return start->timers.backoff_s ? MST_STR("after its Job's back-off") : MST_STR("");
+    if (awaits_own_victims(start))
+        return MST_STR("when its evicted pods have ended");
     const mst_strs jobs = room_makers(start, arena);
     const struct room_words words = room_words_of(start);
     return mst_arena_printf(arena, "when %s %s%s", mst_some_names(jobs, arena),

@@ -19,6 +19,7 @@
 #include "cluster/aside.h"
 #include "cluster/fit.h"
 #include "cluster/nominees.h"
+#include "cluster/returning.h"
 #include "cluster/split.h"
 #include "placement/solver.h"
 
@@ -428,6 +429,17 @@ static bool awaits_volume(const struct mst_trial *t, struct mst_explanation *out
     return true;
 }
 
+static void note_predecessors(const struct mst_trial *t, struct mst_explanation *out)
+{
+    for (uint32_t i = 0; i < t->member_count && !out->awaits_victims; i++)
+        out->awaits_victims = mst_awaits_predecessors(t->placer.cluster, t->members[i].pod);
+    if (!out->awaits_victims)
+        return;
+    out->short_cause = MST_STR(MST_SAYS_AWAITS_PREDECESSORS);
+    out->cause = MST_STR("it fits, but its Job's evicted pods have yet to save and end; its new "
+                         "pods would otherwise read an old checkpoint");
+}
+
 /* `t` holds the question: engine, entity, arena and remedies. */
 static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_explanation *out,
                             struct mst_effects *calls)
@@ -464,6 +476,8 @@ static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_expla
         out->notes =
             mst_partial_start(t.engine, whole.members[whole.member_count - 1].pod, t.arena);
     out->state = state_text(&whole, out, now_ns);
+    if (!out->cause.n && !out->feasible && !team.verdict.stop)
+        note_predecessors(&whole, out);
     if (!out->cause.n)
         out->cause = out->short_cause = out->feasible ? MST_STR("fits now") : out->state;
     out->message = message_text(&whole, out);

@@ -119,6 +119,7 @@ struct mst_explanation {
     uint32_t queued;      /* waiting */
     uint32_t would_fit;   /* of the queued ones, tried in order */
     bool feasible;        /* an attempt now would succeed */
+    bool awaits_victims;  /* Only the wait for its own evicted pods keeps it from starting. */
     bool never_fits;      /* An attempt would fail even if the job's nodes were empty. */
     mst_blame blame;      /* of `cause` */
     struct mst_str state; /* "scheduled", "waiting for ...", "unschedulable", "in backoff for 3s" */
@@ -309,5 +310,7 @@ bool mst_explain_preempt(struct mst_engine *engine, struct mst_ref entity, struc
 
 /* Gives a pending entry without any remedy the advice that says what is unknown. */
 void mst_explain_unremedied(struct mst_explanation *e);
+#define MST_ADVICE_PREDECESSORS                                                                    \
+    "wait: they may be saving their work, which takes at most their grace period"
 
 #endif

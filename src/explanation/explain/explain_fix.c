@@ -150,7 +150,9 @@ void mst_explain_unremedied(struct mst_explanation *e)
     struct mst_situation *s = &e->situation;
     if (!s->pending || e->fixes.n || e->fixes_omitted || s->advice.n)
         return;
-    if (s->evicts.n)
+    if (e->awaits_victims)
+        s->advice = MST_STR(MST_ADVICE_PREDECESSORS);
+    else if (s->evicts.n)
         s->advice = MST_STR(
             "none is needed if those evictions are acceptable; otherwise lower its priority");
     else if (e->feasible && s->layer != MST_LAYER_SCHEDULER)

@@ -6,6 +6,7 @@
 #ifndef MST_TRACKING_H
 #define MST_TRACKING_H
 
+#include "api/conditions.h"
 #include "api/types.h"
 #include "api/unmodelled.h"
 
@@ -28,6 +29,14 @@ static inline bool mst_is_tracked(const struct mst_meta *pod)
         if (mst_str_eq(*finalizer, MST_STR(MST_JOB_FINALIZER)))
             return true;
     return false;
+}
+
+/* Hand-written and simulated pods have no finalizer, so only a victim's lack of it counts. */
+static inline bool mst_is_untracked_victim(const struct mst_pod *pod)
+{
+    const struct mst_condition *c = mst_condition_find(&pod->status.conditions, "DisruptionTarget");
+    return c && mst_str_is(c->status, "True") && mst_reason_returns(c->reason) &&
+           !mst_is_tracked(&pod->meta);
 }
 
 #endif

@@ -1,7 +1,6 @@
 /*
  * observe.c - records pod and node events in the slots of pod sets, and adopts existing pods.
  */
-#include "api/conditions.h"
 #include "api/operator_labels.h"
 #include "api/tracking.h"
 #include "api/unmodelled.h"
@@ -155,14 +154,6 @@ static bool is_disrupted(const struct mst_pod *pod)
     return false;
 }
 
-/* Hand-written and simulated pods have no finalizer, so only a victim's lack of it counts. */
-static bool is_untracked(const struct mst_pod *pod)
-{
-    const struct mst_condition *c = mst_condition_find(&pod->status.conditions, "DisruptionTarget");
-    return c && mst_str_is(c->status, "True") && mst_reason_returns(c->reason) &&
-           !mst_is_tracked(&pod->meta);
-}
-
 /* A failed pod is kept until its replacement exists, because only pods carry an index's counts. */
 static void inherit_failures(const struct mst_reconciler *r, struct mst_set_state *state,
                              const struct mst_pod *pod)
@@ -196,7 +187,7 @@ static struct mst_pod_place adopt(struct mst_reconciler *r, const struct mst_pod
         return place;
     const mst_slot_state now = state_of(r, state->set, pod);
     const bool replica = !state->set->job && state->set->identity != MST_PODS_ORDINAL;
-    if (now == MST_SLOT_FREE && state->set->backoff_limit_per_index.set && !is_untracked(pod))
+    if (now == MST_SLOT_FREE && state->set->backoff_limit_per_index.set && !mst_is_untracked_victim(pod))
         inherit_failures(r, state, pod);
     if (now == MST_SLOT_FREE || (now == MST_SLOT_DONE && replica))
         return place;
@@ -357,7 +348,7 @@ static void lose(struct mst_reconciler *r, struct mst_pod_place place, const str
         restart_sets(workload, set);
     if (!set->job || slot->state != MST_SLOT_FREE)
         return;
-    if (is_untracked(pod)) /* Only tracked pods pass an index's counts on. */
+    if (mst_is_untracked_victim(pod)) /* Only tracked pods pass an index's counts on. */
         slot->failures = slot->ignored = 0;
     else
         count_failure(r, place, pod, now_ns);
