@@ -63,8 +63,7 @@ static struct evictors find_evictors(const struct doctor *d)
 
 static bool is_preemptible(const struct doctor *d, const struct mst_pod_row *p)
 {
-    return p->known_profile &&
-           d->run->engine->frameworks[p->profile].preempts_pods != MST_ROW_NONE;
+    return p->known_profile && d->run->engine->frameworks[p->profile].preempts_pods != MST_ROW_NONE;
 }
 
 /* Returns NULL for a pod outside the team queues. */

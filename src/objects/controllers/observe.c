@@ -187,7 +187,8 @@ static struct mst_pod_place adopt(struct mst_reconciler *r, const struct mst_pod
         return place;
     const mst_slot_state now = state_of(r, state->set, pod);
     const bool replica = !state->set->job && state->set->identity != MST_PODS_ORDINAL;
-    if (now == MST_SLOT_FREE && state->set->backoff_limit_per_index.set && !mst_is_untracked_victim(pod))
+    if (now == MST_SLOT_FREE && state->set->backoff_limit_per_index.set &&
+        !mst_is_untracked_victim(pod))
         inherit_failures(r, state, pod);
     if (now == MST_SLOT_FREE || (now == MST_SLOT_DONE && replica))
         return place;
