@@ -16,12 +16,14 @@ from random_timeline import START_S
 from site_months import CORES, END, NODE_SIZE, Month
 
 HOUR = 3600
+LONGEST_BACKOFF = 900  # No controller takes so many seconds to replace a pod.
 # By default, kube-scheduler retries each waiting group every ten seconds, which takes too long for a month.
 UPSTREAM = {"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration",
             "podMaxBackoffSeconds": 60}
 POD_EVENT = re.compile(r'\{"at":(\d+),"(set|remove)":\{[^{]*"kind":"Pod",.*?"name":"([^"]+)"')
 NODE_NAME = re.compile(r'"nodeName":"([^"]+)"')
 RULE_LINE = re.compile(r'"Rule acts" rule="(\w+)" namespace="[^"]*" job="(?:\w+/)?(\w*)')
+FAILED_LINE = re.compile(r"^\w+ [\w-]+/(\w+): failed: ", re.MULTILINE)
 ASSISTANT = re.compile(r'"spark-role":"driver"|"ray.io/node-type":"head"|"name":"ray-job-submitter"')
 
 
@@ -45,6 +47,7 @@ class Outcome:
     unstarted: int = 1
     lost: float = 0
     evictions: int = 0
+    failed: int = 0
 
 
 def read_lives(recording: Iterable[str]) -> list[Life]:
@@ -158,13 +161,21 @@ def rules_in(log: str) -> dict[str, set[str]]:
     return found
 
 
+def failed_jobs(month: Month, lives: list[Life], report: str) -> set[str]:
+    """The report of `simulate` omits deleted jobs. One of those has failed if it had long lost its last pod."""
+    last = {life.job: life for life in sorted(lives, key=lambda life: (life.ended, life.succeeded))}
+    return set(FAILED_LINE.findall(report)) | {
+        name for name, life in last.items()
+        if not life.succeeded and life.ended + LONGEST_BACKOFF < month.jobs[name].deleted < END}
+
+
 def simulate(side: list[str], site: str, seed: int, without: str = "") -> Result:
     """`without` names a rule to leave out."""
     month, env = Month(site, seed), os.environ | ({"MST_RULES_OFF": without} if without else {})
     with tempfile.TemporaryDirectory() as folder:
         recording, before = Path(folder, "recording"), os.times()
         done = subprocess.run([*command_for(side, month, Path(folder)), "--record", str(recording)], env=env,
-                              stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, check=False)
+                              capture_output=True, text=True, check=False)
         cpu_s = os.times().children_user - before.children_user
         where = f"{shlex.join(side)}, site {site}, seed {seed}" + (f", without {without}" if without else "")
         if done.returncode not in (0, 3) or not recording.exists():
@@ -173,5 +184,8 @@ def simulate(side: list[str], site: str, seed: int, without: str = "") -> Result
             lives = read_lives(file)
     if missing := month.jobs.keys() - {life.job for life in lives}:
         raise SimulationError(f"{where}: the recording has no pod of {len(missing)} jobs, such as {min(missing)}")
-    return Result(outcomes(month, lives), idle_hours(month, lives), crowding(month, lives), cpu_s, decisions(lives),
+    jobs = outcomes(month, lives)
+    for name in failed_jobs(month, lives, done.stdout):
+        jobs[name].failed = 1
+    return Result(jobs, idle_hours(month, lives), crowding(month, lives), cpu_s, decisions(lives),
                   rules_in(done.stderr))

@@ -1,6 +1,7 @@
 """bench/sites reads the right figures from a run, and marks only what holds across the seeds."""
 
 import json
+import runpy
 import subprocess
 import sys
 from pathlib import Path
@@ -8,12 +9,13 @@ from types import SimpleNamespace
 
 from builders import MUSTER
 from site_months import END, SITES, Job, Kind
-from timeline import HOUR, Case, Run, job, main, nodes, pod
+from site_workloads import spark
+from timeline import HOUR, Case, Run, job, main, node, nodes, pod, times
 
 BENCH = Path(__file__).resolve().parents[2] / "bench"
 sys.path.append(str(BENCH))
 from lib.marks import judge  # noqa: E402
-from lib.month_runs import Life, Outcome, Result, crowding, idle_hours, outcomes, read_lives  # noqa: E402
+from lib.month_runs import Life, Outcome, Result, crowding, failed_jobs, idle_hours, outcomes, read_lives  # noqa: E402
 from lib.rule_effects import Pair, effect_of  # noqa: E402
 
 
@@ -47,6 +49,33 @@ class Figures(Case):
         lives += [Life(name, 0, 0, 3 * HOUR, succeeded=True, assists=True) for name in ("spark", "idle")]
         got = {name: (o.lost, o.unstarted) for name, o in outcomes(SimpleNamespace(jobs=jobs), lives).items()}
         assert got == {"deleted": (0, 0), "failed": (3, 0), "spark": (1, 0), "idle": (0, 1)}, got
+
+    def test_failed_jobs_count_whatever_their_kind_and_after_their_deletion(self):
+        deleted = {"frail": END, "gone": 3 * HOUR, "driver": END, "retries": END, "done": 9 * HOUR, "cut": 2 * HOUR}
+        jobs = {name: job(f"t/{name}", gpus=1, run=2 * HOUR) for name in deleted}
+        for name in "frail", "gone":
+            jobs[name]["spec"]["backoffLimit"] = 0
+        for name in "gone", "done", "cut":
+            jobs[name]["metadata"]["annotations"] |= times(delete=deleted[name])
+        jobs["driver"]["spec"]["template"]["metadata"]["labels"] = {}
+        jobs["driver"] = spark(jobs["driver"])
+        jobs["driver"]["spec"]["restartPolicy"] = {"type": "Never"}
+        old, new = node("n0", delete=HOUR), node("n1", at=HOUR)
+        for o in old, new:
+            o["status"]["allocatable"]["memory"] = "64Gi"
+        report = Run(old, new, *jobs.values()).at(12 * HOUR, "--record", "run.rec")
+        month = SimpleNamespace(jobs={name: Job(Kind("any", "job", 1, ()), 1, 1, at) for name, at in deleted.items()})
+        lives = read_lives(Path("run.rec").read_text().splitlines())
+        self.assertEqual(failed_jobs(month, lives, report), {"frail", "gone", "driver"})
+
+    def test_more_failed_jobs_are_marked(self):
+        def result(failed):
+            jobs = {kind.name: Outcome(kind.name, failed=failed and kind.form == "gang") for kind in SITES["lab"].kinds}
+            return Result(jobs, 0, 0, 0, "", {})
+
+        cells = runpy.run_path(str(BENCH / "sites"))["compare"]("lab", dict.fromkeys(range(8), (result(0), result(1))))
+        self.assertEqual([(cell.kind, cell.figure, cell.new, cell.verdict, cell.job) for cell in cells if cell.verdict],
+                         [(kind, "failed", 1, "worse", "gang") for kind in ("gang", "all jobs")])
 
     def test_marks(self):
         cases = [([5] * 7 + [9], "worse", 7), ([-9] + [-5] * 7, "better", 0), ([5] * 7, "", None),
