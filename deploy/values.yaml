@@ -46,7 +46,8 @@ scheduling: {}
   # smallJobsFirst: 256h
   # These node labels name racks and wider levels. By default, muster looks for well-known labels.
   # compactLevels: [example.com/rack, example.com/row]
-  # A gang that has lacked members for this long is evicted. By default, it keeps its nodes.
+  # A gang that has lacked members for this long is evicted. By default, it is evicted after 30m
+  # only if its nodes are the only repair of another such gang. Never forbids that too.
   # releaseBrokenAfter: 10m
   # Movable pods are moved for a job that has waited this long. By default, none are moved.
   # consolidateAfter: 1m

@@ -48,6 +48,13 @@ def no_evictions_list(env) -> None:
         assert "Error" in output and message in output, (value, output[:500])
 
 
+@test("the chart publishes releaseBrokenAfter if it is given, since Never differs from the default")
+def no_evictions_release(env) -> None:
+    for values, wanted in [({"scheduling": {"releaseBrokenAfter": "Never"}}, "Never"),
+                           (gang_args(releaseBrokenAfter="10m"), "10m"), ({"scheduling": {"evictions": []}}, None)]:
+        assert rendered(env, values)["ConfigMap/muster-installation"]["data"].get("releaseBrokenAfter") == wanted
+
+
 @test("the chart publishes the plugins only if they turn preemption off")
 def no_evictions_plugins(env) -> None:
     plugin = [{"name": "DefaultPreemption"}]

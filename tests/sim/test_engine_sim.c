@@ -80,6 +80,7 @@ enum world {
     BORDER,
     REPAIR,
     SLOW_STOPS,
+    DEADLOCK,
     CONTEST /* Further rounds follow. */
 };
 
@@ -94,7 +95,7 @@ static const struct sim_script *const scripts[] = {
     [UPGRADE] = &sim_upgrade,       [COLLEAGUES] = &sim_colleagues,
     [NUISANCE] = &sim_nuisance,     [BORDER] = &sim_border,
     [REPAIR] = &sim_repair,         [SLOW_STOPS] = &sim_slow_stops,
-    [CONTEST] = &sim_contest,
+    [DEADLOCK] = &sim_deadlock,     [CONTEST] = &sim_contest,
 };
 
 /* The findings of a repeated run count for the first one. */
@@ -247,6 +248,8 @@ static void run_worlds(uint64_t seed, struct sim_outcome *outcome)
         run_seed(seed, REPAIR, outcome);
     if (one_in(seed, 49, 4))
         run_seed(seed, SLOW_STOPS, outcome);
+    if (one_in(seed, 50, 4))
+        run_seed(seed, DEADLOCK, outcome);
     if (one_in(seed, 34, 8))
         run_seed(seed, SLOTS, outcome);
     if (one_in(seed, 35, 8))

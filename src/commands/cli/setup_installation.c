@@ -44,6 +44,13 @@ static bool put_plugins(struct mst_doc *root, struct mst_str text, struct mst_ar
     return true;
 }
 
+static bool put_release(struct mst_doc *root, struct mst_str text, struct mst_arena *arena)
+{
+    struct mst_doc *args = mst_config_edit_args(root, "GangScheduling", arena);
+    mst_doc_at(arena, args, "releaseBrokenAfter", MST_STRING)->text = text;
+    return true;
+}
+
 typedef bool put_value(struct mst_doc *root, struct mst_str text, struct mst_arena *arena);
 
 static void apply(struct mst_setup *setup, const char *key, struct mst_str text, put_value *put)
@@ -77,6 +84,8 @@ void mst_setup_installation_apply(struct mst_setup *setup)
 {
     const struct mst_installation *in = &setup->scenario.admission.installation;
     apply(setup, "plugins", in->plugins, put_plugins);
-    if (!setup->config.upstream)
-        apply(setup, MST_EVICTIONS_FIELD, in->evictions, put_evictions);
+    if (setup->config.upstream)
+        return;
+    apply(setup, MST_EVICTIONS_FIELD, in->evictions, put_evictions);
+    apply(setup, "releaseBrokenAfter", in->release, put_release);
 }

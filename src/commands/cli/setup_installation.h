@@ -7,8 +7,9 @@
 #include "cli/setup.h"
 
 /*
- * Gives every profile the `evictions` and `plugins` of the ConfigMap muster-installation. What this
- * release cannot read is left out with a warning, since the scheduler may be newer.
+ * Gives every profile the `evictions`, `releaseBrokenAfter` and `plugins` of the ConfigMap
+ * muster-installation. What this release cannot read is left out with a warning, since the
+ * scheduler may be newer.
  */
 void mst_setup_installation_apply(struct mst_setup *setup);
 

@@ -1,9 +1,9 @@
 /*
  * health.h - the live health of gangs that have started.
  *
- * Invariants: a gang that was never unhealthy causes no write, unless release is on for it; no gang
- *             becomes Broken or is released while successes may be missing; a gang that has lost
- *             no member is never released for being Broken.
+ * Invariants: a gang that was never unhealthy causes no write, unless it has a release delay; no
+ *             gang becomes Broken or is released while successes may be missing; a gang that has
+ *             lost no member is never released for being Broken.
  * Source:     spec/reservations.md 7.
  */
 #ifndef MST_HEALTH_H
@@ -11,6 +11,7 @@
 
 #include "adapters/adapters.h"
 #include "health/casualties.h"
+#include "health/deadlocks.h"
 #include "health/losses.h"
 #include "health/rescue.h"
 
@@ -37,6 +38,7 @@ struct mst_health {
     int64_t due_ns;                            /* the earliest of those checks */
     int64_t successes_known_ns;                /* from when the watch of successes is trusted */
     struct mst_rescues rescues;
+    struct mst_deadlocks deadlocks;
     struct mst_casualties casualties;
 };
 void mst_health_done(struct mst_health *health);
@@ -47,9 +49,9 @@ const char *mst_health_name(mst_health_state state);
 mst_health_state mst_health_of(const struct mst_engine *engine, uint32_t group);
 /* Counts the started gangs by state, without those of other schedulers. */
 void mst_health_count(const struct mst_engine *engine, uint32_t out[MST_HEALTH_STATES]);
-/* Returns `releaseBrokenAfter` as it applies to the gang; INT64_MAX: never. */
+/* Returns `releaseBrokenAfter` as it applies to the gang; INT64_MAX: unset or Never. */
 int64_t mst_health_release_delay(const struct mst_engine *engine, uint32_t group);
-/* Returns when the release of a Broken gang is due, or INT64_MAX. */
+/* Returns when that delay of a Broken gang ends, or INT64_MAX. */
 int64_t mst_health_release_time(const struct mst_engine *engine, uint32_t group);
 /* Whether a release can follow from the passing of time alone. */
 bool mst_health_may_release(const struct mst_engine *engine);

@@ -1,5 +1,5 @@
 /*
- * health_internal.h - what health.c and health_inputs.c know about each gang and member.
+ * health_internal.h - what the files of health.h and deadlocks.c know about each gang and member.
  */
 #ifndef MST_HEALTH_INTERNAL_H
 #define MST_HEALTH_INTERNAL_H
@@ -88,6 +88,18 @@ static inline bool has_started(const struct mst_engine *engine, uint32_t group)
         return scheduled || engine->health->gangs.v[group].progress.started;
     return g->policy == MST_POLICY_GANG && scheduled && !g->adapted;
 }
+
+static inline bool knows_successes(const struct mst_engine *engine)
+{
+    return engine->now_ns >= engine->health->successes_known_ns;
+}
+
+/* Returns whether the group is a root that is Broken by a loss, and still is at this moment. */
+bool mst_health_awaits_repair(const struct mst_engine *engine, uint32_t group);
+/* Returns whether the settings leave the release of such a gang to deadlocks.h. */
+bool mst_health_may_yield(const struct mst_engine *engine, uint32_t root);
+/* Releases such a gang, so that it repairs another. */
+void mst_health_yield(struct mst_engine *engine, uint32_t root);
 
 /* The API server does not show whether a minimum was raised, so a new leader needs the old one. */
 static inline bool stores_minimum(const struct mst_engine *engine, uint32_t group)

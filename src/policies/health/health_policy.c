@@ -18,8 +18,14 @@ static void done(struct mst_engine *engine)
 
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
-    (void)now_ns;
-    return mst_health_deadline(engine->health);
+    const int64_t review_ns = mst_deadlocks_deadline(engine, now_ns);
+    return MST_MIN(mst_health_deadline(engine->health), review_ns);
+}
+
+static void poll(struct mst_engine *engine)
+{
+    mst_health_poll(engine);
+    mst_deadlocks_poll(engine);
 }
 
 static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
@@ -70,6 +76,6 @@ const struct mst_policy mst_health_policy = {
     .pod_assumed = pod_assumed,
     .victim_spared = victim_spared,
     .take_over = mst_health_take_over,
-    .poll = mst_health_poll,
+    .poll = poll,
     .check = mst_health_check,
 };

@@ -63,7 +63,7 @@ struct mst_str mst_release_obstacle(struct mst_engine *engine, struct mst_ref jo
 }
 
 void mst_release(struct mst_engine *engine, struct mst_ref job, uint32_t profile,
-                 struct mst_str what)
+                 struct mst_str what, bool repairs)
 {
     struct mst_cluster *c = &engine->cluster;
     const uint32_t n = count_victims(c, job, NULL);
@@ -77,7 +77,7 @@ void mst_release(struct mst_engine *engine, struct mst_ref job, uint32_t profile
     } else {
         mst_effect_event(engine, job.row, true, "GangReleased", "Releasing", why);
     }
-    struct mst_eviction *e = mst_eviction_release_new(engine, why, n, false);
+    struct mst_eviction *e = mst_eviction_release_new(engine, why, n, repairs);
     for (uint32_t pod = next_pod(c, job, MST_ROW_NONE); pod != MST_ROW_NONE;
          pod = next_pod(c, job, pod)) {
         if (is_victim(c, pod)) {

@@ -13,9 +13,10 @@
 struct mst_str mst_release_obstacle(struct mst_engine *engine, struct mst_ref job);
 /*
  * Evicts the live members, of which there must be one. Failed evictions are retried. `what` follows
- * "releasing" in the messages.
+ * "releasing" in the messages. If the release `repairs` another gang, the job keeps its age and
+ * uses no retry.
  */
 void mst_release(struct mst_engine *engine, struct mst_ref job, uint32_t profile,
-                 struct mst_str what);
+                 struct mst_str what, bool repairs);
 
 #endif

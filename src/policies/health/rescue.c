@@ -18,13 +18,6 @@
 #define WAIT_MAX_NS (900 * MST_NS_PER_S) /* No release is put off for longer. */
 enum { OVERDUE_S = 60 }; /* A pod that stays so long after its grace period may be stuck. */
 
-struct mst_broken_gang {
-    uint32_t root, live;
-    int32_t priority;
-    int64_t due_ns;
-    bool rescued;
-};
-
 static bool is_leaving(const struct mst_pod_row *p, int64_t now_ns)
 {
     return p->deleting ? p->runtime.deleted_s <= (now_ns + AHEAD_NS) / MST_NS_PER_S &&
@@ -32,8 +25,23 @@ static bool is_leaving(const struct mst_pod_row *p, int64_t now_ns)
                        : p->evictions > 0;
 }
 
-/* `gone` says by root which gangs count as absent. */
-static bool fits_in_pool(struct mst_engine *engine, uint32_t root, const bool *gone)
+/* `ctx` says by root which gangs count as absent. */
+static void vacate_gone(struct mst_engine *engine, const void *ctx)
+{
+    struct mst_cluster *c = &engine->cluster;
+    const bool *gone = ctx;
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->live || !p->assigned || p->node == MST_ROW_NONE)
+            continue;
+        const uint32_t owner = mst_pod_root(c, pod);
+        if (is_leaving(p, engine->now_ns) || (owner != MST_ROW_NONE && gone[owner]))
+            mst_cluster_unplace(c, pod);
+    }
+}
+
+static bool fits_in_pool(struct mst_engine *engine, uint32_t root, mst_vacate *vacate,
+                         const void *ctx)
 {
     struct mst_cluster *c = &engine->cluster;
     MST_AUTO(mst_effects) calls = { 0 };
@@ -48,14 +56,7 @@ static bool fits_in_pool(struct mst_engine *engine, uint32_t root, const bool *g
         valid &= !mst_str_is(c->pods.v[t.members[i].pod].scheduled.reason, "SchedulerError");
     if (valid) {
         const uint32_t savepoint = mst_txn_begin(c);
-        for (uint32_t pod = 0; pod < c->pods.n; pod++) {
-            const struct mst_pod_row *p = &c->pods.v[pod];
-            if (!p->live || !p->assigned || p->node == MST_ROW_NONE)
-                continue;
-            const uint32_t owner = mst_pod_root(c, pod);
-            if (is_leaving(p, engine->now_ns) || (owner != MST_ROW_NONE && gone[owner]))
-                mst_cluster_unplace(c, pod);
-        }
+        vacate(engine, ctx);
         mst_place(&preview.placer, &t, scope);
         fits = t.code == MST_SUCCESS;
         mst_placer_rollback(&preview.placer, scope, savepoint);
@@ -64,15 +65,54 @@ static bool fits_in_pool(struct mst_engine *engine, uint32_t root, const bool *g
     return fits;
 }
 
+bool mst_replacements_fit(struct mst_engine *engine, uint32_t root, mst_vacate *vacate,
+                          const void *ctx)
+{
+    if (!mst_queue_group(engine->queue, root).queued)
+        return false;
+    const struct mst_ref entity = mst_group_ref(&engine->cluster, root);
+    struct mst_asks *asks = engine->evals.asks;
+    engine->evals.asks = NULL; /* An extender would answer for the cluster as it is. */
+    const struct mst_pool_list pools = mst_open_pools(engine, entity);
+    bool fits = false;
+    for (uint32_t i = 0; i < pools.n && !fits; i++) {
+        mst_pool_choose(engine, entity, pools.v[i]);
+        fits = !mst_share_stops(engine, entity) && fits_in_pool(engine, root, vacate, ctx);
+    }
+    mst_pool_choose(engine, entity, MST_POOL_ANY);
+    engine->evals.asks = asks;
+    return fits;
+}
+
+struct mst_broken_gang mst_broken_gang_of(const struct mst_cluster *c, uint32_t root,
+                                          int64_t due_ns)
+{
+    return (struct mst_broken_gang){ .root = root,
+                                     .live = mst_members_live(c, root, NULL),
+                                     .priority = c->pods.v[mst_tree_first_pod(c, root)].priority,
+                                     .due_ns = due_ns };
+}
+
 static int costliest_first(const void *a, const void *b, void *ctx)
 {
     const struct mst_broken_gang *x = a, *y = b;
-    (void)ctx;
+    const struct mst_cluster *c = ctx;
+    const struct mst_group_row *g = &c->groups.v[x->root], *h = &c->groups.v[y->root];
     if (x->priority != y->priority)
         return x->priority > y->priority ? -1 : 1;
     if (x->live != y->live)
         return x->live > y->live ? -1 : 1;
-    return (x->due_ns < y->due_ns) - (x->due_ns > y->due_ns);
+    if (x->due_ns != y->due_ns)
+        return x->due_ns > y->due_ns ? -1 : 1;
+    if (g->created.unix_s != h->created.unix_s)
+        return g->created.unix_s < h->created.unix_s ? -1 : 1;
+    return g->ns == h->ns ? mst_str_cmp(g->name, h->name)
+                          : mst_str_cmp(mst_sym_str(c->syms, g->ns), mst_sym_str(c->syms, h->ns));
+}
+
+void mst_broken_gangs_sort(const struct mst_cluster *c, struct mst_broken_gang *gangs, uint32_t n)
+{
+    mst_sort(gangs, n, sizeof(*gangs), costliest_first, (void *)c);
 }
 
 static void list_gangs(struct mst_engine *engine, struct mst_rescues *out)
@@ -84,40 +124,26 @@ static void list_gangs(struct mst_engine *engine, struct mst_rescues *out)
         if (due_ns > engine->now_ns + AHEAD_NS || c->groups.v[root].tree.root != root ||
             mst_release_obstacle(engine, mst_group_ref(c, root)).p)
             continue;
-        mst_vec_push(&out->gangs, (struct mst_broken_gang){
-                                      .root = root,
-                                      .live = mst_members_live(c, root, NULL),
-                                      .priority = c->pods.v[mst_tree_first_pod(c, root)].priority,
-                                      .due_ns = due_ns });
+        mst_vec_push(&out->gangs, mst_broken_gang_of(c, root, due_ns));
     }
-    mst_sort(out->gangs.v, out->gangs.n, sizeof(*out->gangs.v), costliest_first, NULL);
+    mst_broken_gangs_sort(c, out->gangs.v, out->gangs.n);
 }
 
 /* A gang that is rescued keeps its nodes, so the cheaper ones cannot count on them. */
 static void judge(struct mst_engine *engine, struct mst_rescues *r)
 {
-    struct mst_asks *asks = engine->evals.asks;
     bool *gone = mst_calloc(engine->cluster.groups.n, sizeof(*gone));
-    engine->evals.asks = NULL; /* An extender would answer for the cluster as it is. */
     list_gangs(engine, r);
     for (uint32_t i = 0; i < r->gangs.n; i++)
         gone[r->gangs.v[i].root] = true;
     for (struct mst_broken_gang *g = r->gangs.v; g < r->gangs.v + r->gangs.n; g++) {
-        const struct mst_ref entity = mst_group_ref(&engine->cluster, g->root);
-        if (engine->now_ns >= g->due_ns + WAIT_MAX_NS ||
-            !mst_queue_group(engine->queue, g->root).queued)
+        if (engine->now_ns >= g->due_ns + WAIT_MAX_NS)
             continue;
-        const struct mst_pool_list pools = mst_open_pools(engine, entity);
         gone[g->root] = false;
-        for (uint32_t i = 0; i < pools.n && !g->rescued; i++) {
-            mst_pool_choose(engine, entity, pools.v[i]);
-            g->rescued = !mst_share_stops(engine, entity) && fits_in_pool(engine, g->root, gone);
-        }
-        mst_pool_choose(engine, entity, MST_POOL_ANY);
+        g->rescued = mst_replacements_fit(engine, g->root, vacate_gone, gone);
         gone[g->root] = !g->rescued;
     }
     r->valid_until_ns = engine->now_ns + VALID_NS;
-    engine->evals.asks = asks;
     mst_free(gone);
 }
 

@@ -8,6 +8,28 @@
 
 #include "context/context.h"
 
+struct mst_broken_gang {
+    uint32_t root, live;
+    int32_t priority;
+    int64_t due_ns; /* of its release */
+    bool rescued;
+};
+
+/* The root must have a pod. */
+struct mst_broken_gang mst_broken_gang_of(const struct mst_cluster *c, uint32_t root,
+                                          int64_t due_ns);
+/* Puts the gang first whose release would cost most. Every leader finds the same order. */
+void mst_broken_gangs_sort(const struct mst_cluster *c, struct mst_broken_gang *gangs, uint32_t n);
+
+/* Takes pods from their nodes, within a transaction. */
+typedef void mst_vacate(struct mst_engine *engine, const void *ctx);
+/*
+ * Returns whether the replacements of a root gang could start after `vacate`. Takes a trial for
+ * each of the gang's pools, and resets the engine's arena.
+ */
+bool mst_replacements_fit(struct mst_engine *engine, uint32_t root, mst_vacate *vacate,
+                          const void *ctx);
+
 /* The verdicts on the gangs whose release is near. Zero-initialised is empty. */
 struct mst_rescues {
     MST_VEC(struct mst_broken_gang) gangs;

@@ -113,6 +113,7 @@ static void evict(struct sim *s, const struct sim_request *r)
     if (!p->disrupted) {
         p->disrupted_s = s->now / SIM_SECOND;
         p->released = r->release;
+        p->yielded = r->yield;
         p->for_rank_zero = r->for_rank_zero;
         p->moved = r->move;
         p->due_s = s->grace_s ? p->disrupted_s + s->grace_s : 0;

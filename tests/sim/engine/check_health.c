@@ -1,6 +1,6 @@
 /*
  * check_health.c - a flat gang is reported Broken, and released, exactly when it is. A gang whose
- * minimum was only raised is not released.
+ * minimum was only raised is not released. Without a delay, a gang goes only for another.
  */
 #include "members.h"
 
@@ -56,6 +56,34 @@ static bool is_about_victim(const struct sim *s, const struct mst_effect *e)
     return s->attempts[pod].victim || s->world.pods[pod].uid != (uint32_t)sim_index(e->uid);
 }
 
+/* Returns for how long the condition has said Broken, or -1. */
+static int64_t broken_for_s(const struct sim *s, const struct sim_group *g)
+{
+    return g->live && g->health.set && mst_str_is(g->health.c.reason, "Broken")
+               ? s->now / SIM_SECOND - g->health.c.last_transition.unix_s
+               : -1;
+}
+
+/* deadlocks.c checks whether the release helps. Only a native group shows its own condition. */
+static void check_yield(struct sim *s, const struct mst_effect *e)
+{
+    const struct sim_world *w = &s->world;
+    s->counts[SIM_COUNT_YIELDED]++;
+    if (w->release_after_s)
+        sim_fail(s, "%.*s yields, although it has a delay", MST_ARG(e->name));
+    const struct sim_group *own = sim_group_of(s, e);
+    bool awaited = false;
+    for (int i = 0; i < SIM_GROUPS; i++) {
+        const struct sim_group *g = &w->groups[i];
+        const bool shown = g->form == SIM_NATIVE && sim_parent(w, i) == SIM_NONE;
+        awaited |= g != own && (!shown || broken_for_s(s, g) >= 1200);
+        if (g == own && shown && (broken_for_s(s, g) < 1800 || !sim_has_job(i)))
+            sim_fail(s, "g%d yields too early, or will not return", i);
+    }
+    if (!awaited)
+        sim_fail(s, "%.*s yields, although no other gang has long been Broken", MST_ARG(e->name));
+}
+
 static void effect(struct sim *s, const struct mst_effect *e)
 {
     const struct sim_world *w = &s->world;
@@ -71,7 +99,10 @@ static void effect(struct sim *s, const struct mst_effect *e)
     if (e->object_kind == MST_KIND_POD && is_about_victim(s, e))
         return;
     s->counts[SIM_COUNT_RELEASE]++;
-    if (!w->release_after_s || s->forbidden)
+    const bool yields = mst_str_contains(e->note, "can repair another");
+    if (yields && mst_str_is(e->type, "Warning"))
+        check_yield(s, e);
+    if (!(w->release_after_s || yields) || s->forbidden)
         sim_fail(s, "%.*s is released although %s", MST_ARG(e->name),
                  s->forbidden ? "budgets cannot be listed" : "release is off");
     if (mst_str_contains(e->note, "cannot run")) {

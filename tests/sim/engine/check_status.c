@@ -16,7 +16,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
     if (!g->live || g->uid != (uint32_t)sim_index(e->uid))
         return;
     const bool singly = !g->whole && !s->world.queues.on;
-    if (marks && singly && !s->world.release_after_s)
+    const bool releases = s->world.release_after_s || s->counts[SIM_COUNT_YIELDED];
+    if (marks && singly && !releases && !sim_is_release(e))
         sim_flaw(s, SIM_FLAW_REPORT, "%.*s is marked, although its pods are evicted singly",
                  MST_ARG(e->name));
     if (marks && singly && mst_str_is(c->status, "True") && !sim_is_release(e))

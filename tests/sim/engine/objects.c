@@ -277,7 +277,9 @@ static void sim_pod_status(struct sim_world *w, const struct sim_pod *p,
         status->conditions.v[status->conditions.n++] = (struct mst_condition){
             .type = MST_STR("DisruptionTarget"),
             .status = MST_STR("True"),
-            .reason = mst_str_of(p->released ? "GangBroken" : "PreemptionByScheduler"),
+            .reason = mst_str_of(p->yielded    ? "GangYielded"
+                                 : p->released ? "GangBroken"
+                                               : "PreemptionByScheduler"),
             .message = p->for_rank_zero ? MST_STR("default-scheduler" MST_SAYS_FOR_RANK_ZERO)
                                         : MST_STR("default-scheduler: preempting"),
             .last_transition = { .unix_s = p->disrupted_s, .set = true }

@@ -26,7 +26,7 @@ enum { SIM_SCENARIO_GANG = 5 };
 /* Each list of fixed scenarios ends with one that has no name. */
 extern const struct sim_script sim_scenarios[], sim_hold_scenarios[], sim_eviction_scenarios[];
 extern const struct sim_script sim_claim_scenarios[];
-extern const struct sim_script sim_recovery, sim_border, sim_repair, sim_slow_stops;
+extern const struct sim_script sim_recovery, sim_border, sim_repair, sim_slow_stops, sim_deadlock;
 extern const struct sim_script sim_contest, sim_hoard, sim_survival, sim_evictions, sim_turns;
 extern const struct sim_script sim_returns, sim_trickle, sim_upgrade, sim_nuisance;
 extern const struct sim_script sim_mishap, sim_calm, sim_line, sim_colleagues;

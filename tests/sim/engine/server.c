@@ -47,7 +47,8 @@ struct sim_group *sim_group_of(struct sim *s, const struct mst_effect *e)
 
 bool sim_is_release(const struct mst_effect *e)
 {
-    return mst_str_is(e->condition.reason, "GangBroken");
+    return mst_str_is(e->condition.reason, "GangBroken") ||
+           mst_str_is(e->condition.reason, "GangYielded");
 }
 
 bool sim_is_move(const struct mst_effect *e)
@@ -213,6 +214,7 @@ static struct sim_request request_of(struct sim *s, const struct mst_effect *e)
                                  .uid = (uint32_t)sim_index(e->uid),
                                  .cycle = s->cycles_before + e->cycle,
                                  .release = sim_is_release(e) || sim_is_move(e),
+                                 .yield = mst_str_is(e->condition.reason, "GangYielded"),
                                  .for_rank_zero = sim_is_for_rank_zero(e),
                                  .move = sim_is_move(e)
                                              ? mst_arena_str(&s->world.arena, e->condition.message)

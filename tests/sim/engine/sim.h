@@ -42,6 +42,7 @@ struct sim_request {
     int pod, node;
     uint32_t uid, cycle;
     bool release;        /* or a move: not a preemption */
+    bool yield;          /* a release that repairs another gang */
     bool for_rank_zero;  /* The victim is a spare rank of the preemptor. */
     struct mst_str move; /* its message */
 };

@@ -150,6 +150,7 @@ struct sim_pod {
     bool reclaimed;           /* It may have evicted pods of another queue. */
     bool evicted_others;      /* of any queue */
     bool disrupted, released; /* evicted; and that for a broken gang */
+    bool yielded;             /* The release was to repair another gang. */
     bool for_rank_zero;       /* evicted for its own job */
     bool unreachable;         /* evicted from a node that does not answer */
     bool drained;             /* evicted through the Eviction API */
