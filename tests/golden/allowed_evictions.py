@@ -158,18 +158,19 @@ class WholeGangs(Case):
             self.assertEqual(run.text.count('"op":"delete"'), 3)
             self.assertNotIn("higher priority", run.text)
 
-    def test_a_member_without_a_retry_protects_its_gang_from_a_restart(self):
-        def situation(retries, **how):
+    def test_a_member_that_asks_to_fail_protects_its_gang_from_a_restart(self):
+        def situation(action, **how):
             parts = job("w", at=9 * HOUR), job("l", at=9 * HOUR, gpus=0)
-            parts[1]["spec"]["backoffLimit"] = retries
+            rule = {"action": action, "onPodConditions": [{"type": "DisruptionTarget"}]}
+            parts[1]["spec"] |= {"backoffLimit": 0, "podFailurePolicy": {"rules": [rule]}}
             for o in parts:
                 o["spec"]["template"]["metadata"]["labels"] = {GANG + "name": "young", GANG + "min-available": "2"}
             cluster = [node("n0"), node("n1", delete=10 * HOUR), node("m0", at=8 * HOUR)]
             return Run(cluster, job("train", 2), *parts, **how)
 
         for how in {}, {"evictions": ["Restart"]}:
-            self.assertEqual(reasons_of(situation(0, **how)), set())
-            self.assertEqual(reasons_of(situation(9, **how)), {"Restart"})
+            self.assertEqual(reasons_of(situation("FailJob", **how)), set())
+            self.assertEqual(reasons_of(situation("Ignore", **how)), {"Restart"})
 
 
 class RisingPriorities(Case):

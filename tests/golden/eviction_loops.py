@@ -29,18 +29,17 @@ class Loops(Case):
         for how in {}, {"size": 2}, {"write": claimed}:
             with self.subTest(how):
                 run = chase([200, 400, 800], **how)
-                back = 230 + 10 * how.get("size", 1)  # The Job controller backs off.
-                assert run.evictions == {"low": [100, back, 700, 1400], "mid": [200, 400, 800]}, run.evictions
+                assert run.evictions == {"low": [100, 230, 700, 1400], "mid": [200, 400, 800]}, run.evictions
                 assert run.text.count(SUSPENDED) == 2
 
     def test_urgent_teammates_are_no_loop(self):
         for queues in False, True:
             run = chase([200, 400, 800], rival="a", queues=queues)
-            assert run.evictions == {"low": [100, 240, 450, 870], "mid": [200, 400, 800]}, run.evictions
+            assert run.evictions == {"low": [100, 230, 430, 830], "mid": [200, 400, 800]}, run.evictions
             assert SUSPENDED not in run.text
 
     def test_a_long_grace_period_hides_no_loop(self):
-        assert chase([800, 1500], grace=600).evictions["low"] == [100, 840, 1800]
+        assert chase([800, 1500], grace=600).evictions["low"] == [100, 830, 1800]
 
     def test_a_longer_run_is_no_setback_and_clears_the_count(self):
         for times in [600, 1200, 1800], [200, 800, 1000]:

@@ -112,11 +112,11 @@ class Moves(Case):
 
     def test_the_limit_is_kept_for_the_replacement(self):
         run = self.move(pod("a/late", 2, at=1270), teams=[team("a", limit=2)])
-        self.expect(run, {"sweep": [1260]}, sweep=[60, 1300], train=[1290], late=[])
+        self.expect(run, {"sweep": [1260]}, sweep=[60, 1290], train=[1290], late=[])
 
     def test_a_job_that_never_preempts_takes_no_hold(self):
         run = self.move(pod("late", 4, at=1270, rank="meek"))
-        self.expect(run, {"sweep": [1260]}, sweep=[60, 1300], train=[1290], late=[])
+        self.expect(run, {"sweep": [1260]}, sweep=[60, 1290], train=[1290], late=[])
 
     def test_a_queue_that_is_not_reclaimable_keeps_what_was_cleared(self):
         teams = [team("default", reclaimable=False), team("a"), team("b", 8)]

@@ -119,7 +119,7 @@ for jobs in "$(job a 1 '' '' "$brief") $(job b 2 a)" "$(job a 2) $(job b 1 a Rea
     absent Broken
 done
 { job_set w "$(job a 2) $(job b 1 a)" 'failurePolicy: {maxRestarts: 3},' | sed 's/parallelism/backoffLimit: 0, &/g' && urgent; } >in.yaml
-sim 3 'pods: 1 bound, 2 pending' 3 --until 110s
+sim 3 'pods: 1 bound, 3 pending' 3 --until 110s
 sim 0 'pods: 3 bound, 0 pending' 3
 
 # of_job ROLE INDEX ARRIVAL

@@ -102,12 +102,13 @@ class SpareRank(Case):
         o["spec"]["backoffLimit"] = 1
         assert self.late(self.lost(o), "delete") == []
 
-    def test_a_rank_that_has_used_its_retries_stays(self):
-        for retries, evicted in (1, [{2}]), (2, [{3}]):
-            o = indexed(4, 2)
-            o["spec"] |= {"backoffLimitPerIndex": retries, "maxFailedIndexes": 0}
-            run = Run(node("a", delete=HOUR), nodes(2), node("z", delete=600), node("y", at=700), o)
-            assert self.late(run, "delete") == evicted
+    def test_a_rank_that_has_used_its_retries_goes_and_returns(self):
+        o = indexed(4, 2)
+        o["spec"] |= {"backoffLimitPerIndex": 1, "maxFailedIndexes": 0}
+        others = node("z", delete=600), node("y", at=700), node("x", at=2 * HOUR)
+        run = Run(node("a", delete=HOUR), nodes(2), *others, o)
+        assert self.late(run, "delete") == [{3}]
+        assert ranks(run, "bind")[2 * HOUR] == {3}
 
     def test_a_disruption_budget_protects_the_rank(self):
         budget = make("PodDisruptionBudget", "b", "policy/v1", spec={"selector": {}, "minAvailable": 3},

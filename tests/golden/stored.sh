@@ -13,13 +13,14 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 3 of 15 steps differ" simulate --replay "$recording" ;;
     *v4-queues*) # Its Event of a reclaim gave the preemptor's UID, workloads had none, and no facts were stored.
         # The evicted gang was also tried three more times, which renumbered the cycles of all later effects.
-        expect 1 "replayed to the end: 19 of 126 steps differ" simulate --replay "$recording" ;;
+        # Here and in the reclaim of 0.6.0, the victims kept their Job's finalizer.
+        expect 1 "replayed to the end: 22 of 126 steps differ" simulate --replay "$recording" ;;
     *0.3.0-pools*) # Its two writes of muster-queue-usage had no schedulerNames, and workloads had no Events.
         expect 1 "replayed to the end: 3 of 18 steps differ" simulate --replay "$recording" ;;
     *0.4.0-hold*) # Each waiting member had an Event, and workloads had none.
         expect 1 "replayed to the end: 4 of 44 steps differ" simulate --replay "$recording" ;;
     *0.6.0-reclaim*) # Its Events WaitingToStart had a time and other causes, its Event Evicted no run time, and Reserved other words.
-        expect 1 "replayed to the end: 17 of 195 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 18 of 195 steps differ" simulate --replay "$recording" ;;
     *0.10.0-loss*) # Its gang kept the nodes for a new volume for 10 minutes instead of 30.
         expect 1 "replayed to the end: 1 of 50 steps differ" simulate --replay "$recording" ;;
     *0.9.0-shrunk*) # Its Event Reserved had the words of the condition.

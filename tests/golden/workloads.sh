@@ -78,14 +78,18 @@ has '"p-t-'
 
 { job "parallelism: 2, $gang" && urgent; } >in.yaml
 sim 0 'pods: 2 bound, 0 pending, 1 finished, 2 deleted' 2
+sim 3 '3 pending' 2 --until 61s
+# lost SPEC_FIELDS - a Job whose first pods their user deletes after a minute, which counts as a failure
+lost() { job "$1" | sed "s|labels: {app: w}}|labels: {app: w}, $(at delete-at 1m)}|" >in.yaml; }
+lost "parallelism: 2, $gang"
 sim 3 '2 pods not created yet' 2 --until 79s
-sim 3 '3 pending' 2 --until 81s
-{ job "parallelism: 7, $gang" && urgent; } >in.yaml
+sim 3 '2 pending' 2 --until 81s
+lost "parallelism: 7, $gang"
 sim 3 'more pods than backoffLimit allows' 7
-{ job "parallelism: 7, $gang podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}," && urgent; } >in.yaml
+{ job "parallelism: 7, $gang" && urgent; } >in.yaml
 sim 0 'pods: 7 bound' 7
-{ job "parallelism: 2, completions: 2, $indexed backoffLimitPerIndex: 0," && urgent; } >in.yaml
-sim 3 '1 of its indexes exceeded' 2
+lost "parallelism: 2, completions: 2, $indexed backoffLimitPerIndex: 0,"
+sim 3 '2 of its indexes exceeded' 2
 for kind in Deployment ReplicaSet StatefulSet; do
     app "$kind" 'replicas: 3,' >in.yaml
     round_trip 3
