@@ -7,6 +7,9 @@ from builders import GPU, make
 from timeline import HOUR, Case, Run, job, main, members, node, nodes, pod, replica, revision, service, team, times
 
 DRA, DRIVER = "resource.k8s.io/v1", "gpu.nvidia.com"
+COUNTS_EVICTIONS = {
+    "podFailurePolicy": {"rules": [{"action": "Count", "onPodConditions": [{"type": "DisruptionTarget"}]}]},
+}
 MOVABLE = {"scheduling.muster/movable": "true"}
 
 
@@ -227,6 +230,7 @@ class DevicePlugin(Case):
         """Six pods of `sweep` leave n0 for n1 at 25 minutes, and their Job backs off for 320 s."""
         sweep = sweep or job("sweep", 6, gpus=1, at=60, notes=MOVABLE)
         del sweep["metadata"]["annotations"]["scheduling.muster/gang"]
+        sweep["spec"] |= COUNTS_EVICTIONS
         others = pod("short", 2, on="n0", run=900), pod("long", 2, on="n1"), pod("block", 6, on="n1", run=900)
         return self.run_of(nodes(2), *others, sweep, pod("whole", at=1200), *more, consolidateAfter="5m")
 
@@ -256,6 +260,7 @@ class DevicePlugin(Case):
         closed = in_rack("n1", "b", at=1540) | {"spec": {"unschedulable": True}}
         cluster = in_rack("n0", "a"), in_rack("n1", "b"), closed, in_rack("n2", "c", at=1541)
         gang = racked(job("g", 2, gpus=3, at=60, notes=MOVABLE))
+        gang["spec"] |= COUNTS_EVICTIONS  # Its back-off gives the rack time to close.
         run = self.run_of(*cluster, *others, gang, pod("whole", at=1200), pod("later", at=1535), consolidateAfter="5m")
         self.expect(run, {"g": [1500]}, g=[60, 1550], later=[])
 

@@ -155,7 +155,7 @@ class Restarts(Case):
         small = [job("t/a", gpus=4, notes=movable), pod("t/b", gpus=4, at=2)]
         fill = pod("u/f", gpus=4, at=1, run=99)
         result = run(2, 2, small, fill, pod("t/c", gpus=0, at=9), pod("u/big", at=1000), consolidateAfter="1m")
-        self.expect(result, {"a": [1060]}, a=[0, 1100], big=[1090], c=[])
+        self.expect(result, {"a": [1060]}, a=[0, 1090], big=[1090], c=[])
 
 
 class Commands(Case):

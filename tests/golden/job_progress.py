@@ -1,7 +1,9 @@
 """A simulated Job backs off and gives up as a real one does, also from where a stored one stands."""
 
 import json
+import os
 from pathlib import Path
+from unittest import mock
 
 import dumps
 import stored_jobs
@@ -62,7 +64,10 @@ def final_status(*objects):
     return status.get("failedIndexes"), [c["type"] for c in status.get("conditions", [])]
 
 
+@mock.patch.dict(os.environ, MST_RULES_OFF="eviction_uses_no_retry")
 class BackOff(Case):
+    """The evictions stand for drains, which leave the finalizer on the pod."""
+
     def test_ignored_failures_lengthen_it(self):
         for fields in POLICY | PER_INDEX, POLICY:
             run = Run(nodes(1), written(**fields), urgent(8))

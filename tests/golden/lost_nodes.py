@@ -49,7 +49,8 @@ class Evicting(Case):
 
     def test_other_jobs_stay(self):
         at = 9 * HOUR
-        for other in (pod("a/young", at=at), young(spec={"backoffLimit": 0}), young(rank="high"),
+        once = young(spec={"backoffLimit": 0}, notes={"metaflow/user": "ada"})
+        for other in (pod("a/young", at=at), once, young(rank="high"),
                       young(size=4, gpus=2), service("StatefulSet", "a/young", 1, at=at)):
             self.expect(lose_node(other), train=[0])
             self.expect(lose_node(other, joined=HOUR, evictForRestart="Always"), train=[0])
@@ -70,12 +71,12 @@ class Evicting(Case):
             self.expect(run, {"young": [DUE]}, train=[0, DUE + 30])
             assert run.text.count('"op":"delete"') == 2
 
-    def test_one_index_without_a_retry_protects_its_gang(self):
+    def test_a_gang_returns_although_one_index_has_used_its_retry(self):
         earlier_loss = node("m1", at=HOUR, delete=9 * HOUR + 600), node("m2", at=9 * HOUR + 700)
+        spec = {"completionMode": "Indexed", "backoffLimitPerIndex": 1, "maxFailedIndexes": 0}
         for teams in (), [team("a")]:
-            for retries, evicted in (1, {}), (2, {"young": [DUE]}):
-                spec = {"completionMode": "Indexed", "backoffLimitPerIndex": retries, "maxFailedIndexes": 0}
-                self.assertEqual(lose_node(young(size=2, spec=spec), *earlier_loss, teams=teams).evictions, evicted)
+            run = lose_node(young(size=2, spec=spec), *earlier_loss, node("m3", at=11 * HOUR), teams=teams)
+            self.assertEqual((run.evictions, run.starts["young"][-1]), ({"young": [DUE]}, 11 * HOUR))
 
     def test_no_victim_has_more_accelerators(self):
         cluster = node("x0", delete=LOSS), *(node(f"m{i}", at=JOINED) for i in range(4))
