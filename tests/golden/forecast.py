@@ -273,13 +273,17 @@ class Rules(unittest.TestCase):
             self.assertEqual(dict(c.waits())["next"], minutes)
 
     def test_failure_by_eviction_is_reported(self):
-        train = job("lab/train", 2 * HOUR, backoff=0)[0]
+        for size, advice in (2, ["podFailurePolicy", "backoffLimitPerIndex", "restartPolicy: Never"]), (1, ["twice"]):
+            self.check_failure_by_eviction(size, advice)
+
+    def check_failure_by_eviction(self, size, advice):
+        train = job("lab/train", 2 * HOUR, size=size, backoff=0)[0]
         train["status"] = {"failed": 1, "conditions": [
             {"type": "Failed", "status": "True", "reason": "BackoffLimitExceeded", "lastTransitionTime": date(-600)}]}
         c = Cluster(nodes(1), job("ops/urgent", 600, on=[0]), [train], eviction("lab/train-xxxxx", 630))
         text = c.explain("lab/train")
-        assert "it was evicted at" in text and "podFailurePolicy" in text and c.code == 3, text
-        assert "backoffLimitPerIndex" in text and "restartPolicy: Never" in " ".join(text.split()), text
+        assert "it was evicted at" in text and c.code == 3, text
+        assert all(words in " ".join(text.split()) for words in advice), text
 
     def test_own_hold_is_recognised(self):
         small = job("lab/small", MINUTE)

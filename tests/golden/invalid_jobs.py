@@ -5,7 +5,8 @@ import unittest
 from pathlib import Path
 
 from builders import MUSTER, muster
-from job_verdicts import (ACCEPTED, FRAGILE, IGNORE, INDEXED, MISTAKES, advised, doctor, failing, job, on_exit,
+from job_verdicts import (ACCEPTED, FRAGILE, IGNORE, INDEXED, MISTAKES, advised, doctor, doctor_with_time_limit,
+                          failing, job, on_exit,
                           succeeding)
 from timeline import job_set, main
 
@@ -31,7 +32,7 @@ class New(unittest.TestCase):
 
     def test_the_advice_on_evictions_gives_a_valid_job(self):
         for one in FRAGILE:
-            code, text = doctor(MUSTER, advised(MUSTER, one))
+            code, text = doctor_with_time_limit(MUSTER, advised(MUSTER, one))
             self.assertEqual(code, 0, text)
             self.assertNotIn("backoff-limit", text)
 

@@ -35,8 +35,9 @@ def installed(**data: str) -> dict:
 NAMESPACE = core("Namespace", {"name": "default", "labels": {ADOPT: "true"}, **STORED})
 ON, OFF = [NAMESPACE, installed(surviveEvictions="true")], [NAMESPACE, installed()]
 URGENT = [{"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": {"name": "high"}, "value": 9},
-          core("Pod", {"name": "urgent", **at(arrive_at="1m", run_for="1m")},
+          core("Pod", {"name": "urgent", **at(arrive_at="90s", run_for="1m")},
                spec=job()["spec"]["template"]["spec"] | {"priorityClassName": "high"})]
+LIMIT = {"queues": {"list": [{"name": "default", "maxRuntime": "1m"}]}}
 EIGHT = [node(f"n{i}") for i in range(8)]
 
 
@@ -59,9 +60,9 @@ def policy(objects: list[dict], values: dict | None = None) -> dict | None:
     return spec.get("podFailurePolicy")
 
 
-def running(objects: list[dict], until: str) -> list[str]:
+def running(objects: list[dict], until: str, values: dict | None = None) -> list[str]:
     """The nodes of the Job's live pods."""
-    return sorted(item["spec"]["nodeName"] for item in end(objects, until) if item["kind"] == "Pod" and
+    return sorted(item["spec"]["nodeName"] for item in end(objects, until, values) if item["kind"] == "Pod" and
                   item["spec"].get("nodeName") and "deletionTimestamp" not in item["metadata"] and
                   item["metadata"]["name"] != "urgent" and item["status"].get("phase") != "Failed")
 
@@ -106,16 +107,19 @@ class Rule(unittest.TestCase):
 
 
 class Effect(unittest.TestCase):
-    def test_an_evicted_gang_returns(self) -> None:
-        self.assertEqual(running([*OFF, *EIGHT, *URGENT, job()], "1h"), [])
-        self.assertEqual(len(running([*ON, *EIGHT, *URGENT, job()], "12m")), 8)
+    def test_a_gang_returns_from_its_time_limit_and_from_a_preemption_anyway(self) -> None:
+        self.assertEqual(running([*OFF, *EIGHT, *URGENT, job()], "1h", LIMIT), [])
+        self.assertEqual(len(running([*ON, *EIGHT, *URGENT, job()], "13m", LIMIT)), 8)
+        self.assertEqual(len(running([*OFF, *EIGHT, *URGENT, job()], "4m")), 8)
 
     def test_the_forecast_expects_the_evicted_job_back(self) -> None:
         victim, later = job(at(run_for="2h"), backoffLimit=0), job({"name": "later"}, backoffLimit=9)
         pods = [item for item in end([*OFF, *EIGHT, victim], "1s") if item["kind"] == "Pod"]
         urgent = URGENT[1] | {"metadata": {"name": "urgent", **at(run_for="1h")}}
-        for site, hours in (OFF, 1), (ON, 2):
-            done = muster([*site, *EIGHT, URGENT[0], urgent, victim, *pods, later], "jobs", "-A", "-o", "json")
+        counting = job(at(run_for="2h"), backoffLimit=0,
+                       podFailurePolicy={"rules": [RULES["rules"][0] | {"action": "Count"}]})
+        for site, one, hours in (ON, counting, 1), (ON, victim, 2), (OFF, victim, 2):
+            done = muster([*site, *EIGHT, URGENT[0], urgent, one, *pods, later], "jobs", "-A", "-o", "json")
             [wait] = [one["startsInSeconds"] for one in json.loads(done.stdout)["items"] if one["name"] == "later"]
             self.assertEqual(wait // 3600, hours)
 

@@ -4,6 +4,8 @@ import copy
 import json
 import re
 import subprocess
+import tempfile
+from pathlib import Path
 from typing import NamedTuple
 
 INDEXED = {"completionMode": "Indexed", "parallelism": 2, "completions": 4}
@@ -173,7 +175,7 @@ UNUSUAL = [
 ]
 ACCEPTED = [one.corrected for one in MISTAKES] + UNUSUAL
 
-# One eviction ends each of these gangs, and each has another obstacle to doctor's advice.
+# One counted eviction ends each of these gangs, and each has another obstacle to doctor's advice.
 GANG = {"parallelism": 8, "completions": 8, "backoffLimit": 0}
 FRAGILE = [
     job(GANG, restart="OnFailure"), job(GANG, completions=None), job(GANG, podReplacementPolicy="TerminatingOrFailed"),
@@ -181,11 +183,19 @@ FRAGILE = [
 ]
 
 
-def doctor(program, manifest):
+def doctor(program, manifest, *flags):
     """Returns the exit code and all output."""
-    done = subprocess.run([program, "doctor", "-f", "-", "-o", "json"], input=json.dumps(manifest),
+    done = subprocess.run([program, "doctor", "-f", "-", "-o", "json", *flags], input=json.dumps(manifest),
                           capture_output=True, text=True, check=False, timeout=120)
     return done.returncode, done.stderr + done.stdout
+
+
+def doctor_with_time_limit(program, manifest):
+    """A Job counts an eviction past its time limit."""
+    with tempfile.TemporaryDirectory() as folder:
+        values = Path(folder, "values.yaml")
+        values.write_text("queues: {list: [{name: default, maxRuntime: 1h}]}")
+        return doctor(program, manifest, f"--config={values}")
 
 
 def advised(program, manifest):
@@ -193,7 +203,8 @@ def advised(program, manifest):
     manifest = copy.deepcopy(manifest)
     one = manifest["spec"].get("jobTemplate", manifest)
     one.setdefault("metadata", {})["annotations"] = {"scheduling.muster/gang": "true"}
-    text = doctor(program, manifest)[1]
+    one["spec"]["template"]["spec"]["schedulerName"] = "muster"
+    text = doctor_with_time_limit(program, manifest)[1]
     (remedy,) = [f["remedy"] for f in json.loads(text[text.index("{"):])["findings"] if f["check"] == "backoff-limit"]
     fields = {key: int(v) if v.isdigit() else v for key, v in re.findall(r"(\w+): (\w+)", remedy)}
     spec = one["spec"]

@@ -58,7 +58,7 @@ struct mst_str mst_survival_advice(const struct mst_plan *plan, struct mst_arena
                        "after losing its driver");
     if (!mst_str_is(kind, "Job"))
         return MST_STR_NONE;
-    if (plan->sets.n == 1 && mst_set_size(plan->sets.v) == 1 && !plan->sets.v->backoff_limit)
+    if (plan->sets.n == 1 && plan->sets.v->total == 1 && !plan->sets.v->backoff_limit)
         return MST_STR(MST_ADVICE_ONE_POD);
     struct mst_job_prerequisites missing = { 0 };
     mst_job_prerequisites_add(&missing, plan);
