@@ -1,4 +1,4 @@
-{{- /* The API server lets the new Jobs of adopted namespaces outlive an eviction. src/objects/controllers/admission.c simulates this. */}}
+{{- /* The API server lets the new Jobs of adopted namespaces outlive a drain. src/objects/controllers/admission.c simulates this. */}}
 {{- define "muster.survival" -}}
 failurePolicy: Ignore
 reinvocationPolicy: Never

@@ -63,10 +63,9 @@ def survival_rule(env) -> None:
     env.plane.kubectl("label", "namespace", env.ns, f"{charts.ADOPT}-")
 
 
-@test("with surviveEvictions, an unedited Job returns after an eviction that fails one which has opted out")
+@test("with surviveEvictions, an unedited Job returns after a drain that fails one which has opted out")
 def survival_returns(env) -> None:
     begin(env)
-    env.plane.kubectl("create", "priorityclass", env.ns, "--value=9")
     with charts.release(env, *VALUES, "dedicatedNodes.survival=yes"), charts.dedicated(env, ["node-0"], "survival=yes"):
         adopt(env)
         for name, labels in ("kept", {}), ("lost", {charts.ADOPT: "false"}):
@@ -75,17 +74,16 @@ def survival_returns(env) -> None:
             env.api.create(jobs(env), one)
         env.wait_bound(4)
         first = {pod["metadata"]["name"] for pod in env.pods()}
-        env.pod("urgent", cpu="4", priorityClassName=env.ns)
+        for name in first:
+            env.api.create(f"/api/v1/namespaces/{env.ns}/pods/{name}/eviction",
+                           {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}})
         procs.until("the Job is evicted", 60,
                     lambda: all("deletionTimestamp" in pod["metadata"] for pod in env.pods("kept")))
         for pod in env.pods("kept"):  # With the rule, the Job keeps a pod until a kubelet reports its end.
             report(env.api, pod, "Failed", False)
-        env.wait_bound(1, "urgent")
         procs.until("the Job without the rule fails", 60,
                     lambda: condition(env.api.get(f"{jobs(env)}/lost"), "Failed")[0] == "True")
-        env.plane.kubectl("delete", "pod", "urgent", "-n", env.ns)
         procs.until("the other Job runs again", 90,
                     lambda: len({pod["metadata"]["name"] for pod in env.bound("kept")} - first) == 2)
         assert not env.api.get(f"{jobs(env)}/kept")["status"].get("failed")
-    env.plane.kubectl("delete", "priorityclass", env.ns)
     env.plane.kubectl("label", "namespace", env.ns, f"{charts.ADOPT}-")
