@@ -206,6 +206,17 @@ static void test_a_pod_without_the_finalizer_or_a_known_job_goes_as_before(struc
     }
 }
 
+static void test_a_victim_of_a_suspended_job_is_untracked(struct mst_test *t)
+{
+    struct host *h = running(NULL, NULL);
+    host_apply(h, mst_arena_printf(&h->arena, JOB, ", suspend: true").p);
+    host_add(h, (struct host_pod_spec){ .name = "high", .cpu = "2", .priority = 9 });
+    host_run(h);
+    t_int(t, host_count(h, "untrack default/j"), 2);
+    t_int(t, host_count(h, "evict default/"), 0);
+    host_free(h);
+}
+
 MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_refused_removal_falls_back_to_the_plain_eviction),
               T(test_an_outage_deletes_nothing_and_restores_all),
@@ -213,4 +224,5 @@ MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_victims_are_restored_if_the_preemptor_leaves_meanwhile),
               T(test_a_new_leader_restores_only_what_muster_has_untracked),
               T(test_a_pod_that_has_ended_gets_nothing_back),
-              T(test_a_pod_without_the_finalizer_or_a_known_job_goes_as_before))
+              T(test_a_pod_without_the_finalizer_or_a_known_job_goes_as_before),
+              T(test_a_victim_of_a_suspended_job_is_untracked))

@@ -13,6 +13,16 @@
 #include "effects/pre_bind.h"
 #include "rules/rules.h"
 
+/* The controller of a suspended Job is about to delete the pod itself, and would not count that. */
+static bool is_given_up(const struct mst_cluster *c, uint32_t row)
+{
+    const struct mst_job_pod *pod = mst_job_pod_of(c, row);
+    if (!pod)
+        return false;
+    const struct mst_job_terms terms = mst_job_terms_of(pod);
+    return terms.known && !terms.active && !terms.delegated;
+}
+
 bool mst_victim_is_excused(const struct mst_engine *engine, const struct mst_eviction *e,
                            const struct mst_eviction_victim *v)
 {
@@ -20,7 +30,7 @@ bool mst_victim_is_excused(const struct mst_engine *engine, const struct mst_evi
     /* Otherwise a job that hangs, or that cannot finish within its limit, would return for ever. */
     if ((e->release && !e->repairs) || c->pods.v[v->pod].clock.expired)
         return false;
-    return mst_victim_counts(c, v->pod) == MST_COUNTS_NOT &&
+    return (mst_victim_counts(c, v->pod) == MST_COUNTS_NOT || is_given_up(c, v->pod)) &&
            mst_rule_acts(c->rules, MST_RULE_eviction_uses_no_retry, v->pod);
 }
 
