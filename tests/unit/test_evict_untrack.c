@@ -217,6 +217,33 @@ static void test_a_victim_of_a_suspended_job_is_untracked(struct mst_test *t)
     host_free(h);
 }
 
+static void test_a_victim_that_waits_for_its_volume_is_not_bound_meanwhile(struct mst_test *t)
+{
+    struct host *h = running(NULL, NULL);
+    host_remove(h, MST_KIND_POD, "j1");
+    host_apply(h,
+               "kind: StorageClass\napiVersion: storage.k8s.io/v1\nmetadata: {name: late}\n"
+               "provisioner: d\nvolumeBindingMode: WaitForFirstConsumer\n---\n"
+               "kind: PersistentVolumeClaim\napiVersion: v1\nmetadata: {name: data}\n"
+               "spec: {storageClassName: late}\n---\n"
+               "apiVersion: v1\nkind: Pod\nmetadata:\n  name: j1\n  resourceVersion: '12'\n"
+               "  finalizers: [" MST_JOB_FINALIZER "]\n  ownerReferences: [{apiVersion: batch/v1, "
+               "kind: Job, name: j, uid: j, controller: true}]\n"
+               "spec:\n  containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]\n"
+               "  volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]\n");
+    host_run(h);
+    t_ok(t, host_saw(h, "update data"));
+    host_add(h, (struct host_pod_spec){ .name = "high", .cpu = "2", .priority = 9 });
+    host_run(h);
+    t_int(t, host_count(h, "untrack default/"), 1);
+    t_int(t, host_count(h, "event default/j1 Preempted"), 1);
+    pass(h, h->last_tracking);
+    t_int(t, host_count(h, "evict default/j0"), 1);
+    t_int(t, host_count(h, "evict default/j1"), 0);
+    t_int(t, host_count(h, "event default/j1 Preempted"), 1);
+    host_free(h);
+}
+
 MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_refused_removal_falls_back_to_the_plain_eviction),
               T(test_an_outage_deletes_nothing_and_restores_all),
@@ -225,4 +252,5 @@ MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_new_leader_restores_only_what_muster_has_untracked),
               T(test_a_pod_that_has_ended_gets_nothing_back),
               T(test_a_pod_without_the_finalizer_or_a_known_job_goes_as_before),
-              T(test_a_victim_of_a_suspended_job_is_untracked))
+              T(test_a_victim_of_a_suspended_job_is_untracked),
+              T(test_a_victim_that_waits_for_its_volume_is_not_bound_meanwhile))

@@ -10,7 +10,6 @@
  */
 #include "cluster/returning.h"
 #include "effects/evict_internal.h"
-#include "effects/pre_bind.h"
 #include "rules/rules.h"
 
 /* The controller of a suspended Job is about to delete the pod itself, and would not count that. */
@@ -78,8 +77,11 @@ bool mst_eviction_untrack(struct mst_engine *engine, struct mst_eviction *e)
     e->step = MST_EVICTION_UNTRACKS;
     for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++) {
         mst_assert(!v->untracked);
-        if (!mst_eviction_same_pod(engine, v) || mst_engine_may_cancel_bind(engine, v->pod) ||
-            !may_be_tracked(engine, v->pod) || !mst_victim_is_excused(engine, e, v))
+        if (!mst_eviction_same_pod(engine, v) || !may_be_tracked(engine, v->pod) ||
+            !mst_victim_is_excused(engine, e, v))
+            continue;
+        /* By its turn, the pod could be bound, and would then be deleted with the finalizer. */
+        if (mst_victim_cancel_bind(engine, e, v))
             continue;
         struct mst_job_pod *pod = mst_job_pod_of(&engine->cluster, v->pod);
         struct mst_effect *effect = mst_eviction_ask(engine, e, MST_EFFECT_TRACKING, v);
