@@ -244,6 +244,21 @@ static void test_a_victim_that_waits_for_its_volume_is_not_bound_meanwhile(struc
     host_free(h);
 }
 
+static void test_a_victim_that_has_ended_is_not_deleted(struct mst_test *t)
+{
+    struct host *h = untracking(NULL);
+    const struct mst_event ended = { .kind = MST_EVENT_EFFECT_DONE,
+                                     .effect_id = h->last_tracking - 1,
+                                     .gone = true };
+    mst_engine_event(h->engine, &ended, h->now);
+    pass(h, h->last_tracking);
+    host_wait(h, 20);
+    t_int(t, host_count(h, "evict default/"), 1);
+    t_int(t, host_count(h, "untrack default/"), 2);
+    t_int(t, host_count(h, "\ntrack "), 0);
+    host_free(h);
+}
+
 MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_refused_removal_falls_back_to_the_plain_eviction),
               T(test_an_outage_deletes_nothing_and_restores_all),
@@ -253,4 +268,5 @@ MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_pod_that_has_ended_gets_nothing_back),
               T(test_a_pod_without_the_finalizer_or_a_known_job_goes_as_before),
               T(test_a_victim_of_a_suspended_job_is_untracked),
-              T(test_a_victim_that_waits_for_its_volume_is_not_bound_meanwhile))
+              T(test_a_victim_that_waits_for_its_volume_is_not_bound_meanwhile),
+              T(test_a_victim_that_has_ended_is_not_deleted))
