@@ -259,6 +259,34 @@ static void test_a_victim_that_has_ended_is_not_deleted(struct mst_test *t)
     host_free(h);
 }
 
+static void test_an_old_mark_is_renewed(struct mst_test *t)
+{
+    struct host *h = running(NULL, NULL);
+    member(h, 0, 12, true, OURS ", lastTransitionTime: '1970-01-01T00:00:01Z'");
+    host_wait(h, 100);
+    host_add(h, (struct host_pod_spec){ .name = "high", .cpu = "2", .priority = 9 });
+    int renewed = 0;
+    while (host_step(h))
+        MST_EACH_ITEM (e, h->out.list)
+            renewed += e->kind == MST_EFFECT_TRACKING &&
+                       e->condition.last_transition.unix_s == h->now / HOST_SECOND;
+    t_int(t, renewed, 2);
+    host_free(h);
+}
+
+static void test_a_refused_fallback_leaves_the_mark_of_an_untracked_pod(struct mst_test *t)
+{
+    struct host *h = untracking(NULL);
+    const uint64_t last = h->last_tracking;
+    h->evictions = HOST_BINDS_HANG;
+    fail(h, last - 1, true);
+    fail(h, last, true);
+    t_int(t, host_count(h, "evict default/"), 1);
+    fail(h, h->last_eviction, true);
+    t_int(t, host_count(h, "\npod default/j"), 0);
+    host_free(h);
+}
+
 MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_refused_removal_falls_back_to_the_plain_eviction),
               T(test_an_outage_deletes_nothing_and_restores_all),
@@ -269,4 +297,6 @@ MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_pod_without_the_finalizer_or_a_known_job_goes_as_before),
               T(test_a_victim_of_a_suspended_job_is_untracked),
               T(test_a_victim_that_waits_for_its_volume_is_not_bound_meanwhile),
-              T(test_a_victim_that_has_ended_is_not_deleted))
+              T(test_a_victim_that_has_ended_is_not_deleted),
+              T(test_an_old_mark_is_renewed),
+              T(test_a_refused_fallback_leaves_the_mark_of_an_untracked_pod))
