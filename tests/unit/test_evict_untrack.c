@@ -259,6 +259,19 @@ static void test_a_victim_that_has_ended_is_not_deleted(struct mst_test *t)
     host_free(h);
 }
 
+static void test_a_refused_fallback_leaves_the_mark_of_an_untracked_pod(struct mst_test *t)
+{
+    struct host *h = untracking(NULL);
+    const uint64_t last = h->last_tracking;
+    h->evictions = HOST_BINDS_HANG;
+    fail(h, last - 1, true);
+    fail(h, last, true);
+    t_int(t, host_count(h, "evict default/"), 1);
+    fail(h, h->last_eviction, true);
+    t_int(t, host_count(h, "\npod default/j"), 0);
+    host_free(h);
+}
+
 static void test_an_old_mark_is_renewed(struct mst_test *t)
 {
     struct host *h = running(NULL, NULL);
@@ -274,16 +287,21 @@ static void test_an_old_mark_is_renewed(struct mst_test *t)
     host_free(h);
 }
 
-static void test_a_refused_fallback_leaves_the_mark_of_an_untracked_pod(struct mst_test *t)
+static void test_a_second_eviction_does_not_prolong_the_untracking(struct mst_test *t)
 {
     struct host *h = untracking(NULL);
     const uint64_t last = h->last_tracking;
-    h->evictions = HOST_BINDS_HANG;
-    fail(h, last - 1, true);
-    fail(h, last, true);
-    t_int(t, host_count(h, "evict default/"), 1);
-    fail(h, h->last_eviction, true);
-    t_int(t, host_count(h, "\npod default/j"), 0);
+    host_wait(h, 30);
+    host_forget(h);
+    host_add(h, (struct host_pod_spec){ .name = "higher", .cpu = "2", .priority = 20 });
+    host_wait(h, 5);
+    t_int(t, host_count(h, "rehearse default/"), 2);
+    t_int(t, host_count(h, "track default/"), 0);
+    pass(h, last - 1);
+    fail(h, last, false);
+    t_int(t, host_count(h, "\ntrack default/"), 2);
+    host_wait(h, 2);
+    t_int(t, host_count(h, "untrack default/"), 2);
     host_free(h);
 }
 
@@ -298,5 +316,6 @@ MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_victim_of_a_suspended_job_is_untracked),
               T(test_a_victim_that_waits_for_its_volume_is_not_bound_meanwhile),
               T(test_a_victim_that_has_ended_is_not_deleted),
+              T(test_a_refused_fallback_leaves_the_mark_of_an_untracked_pod),
               T(test_an_old_mark_is_renewed),
-              T(test_a_refused_fallback_leaves_the_mark_of_an_untracked_pod))
+              T(test_a_second_eviction_does_not_prolong_the_untracking))

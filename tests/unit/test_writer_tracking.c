@@ -97,7 +97,33 @@ static void test_only_a_verdict_of_the_server_is_a_refusal(struct mst_test *t)
     }
 }
 
+static void test_no_victim_waits_long_for_retries(struct mst_test *t)
+{
+    static const struct {
+        mst_effect_kind kind;
+        mst_tracking tracking;
+        const char *answers;
+    } cases[] = { { MST_EFFECT_TRACKING, MST_UNTRACK, "failed 1: busy\n" },
+                  { MST_EFFECT_EVICT, MST_UNTRACK, "failed 1: busy\n" },
+                  { MST_EFFECT_EVICT, MST_TRACKING_STAYS, "" } };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        struct rig r;
+        struct mst_effect e = rig_evict(1, "p", "go");
+        struct mst_reply busy = rig_status(429, "busy");
+        e.kind = cases[i].kind;
+        e.tracking = cases[i].tracking;
+        e.condition_set = e.kind == MST_EFFECT_TRACKING;
+        busy.retry_after_s = 20;
+        rig_start(&r, (struct mst_writer_options){ 0 });
+        rig_want(&r, e);
+        rig_answer(&r, 0, &busy);
+        t_answers(t, &r, cases[i].answers);
+        rig_stop(&r, t);
+    }
+}
+
 MST_TEST_MAIN(T(test_the_removal_is_one_conditional_patch_with_the_mark),
               T(test_after_a_conflict_only_a_running_pod_is_patched),
               T(test_a_restoration_is_never_repeated_on_another_version),
-              T(test_only_a_verdict_of_the_server_is_a_refusal))
+              T(test_only_a_verdict_of_the_server_is_a_refusal),
+              T(test_no_victim_waits_long_for_retries))

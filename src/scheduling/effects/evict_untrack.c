@@ -9,8 +9,11 @@
  *             back (returns/retracking.c).
  */
 #include "cluster/returning.h"
+#include "effects/effects.h"
 #include "effects/evict_internal.h"
 #include "rules/rules.h"
+
+enum { OVERLAP_S = 5 };
 
 /* The controller of a suspended Job is about to delete the pod itself, and would not count that. */
 static bool is_given_up(const struct mst_cluster *c, uint32_t row)
@@ -69,11 +72,30 @@ static bool may_be_tracked(const struct mst_engine *engine, uint32_t row)
            (pod->tracked || mst_pod_lacks_tracking(engine, row));
 }
 
+/*
+ * Evictions that share a victim could overlap for ever, each held up by a request that hangs. So a
+ * later one waits until the earlier one has ended, and the pod has had its finalizer back.
+ */
+static bool would_prolong_untracking(const struct mst_engine *engine, const struct mst_eviction *e)
+{
+    const int64_t long_ago_s = mst_effect_time(engine).unix_s - OVERLAP_S;
+    for (const struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++)
+        if (mst_eviction_same_pod(engine, v) && mst_pod_lacks_tracking(engine, v->pod) &&
+            mst_job_pod_of(&engine->cluster, v->pod)->untracked_by &&
+            engine->cluster.pods.v[v->pod].disruption.last_transition.unix_s < long_ago_s)
+            return true;
+    return false;
+}
+
 bool mst_eviction_untrack(struct mst_engine *engine, struct mst_eviction *e)
 {
     if (!engine->rehearses || e->step == MST_EVICTION_UNTRACKS)
         return false;
     mst_assert(!e->sent && !e->asked);
+    if (would_prolong_untracking(engine, e)) {
+        e->retry_ns = engine->now_ns + MST_NS_PER_S;
+        return true;
+    }
     e->step = MST_EVICTION_UNTRACKS;
     for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++) {
         mst_assert(!v->untracked);
