@@ -248,7 +248,7 @@ file(GLOB daemon_sim_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/daemo
 add_executable(test_daemon_sim ${daemon_sim_sources})
 target_link_libraries(test_daemon_sim PRIVATE ${everything})
 foreach(function clock_gettime pthread_create pthread_join eventfd eventfd_read eventfd_write close
-                 getpid gethostname mst_collector_due mst_collector_run)
+                 getpid gethostname mst_collector_due mst_collector_run mst_writer_effect)
   target_link_options(test_daemon_sim PRIVATE -Wl,--wrap=${function})
 endforeach()
 register_test(test_daemon_sim sim test_daemon_sim)

@@ -6,7 +6,7 @@
 #define MST_DAEMON_SIM_CHECK_H
 
 #include "network.h"
-#include "store.h"
+#include "workload.h"
 
 /* ---- check_lease.c: fencing and takeover ---- */
 
@@ -21,6 +21,8 @@ void check_election_disturbed(uint32_t instance, int64_t until_ns);
 void check_paused(uint32_t instance, int64_t until_ns);
 /* The instance has exited because it lost the Lease. */
 void check_lease_lost(uint32_t instance);
+/* Since when one process has held the Lease, renewed it, and not been paused. Otherwise now. */
+int64_t check_leader_since(void);
 
 /* ---- check_cluster.c: capacity, devices and gangs ---- */
 
@@ -28,10 +30,34 @@ void check_lease_lost(uint32_t instance);
 void check_version(const struct version *version);
 /* Before a scheduler's deletion of a pod. */
 void check_eviction(const struct object *pod);
+/* A leader that may evict nothing leaves half-evicted gangs as they are. */
+void check_evictions_lapse(void);
 bool check_any_gang_partial(void);
 /* After faults have stopped and the schedulers have had time, while no job ends. */
 void check_settled(void);
 /* The first job that has not ended yet, or NULL. */
 const struct job *check_unfinished_job(void);
+
+/* ---- check_tracking.c: the finalizer of Jobs' pods ---- */
+
+void check_tracking_init(void);
+/* A request leaves; is answered; has an outdated version; is lost, or its response is. */
+void check_tracking_departure(const struct exchange *x);
+void check_tracking_response(const struct exchange *x, int status);
+void check_tracking_conflict(const struct exchange *x);
+void check_tracking_loss(const struct exchange *x);
+/* Before a scheduler removes or adds the finalizer, or deletes a Job's pod. */
+void check_removal(const struct exchange *x, const struct object *pod);
+void check_restoration(const struct exchange *x, const struct object *pod);
+void check_tracking_eviction(const struct object *pod);
+/* After every change of a Job's pod. */
+void check_tracking_version(const struct version *version);
+/* The Job controller removes the finalizer; it adds the pod to the Job's status. */
+void check_controller_untracks(const struct object *pod);
+void check_counted(const struct object *pod, outcome which);
+/* Counts a fault of the instance if it has left a pod untracked. */
+void check_between_steps(uint32_t instance, sim_count count);
+/* At the end. */
+void check_successes(void);
 
 #endif

@@ -9,7 +9,7 @@
 
 static struct job *job_of(const struct object *pod_or_claim)
 {
-    return ((const struct member *)pod_or_claim->owner)->job;
+    return member_of(pod_or_claim)->job;
 }
 
 static int64_t free_cpus(const struct node *node)
@@ -117,6 +117,8 @@ void check_version(const struct version *version)
     else if (object->kind == MST_KIND_POD && pod_occupies(object) &&
              !mst_value_at(version->previous->value, "spec.nodeName"))
         check_binding(object);
+    if (object->kind == MST_KIND_POD && job_of(object)->batch)
+        check_tracking_version(version);
 }
 
 static bool has_superior(const struct job *job)
@@ -139,11 +141,19 @@ void check_eviction(const struct object *pod)
     sim.counts[COUNT_RECLAIM] += !has_superior(job);
     if (!has_superior(job) && !queues_lend(job))
         sim_fail("%s is evicted although no pod has a higher priority", pod->name);
-    job->outranked = job->evicted = true;
+    if (job->batch)
+        check_tracking_eviction(pod);
+    job->outranked = job->has_lost_pod = true;
     for (uint32_t i = 0; job->evicted_whole && i < job->size; i++) {
         const struct mst_str started = store_text(job->members[i].pod, "status.startTime");
         job->members[i].doomed |= started.n && mst_str_cmp(started, decided) < 0;
     }
+}
+
+void check_evictions_lapse(void)
+{
+    EACH_POD (pod)
+        member_of(pod)->doomed = false;
 }
 
 /* ---- once faults have stopped ---- */

@@ -28,7 +28,7 @@ struct candidate {
 
 static struct election {
     uint32_t holder, life; /* NOBODY: the Lease is released, or does not exist yet */
-    int64_t written_ns;
+    int64_t acquired_ns, written_ns;
     bool exists;
     struct candidate candidates[INSTANCES];
 } election;
@@ -52,6 +52,9 @@ void check_departure(const struct exchange *x)
     }
     if (!is_fenced(x))
         return;
+    if (!instance_may_evict(x->instance) && strcmp(x->method, "DELETE") == 0)
+        sim_fail("instance %u sends DELETE %s, although it may evict nothing", x->instance,
+                 x->path);
     if (!holds_lease(x))
         sim_fail("fencing: instance %u sends %s %s without holding the Lease", x->instance,
                  x->method, x->path);
@@ -83,6 +86,10 @@ void check_lease_write(const struct exchange *x, struct mst_str holder)
     }
     if (!holder.n)
         election.candidates[x->instance].released = x->life;
+    if (acquires)
+        election.acquired_ns = sim.now_ns;
+    if (holder.n && !instance_may_evict(x->instance))
+        check_evictions_lapse();
     election.exists = true;
     election.holder = holder.n ? x->instance : NOBODY;
     election.life = x->life;
@@ -107,6 +114,14 @@ void check_lease_lost(uint32_t instance)
 {
     if (sim.now_ns > election.candidates[instance].disturbed_ns + RENEW_DEADLINE_NS + 2 * LEASE_NS)
         sim_fail("instance %u loses the Lease without a fault", instance);
+}
+
+int64_t check_leader_since(void)
+{
+    if (election.holder == NOBODY || instance_life(election.holder) != election.life ||
+        sim.now_ns - election.written_ns > RENEW_DEADLINE_NS)
+        return sim.now_ns;
+    return MST_MAX(election.acquired_ns, election.candidates[election.holder].paused_ns);
 }
 
 static void check_takeover(void *ctx)

@@ -22,8 +22,10 @@ static void suspend(uint32_t instance, bool whole)
               (long long)(ns / MS));
     sim.counts[whole ? COUNT_PAUSE : COUNT_STALL]++;
     loop_suspend(instance, sim.now_ns + ns, whole);
-    if (whole)
-        check_paused(instance, sim.now_ns + ns);
+    if (!whole)
+        return;
+    check_paused(instance, sim.now_ns + ns);
+    check_between_steps(instance, COUNT_PAUSE_BETWEEN);
 }
 
 static void disturb_process(void *ctx)
@@ -73,8 +75,13 @@ void faults_init(void)
     loop_after(sim_between(0, faults.watch_gap_ns), disturb_watches, NULL);
 }
 
+void faults_disturb_within(uint32_t instance, int64_t ns)
+{
+    loop_after(sim_between(0, ns), disturb_process, &faults.numbers[instance]);
+}
+
 void faults_after_write(uint32_t instance)
 {
     if (sim_chance(faults.after_write_percent))
-        loop_after(sim_between(0, 20 * MS), disturb_process, &faults.numbers[instance]);
+        faults_disturb_within(instance, 20 * MS);
 }

@@ -11,5 +11,6 @@
 void faults_init(void);
 /* The instance has bound, evicted or allocated: the worst moment for it to be disturbed. */
 void faults_after_write(uint32_t instance);
+void faults_disturb_within(uint32_t instance, int64_t ns);
 
 #endif

@@ -84,8 +84,10 @@ static void configure(struct instance *it, struct mst_syms *syms)
     MST_AUTO(mst_diags) diags = { 0 };
     const struct mst_str text = sim_json(
         "{'apiVersion':'kubescheduler.config.k8s.io/v1','kind':'KubeSchedulerConfiguration',"
-        "'profiles':[{'pluginConfig':[{'name':'GangScheduling','args':{'reserveAfter':'%s'%s}}]}]}",
-        instances.reserve ? "10s" : "Never", queues_arguments());
+        "'profiles':[{'pluginConfig':[{'name':'GangScheduling','args':{'reserveAfter':'%s'%s%s}}]}]"
+        "}",
+        instances.reserve ? "10s" : "Never", queues_arguments(),
+        instance_may_evict((uint32_t)(it - instances.list)) ? "" : ",'evictions':[]");
     it->config = (struct mst_config){ 0 };
     mst_gates_default(&it->config.gates, false);
     const bool ok = mst_config_read(&it->config, &instances.registry, syms, text, &diags);
@@ -137,6 +139,11 @@ bool instances_reserve(void)
     return instances.reserve;
 }
 
+bool instance_may_evict(uint32_t instance)
+{
+    return !sim.has_meek_instance || !instance;
+}
+
 uint32_t instance_life(uint32_t instance)
 {
     return instances.list[instance].process ? instances.list[instance].starts : 0;
@@ -167,6 +174,8 @@ static void restart_later(uint32_t instance)
 
 void instance_exited(uint32_t instance)
 {
+    if (!instances.list[instance].terminated)
+        check_between_steps(instance, COUNT_LEASE_LOST_BETWEEN);
     const int code = finish(instance);
     sim_trace("%u: exits with %d", instance, code);
     if (code) {
@@ -182,6 +191,7 @@ void instance_kill(uint32_t instance)
 {
     sim_trace("%u: killed", instance);
     sim.counts[COUNT_KILL]++;
+    check_between_steps(instance, COUNT_KILL_BETWEEN);
     (void)finish(instance);
     restart_later(instance);
 }
@@ -192,6 +202,7 @@ void instance_terminate(uint32_t instance)
         return;
     sim_trace("%u: SIGTERM", instance);
     sim.counts[COUNT_SIGTERM]++;
+    check_between_steps(instance, COUNT_SIGTERM_BETWEEN);
     instances.list[instance].terminated = true;
     check_election_disturbed(instance, sim.now_ns + 30 * SECOND);
     loop_signal(instance, SIGTERM);

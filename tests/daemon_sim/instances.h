@@ -12,6 +12,7 @@ void instances_done(void);
 
 /* Whether waiting gangs reserve capacity in this seed. */
 bool instances_reserve(void);
+bool instance_may_evict(uint32_t instance);
 /* Counts its starts; 0 while it is down. */
 uint32_t instance_life(uint32_t instance);
 

@@ -17,13 +17,14 @@
 #include "faults.h"
 #include "instances.h"
 #include "loop.h"
+#include "mishaps.h"
 #include "queues.h"
 #include "refusals.h"
 #include "server.h"
 #include "workload.h"
 
 #define SETTLE_NS (120 * SECOND) /* more than all backoffs, less than the five-minute flush */
-#define DRAIN_NS (1200 * SECOND) /* enough to run all jobs one after another */
+#define DRAIN_NS (3600 * SECOND) /* enough to run all jobs one after another */
 
 enum {
     SEEDS_DEFAULT = 50,
@@ -31,6 +32,8 @@ enum {
     QUEUES_EVERY = 3,  /* these have team queues */
     JOB_LOG_EVERY = 2, /* these write the log of decisions */
     REFUSALS_IN_5 = 2, /* so many of five seeds have a lasting refusal */
+    JOBS_IN_7 = 4,     /* so many of seven have Jobs */
+    MEEK_IN_11 = 3,    /* so many of eleven of those have an instance that evicts nothing */
     LONG_RUN = 500,    /* so many seeds must have seen everything that is counted */
     RECOVERY_ROUNDS_MAX = 5,
     PROCESSES_MAX = 256,
@@ -52,10 +55,14 @@ struct tally {
 
 static void run_phases(void)
 {
-    const int64_t faulty_ns = sim_between(30, 100) * SECOND;
+    const int64_t faulty_ns = sim_between(30, 100) * SECOND * (sim.has_jobs ? 2 : 1);
     workload_init(faulty_ns);
     queues_init(faulty_ns);
     refusals_init(faulty_ns);
+    if (sim.has_jobs) { /* These draw last, so that a seed's other choices do not depend on them. */
+        workload_add_jobs(faulty_ns);
+        mishaps_init(faulty_ns);
+    }
     loop_run(faulty_ns);
     sim_trace("faults stop, and no job ends");
     sim.faulty = false;
@@ -80,6 +87,7 @@ static void run_phases(void)
         loop_run(sim.now_ns + SECOND);
     if (check_unfinished_job())
         sim_fail("job-%u never runs", check_unfinished_job()->number);
+    check_successes();
 }
 
 static void run_seed(uint64_t seed, bool verbose)
@@ -87,6 +95,8 @@ static void run_seed(uint64_t seed, bool verbose)
     sim = (struct sim){ .faulty = true,
                         .has_queues = seed % QUEUES_EVERY == 0,
                         .has_refusal = seed % 5 < REFUSALS_IN_5,
+                        .has_jobs = seed % 7 < JOBS_IN_7,
+                        .has_meek_instance = seed % 7 < JOBS_IN_7 && seed % 11 < MEEK_IN_11,
                         .logs_jobs = seed % JOB_LOG_EVERY == 0,
                         .verbose = verbose };
     mst_rng_init(&sim.rng, seed);
@@ -94,6 +104,7 @@ static void run_seed(uint64_t seed, bool verbose)
     network_init();
     server_init();
     check_lease_init();
+    check_tracking_init();
     instances_init();
     faults_init();
     run_phases();

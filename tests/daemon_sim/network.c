@@ -90,6 +90,7 @@ static void break_off(struct exchange *x, CURLcode code)
 /* The connection breaks, or the client is left to time out. */
 static void lose(struct exchange *x)
 {
+    check_tracking_loss(x);
     if (sim_chance(70) || strstr(x->path, "?"))
         break_off(x, CURLE_RECV_ERROR);
     x->closed = true;
@@ -100,6 +101,7 @@ void network_respond(struct exchange *x, int status, struct mst_str body)
     if (exchange_writes(x) || status != 200)
         sim_trace("%u: %s %s: %d%s", x->instance, x->method, x->path, status,
                   x->answer_lost || x->answer_fault ? ", lost" : "");
+    check_tracking_response(x, status);
     if (x->answer_lost) {
         lose(x);
         return;
@@ -222,6 +224,7 @@ struct exchange *network_send(const char *method, const char *path, struct mst_s
     const bool json = body.n && (body.p[0] == '{' || body.p[0] == '[');
     sim_trace("%u: sends %s %s %s", x->instance, method, path, json ? x->body.p : "");
     check_departure(x);
+    check_tracking_departure(x);
     if (sim.now_ns < network.outage_ns[x->instance]) {
         break_off(x, CURLE_COULDNT_CONNECT);
     } else if (!strikes(LOST_REQUEST, COUNT_LOST_REQUEST, x)) {

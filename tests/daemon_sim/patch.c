@@ -3,6 +3,8 @@
  */
 #include "store.h"
 
+#define DELETE_FROM "$deleteFromPrimitiveList/"
+
 /* NULL: the list is replaced. Empty: it is a set of strings. */
 static const char *merge_key(struct mst_str list)
 {
@@ -52,6 +54,17 @@ static void merge_list(struct mst_doc *list, const char *key, const struct mst_v
     }
 }
 
+static void delete_from_list(struct mst_doc *doc, const char *name, const struct mst_value *texts)
+{
+    struct mst_doc *list = mst_doc_get(doc, name);
+    if (!list)
+        return;
+    MST_EACH_ELEMENT (text, texts)
+        unlink_item(list, find(list, "", mst_value_str(text)));
+    if (!list->first)
+        mst_doc_remove(doc, name);
+}
+
 /* tidy: allow recursion: the JSON reader limits the depth of the patch */
 void patch_apply(struct mst_doc *doc, const struct mst_value *patch)
 {
@@ -59,6 +72,10 @@ void patch_apply(struct mst_doc *doc, const struct mst_value *patch)
     MST_EACH_MEMBER (member, patch) {
         const struct mst_str name = mst_arena_str(arena, mst_value_str(member));
         const struct mst_value *value = member + 1;
+        if (mst_str_has_prefix(name, DELETE_FROM)) {
+            delete_from_list(doc, name.p + strlen(DELETE_FROM), value);
+            continue;
+        }
         mst_assert(name.p[0] != '$');
         if (value->type == MST_NULL) {
             mst_doc_remove(doc, name.p);

@@ -5,7 +5,7 @@
 
 #include "loop.h"
 
-enum { TEAMS = 3, EDITS = 3, NO_LIMIT = 1000 };
+enum { EDITS = 3, NO_LIMIT = 1000 };
 
 static struct {
     struct object *config_map;

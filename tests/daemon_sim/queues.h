@@ -9,6 +9,8 @@
 
 #include "workload.h"
 
+enum { TEAMS = 3 }; /* A job is in the team of its number, modulo this. */
+
 /* After the jobs are chosen. Edits happen within `span_ns`. */
 void queues_init(int64_t span_ns);
 /* JSON members, each after a comma: for GangScheduling's arguments, and for a pod's labels. */

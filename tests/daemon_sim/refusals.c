@@ -16,17 +16,27 @@ enum {
     SILENT = 0, /* the status of a webhook that never answers */
     /* Ten tries of a request take some 20 s, and a claim's try has up to three requests. */
     REQUESTS_MAX = 90,
+    PROBES_MAX = 45, /* of one preemptor */
     LINES_MAX =
         20, /* of one kind in one namespace; the watched minute can touch two of the log's */
 };
 
-typedef enum { DELETION, BINDING, POD_STATUS, GROUP_STATUS, CLAIM, EVENT, USAGE, KINDS } write_kind;
+typedef enum {
+    POD_DELETION,
+    BINDING,
+    POD_STATUS,
+    GROUP_STATUS,
+    CLAIM,
+    EVENT,
+    USAGE,
+    KINDS
+} write_kind;
 
 static const struct {
     const char *name, *method, *path; /* NULL: any method */
     sim_count count;
 } kinds[KINDS] = {
-    [DELETION] = { "deletions", "DELETE", "/pods/", COUNT_NO_DELETION },
+    [POD_DELETION] = { "deletions", "DELETE", "/pods/", COUNT_NO_DELETION },
     [BINDING] = { "bindings", "POST", "/binding", COUNT_NO_BINDING },
     [POD_STATUS] = { "pod status", "PATCH", "/pods/", COUNT_NO_POD_STATUS },
     [GROUP_STATUS] = { "group status", "PATCH", "/podgroups/", COUNT_NO_GROUP_STATUS },
@@ -63,7 +73,7 @@ void refusals_init(int64_t span_ns)
     if (!sim.has_refusal)
         return;
     /* Few jobs are victims, so deletions are drawn most often. */
-    refusal.kind = sim_chance(30) ? DELETION : (write_kind)sim_between(0, KINDS - 1);
+    refusal.kind = sim_chance(30) ? POD_DELETION : (write_kind)sim_between(0, KINDS - 1);
     refusal.status = statuses[sim_between(0, MST_COUNT(statuses) - 1)];
     if (refusal.kind != USAGE && sim_chance(50))
         refusal.only = &workload.jobs[sim_between(0, workload.job_count / 2)];
@@ -78,14 +88,24 @@ static bool concerns(const struct exchange *x)
     return !refusal.only || strstr(x->path, sim_json("/team-%u/", refusal.only->number).p);
 }
 
+static uint32_t waiting_jobs(void)
+{
+    uint32_t n = 0;
+    for (const struct job *job = workload.jobs; job < workload.jobs + workload.job_count; job++)
+        n += job->submitted && !job->ended && job_running(job) < job->size;
+    return n;
+}
+
 static void count_request(const struct exchange *x)
 {
     const struct mst_str path = { x->path, strcspn(x->path, "?") };
     uint64_t n = 0;
     (void)mst_map_get(&refusal.requests, path, &n);
     mst_map_set(&refusal.requests, path, ++n);
-    if (n > REQUESTS_MAX)
-        sim_fail("over %d requests in a minute for %.*s", REQUESTS_MAX, MST_ARG(path));
+    /* Each preemptor probes its protected victim for itself. */
+    const uint32_t probes = strstr(x->path, "dryRun=All") ? PROBES_MAX * waiting_jobs() : 0;
+    if (n > MST_MAX((uint32_t)REQUESTS_MAX, probes))
+        sim_fail("%u requests in a minute for %.*s", (unsigned)n, MST_ARG(path));
 }
 
 /* Only the rest of a job that has already lost a pod is deleted without a rehearsal. */
@@ -97,7 +117,7 @@ static void check_rehearsed(const struct exchange *x)
             job = &workload.jobs[i];
     const bool may_be_older =
         refusal.status == SILENT || sim.now_ns - refusal.since_ns < DECIDED_NS;
-    if (job && !job->evicted && !may_be_older && !strstr(x->path, "dryRun=All"))
+    if (job && !job->has_lost_pod && !may_be_older && !strstr(x->path, "dryRun=All"))
         sim_fail("%s is sent, although a rehearsal would have been refused", x->path);
 }
 
@@ -109,7 +129,7 @@ bool refusals_strike(struct exchange *x)
         count_request(x);
     if (!concerns(x))
         return false;
-    if (refusal.kind == DELETION)
+    if (refusal.kind == POD_DELETION)
         check_rehearsed(x);
     sim.counts[kinds[refusal.kind].count]++;
     refusal.refused += refusal.watched;
@@ -118,6 +138,16 @@ bool refusals_strike(struct exchange *x)
     else
         server_refuse(x, refusal.status, "Forbidden", MESSAGE);
     return true;
+}
+
+bool refusals_are_on(void)
+{
+    return refusal.on;
+}
+
+bool refusals_keep_pod_status(const struct job *job)
+{
+    return refusal.on && refusal.kind == POD_STATUS && (!refusal.only || refusal.only == job);
 }
 
 void refusals_note_log(struct mst_str line)

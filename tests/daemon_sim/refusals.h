@@ -8,11 +8,15 @@
 #define MST_DAEMON_SIM_REFUSALS_H
 
 #include "network.h"
+#include "workload.h"
 
 /* Draws the seed's refusal, if it has one, which begins within `span_ns`. After workload_init. */
 void refusals_init(int64_t span_ns);
 /* Returns whether the request is refused. It has had its response then, or will get none. */
 bool refusals_strike(struct exchange *x);
+bool refusals_are_on(void);
+/* Whether no patch of the job's pods gets through. */
+bool refusals_keep_pod_status(const struct job *job);
 void refusals_note_log(struct mst_str line);
 /* Runs and checks the refusal's last minute, and ends it. The other faults have long stopped. */
 void refusals_finish(void);

@@ -9,7 +9,8 @@ static bool is_served(mst_kind kind)
 {
     return mst_kind_info(kind)->fetch == MST_FETCH_WATCH || kind == MST_KIND_POD_GROUP ||
            kind == MST_KIND_COSCHEDULING_GROUP || kind == MST_KIND_PRIORITY_CLASS ||
-           kind == MST_KIND_RESOURCE_QUOTA || kind == MST_KIND_CONFIG_MAP;
+           kind == MST_KIND_RESOURCE_QUOTA || kind == MST_KIND_CONFIG_MAP ||
+           (kind == MST_KIND_JOB && sim.has_jobs);
 }
 
 struct mst_str server_api_version(mst_kind kind)

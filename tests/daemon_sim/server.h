@@ -25,7 +25,9 @@ void server_notify(const struct version *version);
 
 /* `subresource` is empty for the object itself. */
 void server_write(struct exchange *x, struct object *object, struct mst_str subresource);
-/* Deletes a pod: at once unless a kubelet has to stop it first. */
+/* Deletes a pod: at once unless a kubelet has to stop it first, or it has a finalizer. */
 void server_delete_pod(struct object *pod);
+/* Ends the deletion of a pod that has only waited for its finalizer. */
+void server_reap_pod(struct object *pod);
 
 #endif

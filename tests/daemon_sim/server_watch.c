@@ -5,11 +5,12 @@
 
 #include "loop.h"
 #include "server.h"
+#include "workload.h"
 
 #define BOOKMARK_PERIOD_NS (60 * SECOND)
 
 /* The field selectors that the scheduler uses. */
-typedef enum { ALL, UNFINISHED, SUCCEEDED, QUEUES, QUEUE_USAGE } selector;
+typedef enum { ALL, UNFINISHED, SUCCEEDED, FAILED, QUEUES, QUEUE_USAGE } selector;
 
 struct watch {
     struct exchange *exchange;
@@ -53,7 +54,9 @@ static selector selector_of(const struct exchange *x)
     if (parameter(x, "fieldSelector=metadata.name"))
         return parameter(x, "muster-queues") ? QUEUES : QUEUE_USAGE;
     const char *text = parameter(x, "fieldSelector=status.phase");
-    return !text ? ALL : strncmp(text, "%21", 3) == 0 ? UNFINISHED : SUCCEEDED;
+    if (!text)
+        return ALL;
+    return strncmp(text, "%21", 3) == 0 ? UNFINISHED : strstr(text, "Failed") ? FAILED : SUCCEEDED;
 }
 
 static bool is_selected(const struct version *version, selector s)
@@ -62,8 +65,9 @@ static bool is_selected(const struct version *version, selector s)
         return false;
     if (s == QUEUES || s == QUEUE_USAGE)
         return (strcmp(version->object->name, "muster-queues") == 0) == (s == QUEUES);
-    return s == ALL || mst_str_is(mst_value_text(version->value, "status.phase"), "Succeeded") ==
-                           (s == SUCCEEDED);
+    return s == ALL || s == (phase_is(version->value, "Succeeded") ? SUCCEEDED
+                             : phase_is(version->value, "Failed")  ? FAILED
+                                                                   : UNFINISHED);
 }
 
 /* ---- lists ---- */

@@ -62,7 +62,12 @@ struct mst_str sim_json(const char *format, ...)
 
 const char *sim_timestamp(void)
 {
+    return sim_timestamp_in(0);
+}
+
+const char *sim_timestamp_in(int64_t ns)
+{
     MST_AUTO(mst_buf) text = { 0 };
-    mst_time_print(EPOCH_S + sim.now_ns / SECOND, 0, &text);
+    mst_time_print(EPOCH_S + (sim.now_ns + ns) / SECOND, 0, &text);
     return mst_arena_str(&sim.arena, mst_buf_span(&text)).p;
 }

@@ -62,7 +62,32 @@ enum { INSTANCES = 2, NOBODY = INSTANCES };
     X(RECLAIM, "evictions for another team queue")                                                 \
     X(QUEUES_EDIT, "edits of the team queues")                                                     \
     X(NATIVE_GANG, "native gangs started")                                                         \
-    X(FOREIGN_GANG, "foreign gangs started")
+    X(FOREIGN_GANG, "foreign gangs started")                                                       \
+    X(REMOVAL, "finalizers removed")                                                               \
+    X(EXCUSED, "evictions of untracked pods")                                                      \
+    X(FALLBACK, "evictions after a refused removal")                                               \
+    X(RESTORATION, "finalizers restored")                                                          \
+    X(HEIR_RESTORATION, "finalizers restored by a later leader")                                   \
+    X(MEEK_RESTORATION, "finalizers restored by a leader that evicts nothing")                     \
+    X(STALE_RESTORATION, "finalizers restored after the mark was reset")                           \
+    X(CONFLICT_REMOVAL, "removals that conflict with a running pod")                               \
+    X(LATE_REMOVAL, "removals that come after the end of the pod")                                 \
+    X(LATE_RESTORATION, "restorations that come after its end or deletion")                        \
+    X(REFUSED_REMOVAL, "removals that a policy refuses")                                           \
+    X(REFUSED_DELETION, "deletions that a policy refuses")                                         \
+    X(REFUSED_RESTORATION, "restorations that a policy refuses")                                   \
+    X(LOST_REMOVAL, "lost removals, or their responses")                                           \
+    X(LOST_DELETION, "lost deletions of untracked pods, or their responses")                       \
+    X(LOST_RESTORATION, "lost restorations, or their responses")                                   \
+    X(KILL_BETWEEN, "kills between removal and deletion")                                          \
+    X(SIGTERM_BETWEEN, "SIGTERMs between removal and deletion")                                    \
+    X(PAUSE_BETWEEN, "pauses between removal and deletion")                                        \
+    X(LEASE_LOST_BETWEEN, "lost Leases between removal and deletion")                              \
+    X(UNTRACKED_SUCCESS, "successes of untracked pods, whose work runs again")                     \
+    X(UNTRACKED_CRASH, "crashes of untracked pods")                                                \
+    X(RESTORED_SUCCESS, "successes after a restoration")                                           \
+    X(SUSPENSION, "suspensions of Jobs")                                                           \
+    X(HELD, "replacements that must wait")
 
 #define X(id, text) COUNT_##id,
 typedef enum { SIM_COUNTS(X) COUNTS } sim_count;
@@ -74,6 +99,8 @@ struct sim {
     bool faulty;            /* faults are being injected */
     bool has_queues;        /* see queues.h */
     bool has_refusal;       /* see refusals.h */
+    bool has_jobs;          /* Jobs are served, and own most pods (job_controller.h). */
+    bool has_meek_instance; /* The second instance has `evictions: []`. */
     bool logs_jobs;         /* The log of decisions is on, which adds requests. */
     bool verbose;           /* the trace is printed */
     uint64_t hash;          /* of the trace */
@@ -93,7 +120,8 @@ void sim_trace(const char *format, ...) MST_PRINTF(1, 2);
 void sim_fail(const char *format, ...) MST_PRINTF(1, 2);
 /* Text in the arena. Single quotes in the result become double quotes. */
 struct mst_str sim_json(const char *format, ...) MST_PRINTF(1, 2);
-/* The wall clock as a timestamp of the API. */
+/* The wall clock as a timestamp of the API, now or after a while. */
 const char *sim_timestamp(void);
+const char *sim_timestamp_in(int64_t ns);
 
 #endif

@@ -128,7 +128,12 @@ void store_delete(struct object *object)
 
 const struct mst_value *store_condition(const struct object *object, const char *type)
 {
-    const struct mst_value *conditions = mst_value_at(store_value(object), "status.conditions");
+    return condition_of(store_value(object), type);
+}
+
+const struct mst_value *condition_of(const struct mst_value *object, const char *type)
+{
+    const struct mst_value *conditions = mst_value_at(object, "status.conditions");
     if (!conditions)
         return NULL;
     MST_EACH_ELEMENT (condition, conditions)

@@ -51,6 +51,7 @@ struct mst_str store_text(const struct object *object, const char *path);
 
 /* NULL unless it exists and has a condition of this type. */
 const struct mst_value *store_condition(const struct object *object, const char *type);
+const struct mst_value *condition_of(const struct mst_value *object, const char *type);
 
 /* `json` has neither type nor identity: both are filled in. */
 void store_create(struct object *object, struct mst_str json);

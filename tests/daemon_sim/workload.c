@@ -5,10 +5,13 @@
  */
 #include "workload.h"
 
+#include "job_controller.h"
 #include "loop.h"
 #include "queues.h"
 
 #define DRIVER "gpu.example.com"
+
+enum { URGENT = 9 };
 
 struct workload workload;
 
@@ -64,6 +67,18 @@ static struct mst_str gang_labels(const struct job *job)
     return MST_STR("");
 }
 
+/* A Job does not wait until the old pod is gone. */
+static void set_aside(struct member *member)
+{
+    struct member *old = MST_NEW(&sim.arena, struct member);
+    *old = *member;
+    old->replaced = true;
+    old->pod->owner = old;
+    if (old->claim)
+        old->claim->owner = old;
+    *member = (struct member){ .job = old->job };
+}
+
 void workload_create_pod(struct member *member)
 {
     struct job *job = member->job;
@@ -73,8 +88,13 @@ void workload_create_pod(struct member *member)
                                     ? mst_str_of(member->pod->name)
                                     : sim_json("pod-%u-%u", job->number, serial);
     MST_AUTO(mst_buf) spec = { 0 };
+    if (job->batch && member->pod)
+        set_aside(member);
     member->doomed = false;
+    member->history = (struct history){ 0 };
     mst_buf_printf(&spec, "'priority':%d", (int)job->priority);
+    if (job->batch)
+        mst_buf_text(&spec, ",'restartPolicy':'Never'");
     if (job->type == NATIVE_GANG)
         mst_buf_printf(&spec, ",'schedulingGroup':{'podGroupName':'job-%u'}", job->number);
     if (job->devices) {
@@ -89,11 +109,12 @@ void workload_create_pod(struct member *member)
     }
     member->pod =
         create(MST_KIND_POD, job->ns, name,
-               sim_json("{'metadata':{'labels':{'key-%u':'value-%u-%u'%s%s}},"
+               sim_json("{'metadata':{'labels':{'key-%u':'value-%u-%u'%s%s%s}%s},"
                         "'spec':{%.*s,'containers':[{'name':'main','image':'image-%u',"
                         "'resources':{'requests':{'cpu':'%d'}}}]},'status':{'phase':'Pending'}}",
                         job->number, job->number, serial, gang_labels(job).p, queues_label(job).p,
-                        MST_ARG(spec), job->number, (int)job->cpus),
+                        batch_labels(job).p, batch_metadata(job).p, MST_ARG(spec), job->number,
+                        (int)job->cpus),
                member);
 }
 
@@ -131,6 +152,8 @@ void workload_submit(void *ctx)
     job->submitted = true;
     job->ns =
         create(MST_KIND_NAMESPACE, NULL, sim_json("team-%u", job->number), MST_STR("{}"), job);
+    if (job->owner != NO_JOB)
+        batch_create(job);
     loop_after(sim_between(0, spread_ns), create_group, job);
     for (uint32_t i = 0; i < job->size; i++)
         loop_after(sim_between(0, spread_ns), create_member, &job->members[i]);
@@ -168,7 +191,7 @@ static void choose_job(struct job *job, uint32_t number)
 void workload_init(int64_t span_ns)
 {
     workload = (struct workload){ .node_count = (uint32_t)sim_between(2, NODES_MAX) };
-    workload.job_count = (uint32_t)sim_between(6, JOBS_MAX);
+    workload.job_count = (uint32_t)sim_between(6, JOBS_MAX - URGENT);
     create(MST_KIND_DEVICE_CLASS, NULL, MST_STR(DRIVER),
            sim_json("{'spec':{'selectors':[{'cel':{'expression':"
                     "'device.driver == \\'" DRIVER "\\''}}]}}"),
@@ -184,5 +207,26 @@ void workload_init(int64_t span_ns)
         loop_after(at_ns, workload_submit, job);
         if (sim_chance(10))
             loop_after(sim_between(at_ns, span_ns), job_cancel, job);
+    }
+}
+
+void workload_add_jobs(int64_t span_ns)
+{
+    const uint32_t count = workload.job_count;
+    for (uint32_t i = count; i < count + URGENT; i++) {
+        struct job *job = &workload.jobs[workload.job_count++];
+        *job = workload.jobs[i - count / TEAMS * TEAMS]; /* of the same team, so within its limit */
+        job->number = i;
+        job->priority = TOP_PRIORITY;
+        job->runtime_ns = sim_between(1, 5) * SECOND;
+        for (uint32_t k = 0; k < job->size; k++)
+            job->members[k].job = job;
+        loop_after(sim_between(span_ns / 3, span_ns), workload_submit, job);
+    }
+    for (struct job *job = workload.jobs; job < workload.jobs + workload.job_count; job++) {
+        if (job->priority < TOP_PRIORITY)
+            job->runtime_ns += sim_between(0, 120) * SECOND;
+        if (sim_chance(85))
+            batch_choose(job);
     }
 }
