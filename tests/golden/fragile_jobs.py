@@ -139,7 +139,8 @@ class Evictable(Case):
 class OneFinding(Case):
     def test_it_names_the_selected_jobs(self):
         names = [f"speech/b{i}" for i in range(6)] + ["vision/v"]
-        jobs = [borrower(1 + i % 2, name=name, gpus=8 * (i % 2), backoffLimit=0) for i, name in enumerate(reversed(names))]
+        jobs = [borrower(1 + i % 2, name=name, gpus=8 * (i % 2), backoffLimit=0)
+                for i, name in enumerate(reversed(names))]
         for flags, expected in ((), names), (("-n", "speech"), names[:-1]):
             (found,) = warnings(jobs, borrower(name="speech/sound"), flags=flags)
             self.assertEqual(re.findall(r"Job (\S+)", found["message"]), expected)

@@ -3,7 +3,6 @@ import json
 import re
 import unittest
 import urllib.request
-from pathlib import Path
 
 from dumps import GPU, MUSTER, at, cluster, crashes, muster, node, pod, present, running, spec, stored, waits
 from guide_pages import recovering_job
