@@ -69,7 +69,7 @@ class Reasons(Case):
     def test_move(self):
         movable = {"scheduling.muster/movable": "true"}
         small = [plain(f"j{i}", gpus=4, notes=movable) for i in range(2)]
-        for o, at in zip(small, (0, 20)):
+        for o, at in zip(small, (0, 20), strict=True):
             o["metadata"]["annotations"]["simulate.muster/arrive-at"] = f"{at}s"
         run = Run(nodes(2), small, pod("brief", gpus=4, at=10, run=600), pod("big", at=HOUR), consolidateAfter="1m")
         (moved, (at,)), = run.evictions.items()
