@@ -2,7 +2,7 @@
 from typing import Any
 
 from harness import hollow, procs
-from harness.env import SCHEDULER
+from harness.env import PODS, SCHEDULER
 from harness.tap import test
 
 
@@ -14,7 +14,7 @@ def on(nodes: list[str]) -> dict[str, Any]:
 
 @test("a movable pod makes room for a larger one, and its replacement gets the node that was held")
 def consolidation(env: Any) -> None:
-    env.namespace()
+    env.hollow.tended.add(env.namespace())  # The moved pod stays until the rival has been refused.
     pair = on(["node-0", "node-1"])
     job = {"metadata": {"name": "small"}, "spec": {
         "podFailurePolicy": {"rules": [{"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget"}]}]},
@@ -39,7 +39,8 @@ def consolidation(env: Any) -> None:
             assert f"moving to node {other} " in moved[0]["note"], moved
             env.pod("rival", "2", affinity=pair)
             procs.until("the rival is kept out", 30, lambda: env.pod_condition("rival")[0] == "False")
-            hollow.report(env.api, first, "Failed", False)  # the Job controller keeps the pod until then
+            hollow.report(env.api, first, "Failed", False)
+            env.api.delete(f"{PODS.format(env.ns)}/{first['metadata']['name']}", 0)
             env.wait_bound(1, "big")
             replacements = procs.until("the replacement is bound", 60, lambda: [
                 p for p in env.bound("small") if p["metadata"]["uid"] != first["metadata"]["uid"]])

@@ -4,7 +4,7 @@ import subprocess
 import time
 from datetime import datetime
 
-from harness import hollow, procs
+from harness import procs
 from harness.env import CPU
 from harness.tap import test
 from test_job import job
@@ -45,9 +45,6 @@ def forecast_comes_true(env):
         assert list(expected) == ["first", "second"], expected
 
         def all_started():
-            for pod in env.bound():
-                if "deletionTimestamp" in pod["metadata"] and pod["status"]["phase"] == "Running":
-                    hollow.report(env.api, pod, "Failed", False)
             started.update({name: time.time() for name in expected if name not in started and env.bound(name)})
             return len(started) == len(expected)
 

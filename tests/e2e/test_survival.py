@@ -4,7 +4,7 @@ import sys
 from pathlib import Path
 
 from harness import charts, procs
-from harness.env import condition
+from harness.env import PODS, condition
 from harness.hollow import report
 from harness.tap import test
 from test_adoption import begin, muster
@@ -74,11 +74,10 @@ def survival_returns(env) -> None:
             env.api.create(jobs(env), one)
         env.wait_bound(4)
         first = {pod["metadata"]["name"] for pod in env.pods()}
-        for name in first:
-            env.api.create(f"/api/v1/namespaces/{env.ns}/pods/{name}/eviction",
+        for pod in *env.pods("kept"), env.pods("lost")[0]:  # muster's own evictions would fail neither Job.
+            name = pod["metadata"]["name"]
+            env.api.create(f"{PODS.format(env.ns)}/{name}/eviction",
                            {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}})
-        procs.until("the Job is evicted", 60,
-                    lambda: all("deletionTimestamp" in pod["metadata"] for pod in env.pods("kept")))
         for pod in env.pods("kept"):  # With the rule, the Job keeps a pod until a kubelet reports its end.
             report(env.api, pod, "Failed", False)
         procs.until("the Job without the rule fails", 60,
