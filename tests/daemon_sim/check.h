@@ -46,6 +46,8 @@ void check_tracking_departure(const struct exchange *x);
 void check_tracking_response(const struct exchange *x, int status);
 void check_tracking_conflict(const struct exchange *x);
 void check_tracking_loss(const struct exchange *x);
+/* A part of the response reaches the instance. */
+void check_tracking_receipt(const struct exchange *x, struct mst_str bytes);
 /* Before a scheduler removes or adds the finalizer, or deletes a Job's pod. */
 void check_removal(const struct exchange *x, const struct object *pod);
 void check_restoration(const struct exchange *x, const struct object *pod);

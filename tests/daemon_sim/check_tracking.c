@@ -4,6 +4,8 @@
  * A pod is untracked from a scheduler's removal of the finalizer until it is restored, or the pod
  * ends or is deleted. The work of a pod that ends while it is untracked runs again, by design.
  */
+#include <stdio.h>
+
 #include "check.h"
 #include "heap.h"
 #include "instances.h"
@@ -75,6 +77,26 @@ static eviction_step step_of(const struct exchange *x)
     return mst_str_contains(x->body, "$deleteFromPrimitiveList") ? REMOVAL : RESTORATION;
 }
 
+void check_tracking_receipt(const struct exchange *x, struct mst_str bytes)
+{
+    if (!strstr(x->path, "/jobs?"))
+        return;
+    for (struct job *job = workload.jobs; job < workload.jobs + workload.job_count; job++) {
+        char name[32];
+        (void)snprintf(name, sizeof(name), "\"job-%u\"", job->number);
+        if (mst_str_contains(bytes, name))
+            job->shown_to[x->instance] = x->life;
+    }
+}
+
+/* muster leaves the finalizer alone unless it knows what the Job asks for. */
+static void note_choice(const struct object *pod)
+{
+    const uint32_t instance = loop_instance();
+    history_of(pod)->job_unseen =
+        member_of(pod)->job->shown_to[instance] != instance_life(instance);
+}
+
 static void note_rehearsal(const struct mst_effect *effect)
 {
     const uint32_t instance = loop_instance();
@@ -86,6 +108,7 @@ static void note_rehearsal(const struct mst_effect *effect)
     }
     struct victim *v = MST_NEW(&sim.arena, struct victim);
     *v = (struct victim){ newest->victims, store_object(MST_KIND_POD, effect->ns, effect->name) };
+    note_choice(v->pod);
     newest->victims = v;
     newest->last_effect = effect->id;
 }
@@ -105,6 +128,8 @@ static void note_victim(const struct object *pod)
     while (e && !includes(e, loop_instance(), pod))
         e = e->older;
     history_of(pod)->unrehearsed |= !e;
+    if (!e)
+        note_choice(pod);
 }
 
 __typeof__(mst_writer_effect) __wrap_mst_writer_effect, __real_mst_writer_effect;
@@ -127,7 +152,8 @@ static bool lacks_excuse(const struct object *pod)
 {
     const struct job *job = member_of(pod)->job;
     return batch_is_excusable(job) && store_value(job->batch) && is_active_pod(store_value(pod)) &&
-           is_tracked(store_value(pod)) && !history_of(pod)->removal_refused;
+           is_tracked(store_value(pod)) && !history_of(pod)->removal_refused &&
+           !history_of(pod)->job_unseen;
 }
 
 /*

@@ -7,6 +7,7 @@
 #define CURL_DISABLE_TYPECHECK
 #include <stdarg.h>
 
+#include "check.h"
 #include "heap.h"
 #include "network.h"
 
@@ -154,6 +155,7 @@ static void receive(struct transfer *t)
         (void)t->take_header(end_of_head, 1, 2, t->header_ctx);
     }
     const struct mst_str bytes = piece->bytes;
+    check_tracking_receipt(x, bytes);
     if (bytes.n && t->take_body((char *)bytes.p, 1, bytes.n, t->body_ctx) != bytes.n)
         end(t, CURLE_WRITE_ERROR);
     else if (piece->last)

@@ -45,6 +45,7 @@ struct history {
     bool untracked;          /* A scheduler has removed the finalizer, and none has restored it. */
     uint32_t instance, life; /* of that scheduler */
     bool restored, removal_refused;
+    bool job_unseen;      /* The scheduler that chose it had not received its Job yet. */
     bool unrehearsed;     /* It is the rest of a gang that an earlier leader began to evict. */
     bool dropped;         /* The Job controller has removed the finalizer without counting. */
     bool victim;          /* A scheduler has deleted it. */
@@ -77,6 +78,7 @@ struct job {
     bool reuses_names;  /* a replacement has the name of the pod that it replaces */
     job_owner owner;
     struct object *ns, *group, *batch; /* `batch` is its Job */
+    uint32_t shown_to[INSTANCES];      /* the life of each instance that has received the Job */
     uint32_t successes, failures;      /* as the Job has counted them */
     int64_t refused_until_ns[STEPS];   /* see mishaps.h */
     struct member members[MEMBERS_MAX];
