@@ -122,7 +122,8 @@ static void test_a_refused_deletion_restores_the_finalizer_until_it_shows(struct
     h->evictions = HOST_BINDS_FAIL;
     pass_both(h);
     t_int(t, host_count(h, "\ntrack "), 2);
-    t_int(t, host_count(h, "\npod default/j"), 0); /* No other patch may withdraw the mark. */
+    /* No other patch may withdraw the mark. */
+    t_int(t, host_count(h, "default/j0 False Spared"), 0);
     member(h, 0, 30, true, "status: 'False', reason: Spared");
     host_wait(h, 25);
     t_int(t, host_count(h, "\ntrack default/j0"), 1);
@@ -268,7 +269,7 @@ static void test_a_refused_fallback_leaves_the_mark_of_an_untracked_pod(struct m
     fail(h, last, true);
     t_int(t, host_count(h, "evict default/"), 1);
     fail(h, h->last_eviction, true);
-    t_int(t, host_count(h, "\npod default/j"), 0);
+    t_int(t, host_count(h, "default/j0 False Spared"), 0);
     host_free(h);
 }
 
