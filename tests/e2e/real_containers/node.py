@@ -28,6 +28,8 @@ registry = {{config_path = "{directory}/hosts"}}
 
 # No host may resolve an image, so a pull fails without a connection. containerd 1.6 needs the empty table.
 NO_PULLS = 'server = "http://127.0.0.1:1"\ncapabilities = ["push"]\n[host]\n'
+# The cluster's registry also answers for images without a domain.
+OWN_REGISTRY = f'server = "http://{GATEWAY}:{registry.PORT}"\n[host]\n'
 
 KUBELET = {
     "apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration",
@@ -80,7 +82,7 @@ class Node:
         self.containerd.start()
 
     def _configure(self, runtime: Path) -> None:
-        for name in ("lib", "log", "cni", f"hosts/{DOMAIN}", f"hosts/{registry.NAME}"):
+        for name in ("lib", "log", "cni", f"hosts/{DOMAIN}", f"hosts/{registry.NAME}", "hosts/docker.io"):
             (self.directory / name).mkdir(parents=True)
         network = {"cniVersion": "1.0.0", "name": "pods", "plugins": [{
             "type": "bridge", "bridge": "pods", "isGateway": True,
@@ -88,7 +90,7 @@ class Node:
         for name, text in {
             "cni/10-pods.conflist": json.dumps(network), "kubelet.json": json.dumps(KUBELET),
             f"hosts/{DOMAIN}/hosts.toml": NO_PULLS,
-            f"hosts/{registry.NAME}/hosts.toml": f'server = "http://{GATEWAY}:{registry.PORT}"\n[host]\n',
+            f"hosts/{registry.NAME}/hosts.toml": OWN_REGISTRY, "hosts/docker.io/hosts.toml": OWN_REGISTRY,
             "containerd.toml": CONTAINERD.format(domain=DOMAIN, plugins=runtime / "conda/lib/cni",
                                                  directory=self.directory),
         }.items():
@@ -119,6 +121,11 @@ class Node:
         for image in images:
             subprocess.run([*self.enter, "ctr", "--connect-timeout=120s", "-n", "k8s.io", "images", "import", "-"],
                            input=image, stdout=subprocess.DEVNULL, check=True, timeout=600)
+
+    def push(self, image: str, name: str) -> None:
+        """Copies a loaded image to the cluster's registry."""
+        self.run("ctr", "-n", "k8s.io", "images", "push", "--plain-http", f"{GATEWAY}:{registry.PORT}/{name}",
+                 f"{DOMAIN}/{image}")
 
     def signal(self, pod: dict, name: str) -> None:
         """Sends a signal to the pod's container, behind the back of Kubernetes."""

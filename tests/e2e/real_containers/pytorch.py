@@ -1,4 +1,5 @@
 """The fixture of tests/e2e/training: the cluster with JobSet, PyTorch and two teams, and runs of examples/pytorch."""
+import contextlib
 import hashlib
 import json
 import re
@@ -12,8 +13,9 @@ from typing import NamedTuple, TextIO
 from harness import conda, controllers, plane_programs, suite
 from harness.env import PODS, SCHEDULER, condition
 
-from . import images, machine
-from .cluster import GPU, GPUS, JOBS, Cluster
+from . import images, machine, registry
+from .cluster import GPU, GPUS, JOBS, NODES, Cluster
+from .node import Node
 
 EXAMPLE = suite.E2E.parents[1] / "examples/pytorch"
 VERSION = "2.13"
@@ -24,6 +26,8 @@ JOBSETS = "/apis/jobset.x-k8s.io/v1alpha2/namespaces/{}/jobsets"
 JOB, JOBSET, ELASTIC = "job", "jobset", "elastic"
 OWNER = "owner"  # the namespace and queue of the team with a guarantee
 RANKS, STEPS = 2, 80
+# The real busybox would end at once. Its stand-in works until SIGUSR1.
+IDLE = 'trap "exit 143" TERM; trap "exit 0" USR1; echo works; while :; do sleep 1; done'
 
 
 def edits(pods: int, steps: int) -> dict[str, str]:
@@ -73,6 +77,8 @@ class TrainingCluster(Cluster):
         self.torch = Path(self.binaries, "torchrun").readlink().parents[1]
         self.trainings: list[Training] = []
         self.reference: str | None = None  # the weights of an undisturbed run
+        self.runtime = runtime
+        self.plane.admit_node(f"node-{NODES + 1}")
         super().start_nodes(runtime, capture, archive)
         controllers.start_jobset(LocalController(self, Path(self.binaries, "jobset").readlink().parent, "jobset"))
         self.api.create("/api/v1/namespaces", {"metadata": {"name": OWNER}})
@@ -94,6 +100,26 @@ class TrainingCluster(Cluster):
         self.plane.kubectl("-n", self.ns, "create", "configmap", "train-code", f"--from-file={EXAMPLE}/train.py")
         self.plane.kubectl("-n", self.ns, "apply", "-f", f"{EXAMPLE}/volume.yaml")
 
+    @contextlib.contextmanager
+    def room_for_readme(self) -> Iterator[None]:
+        """Provides what the README's Job needs: a fourth node, and an image busybox to pull. Once for each cluster."""
+        node = Node(NODES + 1, self.plane, self.runtime)
+        busybox = images.pack("busybox:1", {name: Path("/bin", name) for name in ("sh", "sleep")},
+                              Entrypoint=["sh", "-c", IDLE])
+        node.load([*self._images(self.runtime), busybox])
+        registry.start(self.plane)
+        node.push("busybox:1", "library/busybox:latest")
+        self.nodes[node.name] = node
+        node.kubelet.start()
+        try:
+            self.until(f"{node.name} offers its GPUs", lambda: self._offered() == [GPUS] * (NODES + 1))
+            yield
+        finally:
+            self.nodes.pop(node.name).kubelet.kill()
+            self.api.delete(f"/api/v1/nodes/{node.name}")
+            for namespace in self.ns, OWNER, "kube-system":
+                self.api.delete(f"{PODS.format(namespace)}?fieldSelector=spec.nodeName%3D{node.name}", grace=0)
+
     def edited(self, example: Path, changes: dict[str, str]) -> list[dict]:
         text = example.read_text()
         for old, new in changes.items():
@@ -107,9 +133,15 @@ class TrainingCluster(Cluster):
         self.plane.kubectl("apply", "-f", "-", input="\n".join(map(json.dumps, objects)))
 
     def submit(self, kind: str, command: list[str] | None = None, pods: int = RANKS, steps: int = STEPS,
-               rank_zero_delay: int = 0) -> "Training":
+               rank_zero_delay: int = 0, retries: bool = True) -> "Training":
+        """Without `retries`, the manifest loses all that it says about failures, and the first one ends it."""
         objects = self.edited(EXAMPLE / f"{kind}.yaml", edits(pods, steps))
         job = objects[-1]["spec"]["replicatedJobs"][0]["template"] if kind == JOBSET else objects[-1]
+        if not retries:
+            for spec in objects[-1]["spec"], job["spec"]:
+                for name in ("failurePolicy", "podFailurePolicy", "backoffLimitPerIndex", "maxFailedIndexes"):
+                    spec.pop(name, None)
+            job["spec"]["backoffLimit"] = 0
         pod = job["spec"]["template"]["spec"]
         mount(pod, "torch", self.torch)
         if command:

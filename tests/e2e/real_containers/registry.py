@@ -10,12 +10,18 @@ NAME, PORT = "registry.test", 5000
 LOOPBACK = f"127.0.0.1:{PORT}"
 
 
-def publish(plane: Plane, archive: Path) -> None:
+def start(plane: Plane) -> None:
     config = Path(plane.path("registry.json"))
+    if config.exists():
+        return
     config.write_text(json.dumps({"version": "0.1", "http": {"addr": f":{PORT}"},
                                   "storage": {"filesystem": {"rootdirectory": plane.path("data", "registry")}}}))
     procs.Program("registry", ["docker-registry", "serve", config], plane.path("registry.log")).start()
     procs.until("the registry listens", 120, lambda: procs.run(["ss", "-Hltn", f"sport = :{PORT}"]))
+
+
+def publish(plane: Plane, archive: Path) -> None:
+    start(plane)
     procs.run([str(suite.E2E.parents[1] / "tools/release/image"), "--output", plane.path("data", "image.tar"),
                "--push", f"{LOOPBACK}/muster", "--insecure", str(archive)])
 
