@@ -51,6 +51,26 @@ static void test_watches_deliver_in_any_order(struct mst_test *t)
     }
 }
 
+/* Another leader has bound the pod, and the main watch still shows it as pending. */
+static void test_a_success_may_precede_the_binding(struct mst_test *t)
+{
+    struct host *h = host_with(false, CONFIG, NULL);
+    host_gang(h, "g", 2, NULL);
+    host_add(h, (struct host_pod_spec){ .name = "a", .group = "g" });
+    host_add(h, (struct host_pod_spec){ .name = "b", .group = "g" });
+    struct mst_object done = *host_get(h, MST_KIND_POD, "a");
+    done.u.pod.spec.node_name = mst_sym_of_text(h->syms, "n1");
+    done.u.pod.status.phase = mst_sym_of_text(h->syms, "Succeeded");
+    host_send(h, MST_EVENT_SUCCEEDED, &done);
+    const struct mst_cluster *c = mst_engine_cluster(h->engine);
+    t_ok(t, !c->pods.v[host_pod(h, "a")].succeeded);
+    host_node(h, "n1", "cpu: 2", NULL);
+    host_wait(h, 5);
+    t_ok(t, host_saw(h, "bind default/b n1"));
+    t_ok(t, c->pods.v[host_pod(h, "a")].succeeded);
+    host_free(h);
+}
+
 static void test_stale_watch_defers_both_decisions(struct mst_test *t)
 {
     struct host *h = running_pair();
@@ -149,7 +169,8 @@ static void test_restart_continues_only_our_gangs(struct mst_test *t)
     }
 }
 
-MST_TEST_MAIN(T(test_watches_deliver_in_any_order), T(test_stale_watch_defers_both_decisions),
-              T(test_failed_release_is_retried), T(test_a_release_awaits_the_watch_of_a_binding),
+MST_TEST_MAIN(T(test_watches_deliver_in_any_order), T(test_a_success_may_precede_the_binding),
+              T(test_stale_watch_defers_both_decisions), T(test_failed_release_is_retried),
+              T(test_a_release_awaits_the_watch_of_a_binding),
               T(test_a_binding_that_is_retried_delays_no_release),
               T(test_restart_continues_only_our_gangs))

@@ -103,11 +103,13 @@ void mst_health_pod_finished(struct mst_engine *engine, const struct mst_pod *po
         return;
     const struct mst_condition *ended = mst_condition_find(&pod->status.conditions, "Ready");
     const uint32_t row = mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name);
-    if (row != MST_ROW_NONE && mst_str_eq(c->pods.v[row].uid, pod->meta.uid))
-        mst_member_set_succeeded(c, row);
-    else if (ended && ended->last_transition.set &&
-             ended->last_transition.unix_s < c->groups.v[group].created.unix_s)
+    if (row != MST_ROW_NONE && mst_str_eq(c->pods.v[row].uid, pod->meta.uid)) {
+        if (c->pods.v[row].assigned) /* The watch of unfinished pods may still show it pending. */
+            mst_member_set_succeeded(c, row);
+    } else if (ended && ended->last_transition.set &&
+               ended->last_transition.unix_s < c->groups.v[group].created.unix_s) {
         return; /* a member of an earlier group of this name */
+    }
     for (uint32_t g = group; g != MST_ROW_NONE; g = parent_of(c, g))
         gang_at(engine->health, g)->succeeded = true;
     mst_health_touch(engine, group);

@@ -109,7 +109,7 @@ static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
     c->group_log = &s->changed; /* a cluster without successes does not pay for it */
     touch(engine, ns, r);
     const uint32_t row = mst_cluster_pod(c, ns, pod->meta.name);
-    if (row != MST_ROW_NONE && mst_str_eq(c->pods.v[row].uid, r->uid))
+    if (row != MST_ROW_NONE && c->pods.v[row].assigned && mst_str_eq(c->pods.v[row].uid, r->uid))
         mst_member_set_succeeded(c, row);
 }
 
@@ -118,13 +118,14 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
                     bool added)
 {
     const struct mst_meta *pod = &object->u.meta;
-    if (!added || !mst_map_count(&engine->successes->pods))
+    if (!mst_map_count(&engine->successes->pods))
         return;
     const struct record *r =
         find(&engine->successes->pods, key_of(engine, pod->namespace_, pod->name));
-    if (r && !mst_str_eq(r->uid, pod->uid))
+    const bool same = r && mst_str_eq(r->uid, pod->uid);
+    if (r && !same && added)
         forget(engine, pod);
-    else if (r && engine->cluster.pods.v[row].assigned)
+    else if (same && engine->cluster.pods.v[row].assigned)
         mst_member_set_succeeded(&engine->cluster, row);
 }
 
