@@ -222,6 +222,13 @@ static void join_useless_node(struct host *h)
     host_node(h, "m0", "cpu: 100m", NULL);
 }
 
+/* The preemptor fits now, but the rest of the gang `a` could not run beside it. */
+static void break_victim_gang(struct host *h)
+{
+    host_remove(h, MST_KIND_POD, "a0");
+    host_node(h, "m0", "cpu: 2", NULL);
+}
+
 static void test_an_answer_releases_no_stale_decision(struct mst_test *t)
 {
     static const struct {
@@ -235,6 +242,7 @@ static void test_an_answer_releases_no_stale_decision(struct mst_test *t)
         { "a nominated node is gone", lose_node, 0, 0 },
         { "a nominated node is cordoned", cordon_node, 0, 0 },
         { "a member is replaced", replace_member, 3, 0 },
+        { "a victim gang has lost a member", break_victim_gang, 2, 0 },
         { "a useless node joins", join_useless_node, 3, 0 },
     };
     for (size_t i = 0; i < MST_COUNT(cases) * MST_COUNT(gates); i++) {

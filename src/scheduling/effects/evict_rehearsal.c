@@ -94,3 +94,38 @@ bool mst_eviction_is_stale(const struct mst_engine *engine, const struct mst_evi
             return true;
     return false;
 }
+
+static bool is_placed(const struct mst_engine *engine, const struct mst_eviction_victim *v)
+{
+    return !v->gone && mst_eviction_same_pod(engine, v) &&
+           engine->cluster.pods.v[v->pod].node != MST_ROW_NONE;
+}
+
+/* A binding may have failed, for example. The pods of one unit follow each other. */
+static bool has_half_placed_unit(const struct mst_engine *engine, const struct mst_eviction *e)
+{
+    for (const struct mst_eviction_victim *v = e->victims + 1; v < e->victims + e->n; v++)
+        if (v->unit != MST_ROW_NONE && v->unit == v[-1].unit &&
+            is_placed(engine, v) != is_placed(engine, v - 1))
+            return true;
+    return false;
+}
+
+bool mst_eviction_is_needed(struct mst_engine *engine, struct mst_eviction *e)
+{
+    struct mst_ref preemptor = e->entity;
+    const uint32_t pod = e->promises[0].pod;
+    const bool has_more_room = e->room_events != engine->room_events;
+    e->room_events = engine->room_events;
+    /* The preemptor would take the room that a gang has just left, and strand the rest of it. */
+    if (!has_more_room || has_half_placed_unit(engine, e))
+        return true;
+    /* A job that has chosen victims again, although it seemed to fit, prefers their nodes. */
+    if (engine->cluster.pods.v[pod].setbacks.seemed_to_fit)
+        return true;
+    bool needed = true;
+    if (mst_preemptor_find(engine, &preemptor, e->ns, e->name, e->uid))
+        MST_CALL_HOOKS(victims_needed, engine, preemptor, &needed);
+    engine->cluster.pods.v[pod].setbacks.seemed_to_fit = !needed;
+    return needed;
+}
