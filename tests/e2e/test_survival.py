@@ -4,7 +4,7 @@ import sys
 from pathlib import Path
 
 from harness import charts, procs
-from harness.env import condition
+from harness.env import PODS, condition
 from harness.hollow import report
 from harness.tap import test
 from test_adoption import begin, muster
@@ -63,10 +63,9 @@ def survival_rule(env) -> None:
     env.plane.kubectl("label", "namespace", env.ns, f"{charts.ADOPT}-")
 
 
-@test("with surviveEvictions, an unedited Job returns after an eviction that fails one which has opted out")
+@test("with surviveEvictions, an unedited Job returns after a drain that fails one which has opted out")
 def survival_returns(env) -> None:
     begin(env)
-    env.plane.kubectl("create", "priorityclass", env.ns, "--value=9")
     with charts.release(env, *VALUES, "dedicatedNodes.survival=yes"), charts.dedicated(env, ["node-0"], "survival=yes"):
         adopt(env)
         for name, labels in ("kept", {}), ("lost", {charts.ADOPT: "false"}):
@@ -75,17 +74,15 @@ def survival_returns(env) -> None:
             env.api.create(jobs(env), one)
         env.wait_bound(4)
         first = {pod["metadata"]["name"] for pod in env.pods()}
-        env.pod("urgent", cpu="4", priorityClassName=env.ns)
-        procs.until("the Job is evicted", 60,
-                    lambda: all("deletionTimestamp" in pod["metadata"] for pod in env.pods("kept")))
+        for pod in *env.pods("kept"), env.pods("lost")[0]:  # muster's own evictions would fail neither Job.
+            name = pod["metadata"]["name"]
+            env.api.create(f"{PODS.format(env.ns)}/{name}/eviction",
+                           {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}})
         for pod in env.pods("kept"):  # With the rule, the Job keeps a pod until a kubelet reports its end.
             report(env.api, pod, "Failed", False)
-        env.wait_bound(1, "urgent")
         procs.until("the Job without the rule fails", 60,
                     lambda: condition(env.api.get(f"{jobs(env)}/lost"), "Failed")[0] == "True")
-        env.plane.kubectl("delete", "pod", "urgent", "-n", env.ns)
         procs.until("the other Job runs again", 90,
                     lambda: len({pod["metadata"]["name"] for pod in env.bound("kept")} - first) == 2)
         assert not env.api.get(f"{jobs(env)}/kept")["status"].get("failed")
-    env.plane.kubectl("delete", "priorityclass", env.ns)
     env.plane.kubectl("label", "namespace", env.ns, f"{charts.ADOPT}-")

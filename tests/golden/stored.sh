@@ -14,6 +14,7 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 3 of 15 steps differ" simulate --replay "$recording" ;;
     *v4-queues*) # Its Event of a reclaim gave the preemptor's UID, workloads had none, and no facts were stored.
         # The evicted gang was also tried three more times, which renumbered the cycles of all later effects.
+        # Here and in the reclaim of 0.6.0, the victims kept their Job's finalizer.
         expect 1 "replayed to the end: 23 of 126 steps differ" simulate --replay "$recording" ;;
     *0.3.0-pools*) # Its two writes of muster-queue-usage had no schedulerNames, and workloads had no Events.
         expect 1 "replayed to the end: 3 of 18 steps differ" simulate --replay "$recording" ;;

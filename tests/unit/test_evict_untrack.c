@@ -122,7 +122,8 @@ static void test_a_refused_deletion_restores_the_finalizer_until_it_shows(struct
     h->evictions = HOST_BINDS_FAIL;
     pass_both(h);
     t_int(t, host_count(h, "\ntrack "), 2);
-    t_int(t, host_count(h, "\npod default/j"), 0); /* No other patch may withdraw the mark. */
+    /* No other patch may withdraw the mark. */
+    t_int(t, host_count(h, "default/j0 False Spared"), 0);
     member(h, 0, 30, true, "status: 'False', reason: Spared");
     host_wait(h, 25);
     t_int(t, host_count(h, "\ntrack default/j0"), 1);
@@ -206,6 +207,105 @@ static void test_a_pod_without_the_finalizer_or_a_known_job_goes_as_before(struc
     }
 }
 
+static void test_a_victim_of_a_suspended_job_is_untracked(struct mst_test *t)
+{
+    struct host *h = running(NULL, NULL);
+    host_apply(h, mst_arena_printf(&h->arena, JOB, ", suspend: true").p);
+    host_add(h, (struct host_pod_spec){ .name = "high", .cpu = "2", .priority = 9 });
+    host_run(h);
+    t_int(t, host_count(h, "untrack default/j"), 2);
+    t_int(t, host_count(h, "evict default/"), 0);
+    host_free(h);
+}
+
+static void test_a_victim_that_waits_for_its_volume_is_not_bound_meanwhile(struct mst_test *t)
+{
+    struct host *h = running(NULL, NULL);
+    host_remove(h, MST_KIND_POD, "j1");
+    host_apply(h,
+               "kind: StorageClass\napiVersion: storage.k8s.io/v1\nmetadata: {name: late}\n"
+               "provisioner: d\nvolumeBindingMode: WaitForFirstConsumer\n---\n"
+               "kind: PersistentVolumeClaim\napiVersion: v1\nmetadata: {name: data}\n"
+               "spec: {storageClassName: late}\n---\n"
+               "apiVersion: v1\nkind: Pod\nmetadata:\n  name: j1\n  resourceVersion: '12'\n"
+               "  finalizers: [" MST_JOB_FINALIZER "]\n  ownerReferences: [{apiVersion: batch/v1, "
+               "kind: Job, name: j, uid: j, controller: true}]\n"
+               "spec:\n  containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]\n"
+               "  volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]\n");
+    host_run(h);
+    t_ok(t, host_saw(h, "update data"));
+    host_add(h, (struct host_pod_spec){ .name = "high", .cpu = "2", .priority = 9 });
+    host_run(h);
+    t_int(t, host_count(h, "untrack default/"), 1);
+    t_int(t, host_count(h, "event default/j1 Preempted"), 1);
+    pass(h, h->last_tracking);
+    t_int(t, host_count(h, "evict default/j0"), 1);
+    t_int(t, host_count(h, "evict default/j1"), 0);
+    t_int(t, host_count(h, "event default/j1 Preempted"), 1);
+    host_free(h);
+}
+
+static void test_a_victim_that_has_ended_is_not_deleted(struct mst_test *t)
+{
+    struct host *h = untracking(NULL);
+    const struct mst_event ended = { .kind = MST_EVENT_EFFECT_DONE,
+                                     .effect_id = h->last_tracking - 1,
+                                     .gone = true };
+    mst_engine_event(h->engine, &ended, h->now);
+    pass(h, h->last_tracking);
+    host_wait(h, 20);
+    t_int(t, host_count(h, "evict default/"), 1);
+    t_int(t, host_count(h, "untrack default/"), 2);
+    t_int(t, host_count(h, "\ntrack "), 0);
+    host_free(h);
+}
+
+static void test_a_refused_fallback_leaves_the_mark_of_an_untracked_pod(struct mst_test *t)
+{
+    struct host *h = untracking(NULL);
+    const uint64_t last = h->last_tracking;
+    h->evictions = HOST_BINDS_HANG;
+    fail(h, last - 1, true);
+    fail(h, last, true);
+    t_int(t, host_count(h, "evict default/"), 1);
+    fail(h, h->last_eviction, true);
+    t_int(t, host_count(h, "default/j0 False Spared"), 0);
+    host_free(h);
+}
+
+static void test_an_old_mark_is_renewed(struct mst_test *t)
+{
+    struct host *h = running(NULL, NULL);
+    member(h, 0, 12, true, OURS ", lastTransitionTime: '1970-01-01T00:00:01Z'");
+    host_wait(h, 100);
+    host_add(h, (struct host_pod_spec){ .name = "high", .cpu = "2", .priority = 9 });
+    int renewed = 0;
+    while (host_step(h))
+        MST_EACH_ITEM (e, h->out.list)
+            renewed += e->kind == MST_EFFECT_TRACKING &&
+                       e->condition.last_transition.unix_s == h->now / HOST_SECOND;
+    t_int(t, renewed, 2);
+    host_free(h);
+}
+
+static void test_a_second_eviction_does_not_prolong_the_untracking(struct mst_test *t)
+{
+    struct host *h = untracking(NULL);
+    const uint64_t last = h->last_tracking;
+    host_wait(h, 30);
+    host_forget(h);
+    host_add(h, (struct host_pod_spec){ .name = "higher", .cpu = "2", .priority = 20 });
+    host_wait(h, 5);
+    t_int(t, host_count(h, "rehearse default/"), 2);
+    t_int(t, host_count(h, "track default/"), 0);
+    pass(h, last - 1);
+    fail(h, last, false);
+    t_int(t, host_count(h, "\ntrack default/"), 2);
+    host_wait(h, 2);
+    t_int(t, host_count(h, "untrack default/"), 2);
+    host_free(h);
+}
+
 MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_refused_removal_falls_back_to_the_plain_eviction),
               T(test_an_outage_deletes_nothing_and_restores_all),
@@ -213,4 +313,10 @@ MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_victims_are_restored_if_the_preemptor_leaves_meanwhile),
               T(test_a_new_leader_restores_only_what_muster_has_untracked),
               T(test_a_pod_that_has_ended_gets_nothing_back),
-              T(test_a_pod_without_the_finalizer_or_a_known_job_goes_as_before))
+              T(test_a_pod_without_the_finalizer_or_a_known_job_goes_as_before),
+              T(test_a_victim_of_a_suspended_job_is_untracked),
+              T(test_a_victim_that_waits_for_its_volume_is_not_bound_meanwhile),
+              T(test_a_victim_that_has_ended_is_not_deleted),
+              T(test_a_refused_fallback_leaves_the_mark_of_an_untracked_pod),
+              T(test_an_old_mark_is_renewed),
+              T(test_a_second_eviction_does_not_prolong_the_untracking))

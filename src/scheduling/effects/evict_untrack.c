@@ -9,9 +9,21 @@
  *             back (returns/retracking.c).
  */
 #include "cluster/returning.h"
+#include "effects/effects.h"
 #include "effects/evict_internal.h"
-#include "effects/pre_bind.h"
 #include "rules/rules.h"
+
+enum { OVERLAP_S = 5 };
+
+/* The controller of a suspended Job is about to delete the pod itself, and would not count that. */
+static bool is_given_up(const struct mst_cluster *c, uint32_t row)
+{
+    const struct mst_job_pod *pod = mst_job_pod_of(c, row);
+    if (!pod)
+        return false;
+    const struct mst_job_terms terms = mst_job_terms_of(pod);
+    return terms.known && !terms.active && !terms.delegated;
+}
 
 bool mst_victim_is_excused(const struct mst_engine *engine, const struct mst_eviction *e,
                            const struct mst_eviction_victim *v)
@@ -20,7 +32,7 @@ bool mst_victim_is_excused(const struct mst_engine *engine, const struct mst_evi
     /* Otherwise a job that hangs, or that cannot finish within its limit, would return for ever. */
     if ((e->release && !e->repairs) || c->pods.v[v->pod].clock.expired)
         return false;
-    return mst_victim_counts(c, v->pod) == MST_COUNTS_NOT &&
+    return (mst_victim_counts(c, v->pod) == MST_COUNTS_NOT || is_given_up(c, v->pod)) &&
            mst_rule_acts(c->rules, MST_RULE_eviction_uses_no_retry, v->pod);
 }
 
@@ -60,16 +72,38 @@ static bool may_be_tracked(const struct mst_engine *engine, uint32_t row)
            (pod->tracked || mst_pod_lacks_tracking(engine, row));
 }
 
+/*
+ * Evictions that share a victim could overlap for ever, each held up by a request that hangs. So a
+ * later one waits until the earlier one has ended, and the pod has had its finalizer back.
+ */
+static bool would_prolong_untracking(const struct mst_engine *engine, const struct mst_eviction *e)
+{
+    const int64_t long_ago_s = mst_effect_time(engine).unix_s - OVERLAP_S;
+    for (const struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++)
+        if (mst_eviction_same_pod(engine, v) && mst_pod_lacks_tracking(engine, v->pod) &&
+            mst_job_pod_of(&engine->cluster, v->pod)->untracked_by &&
+            engine->cluster.pods.v[v->pod].disruption.last_transition.unix_s < long_ago_s)
+            return true;
+    return false;
+}
+
 bool mst_eviction_untrack(struct mst_engine *engine, struct mst_eviction *e)
 {
     if (!engine->rehearses || e->step == MST_EVICTION_UNTRACKS)
         return false;
     mst_assert(!e->sent && !e->asked);
+    if (would_prolong_untracking(engine, e)) {
+        e->retry_ns = engine->now_ns + MST_NS_PER_S;
+        return true;
+    }
     e->step = MST_EVICTION_UNTRACKS;
     for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++) {
         mst_assert(!v->untracked);
-        if (!mst_eviction_same_pod(engine, v) || mst_engine_may_cancel_bind(engine, v->pod) ||
-            !may_be_tracked(engine, v->pod) || !mst_victim_is_excused(engine, e, v))
+        if (!mst_eviction_same_pod(engine, v) || !may_be_tracked(engine, v->pod) ||
+            !mst_victim_is_excused(engine, e, v))
+            continue;
+        /* By its turn, the pod could be bound, and would then be deleted with the finalizer. */
+        if (mst_victim_cancel_bind(engine, e, v))
             continue;
         struct mst_job_pod *pod = mst_job_pod_of(&engine->cluster, v->pod);
         struct mst_effect *effect = mst_eviction_ask(engine, e, MST_EFFECT_TRACKING, v);
