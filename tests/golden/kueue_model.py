@@ -129,9 +129,10 @@ class Figures(unittest.TestCase):
     def test_a_job_of_months_counts_as_a_week_of_demand(self):
         self.assertEqual(loads.sized_for(7 * DAY, [Job(0, 90 * DAY, 32, "a")]).guarantees, {"a": 40})
 
-    def test_the_unprotected_side_evicts_a_covered_job_with_its_borrower(self):
-        line = simulated.simulate(Path(os.environ["MUSTER"]), loads.blocked_claim(for_days=True), "unprotected")
-        self.assertEqual((line["evictions"], round(line["owed_gpu_hours"])), (2, 0))
+    def test_only_the_unprotected_side_evicts_a_covered_job(self):
+        for side, evictions, owed in ("muster", 0, 8 * 62), ("unprotected", 2, 0):
+            line = simulated.simulate(Path(os.environ["MUSTER"]), loads.blocked_claim(for_days=True), side)
+            self.assertEqual((line["evictions"], round(line["owed_gpu_hours"])), (evictions, owed))
 
     def test_tables_weight_replays_by_their_jobs(self):
         lines = [{"jobs": {"all": 1}, "total_wait_h": {"all": 8}}, {"jobs": {"all": 3}, "total_wait_h": {"all": 0}}]
