@@ -71,7 +71,8 @@ class Log(Case):
         """A claim waits from 1:10 to 3:50 for a borrower's minRuntime, while short jobs cause new plans."""
         short = [job(f"b/s{i}", at=600 * i + 300, run=100, gpus=0) for i in range(30)]
         jobs = job("a/train", 2), job("a/try", 2, at=3000), job("b/claim", 2, at=4200)
-        Run(nodes(4), *jobs, short, teams=[team("a", 16, minRuntime="3h"), team("b", 16)])
+        Run(nodes(4), *jobs, short, teams=[team("a", 16, minRuntime="3h"), team("b", 16)],
+            queues={"protectCovered": False})
 
     def hours(self, *flags):
         return re.findall(r'"Rule acts" rule="lender_waits" namespace="a" job="job/train" why="A covered job .*" '
