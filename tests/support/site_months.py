@@ -49,6 +49,8 @@ class Kind(NamedTuple):
     resubmitted: bool = False  # Its user deletes the job within an hour, and applies it again at once.
     scales: bool = False  # An autoscaler removes replicas twice a day, for seconds or for hours.
     storage: tuple[str, ...] = ()  # The pods share a new volume of one such class. The job is deleted after a day.
+    no_retries: bool = False  # The Job has backoffLimit 0, and replaces a pod as soon as that terminates.
+    guarded: bool = False  # A disruption budget allows no eviction of its pods.
 
 
 class Site(NamedTuple):
@@ -69,6 +71,8 @@ class Site(NamedTuple):
     min_runtime: str = ""  # of each team
     limit: int = 0  # of the first team
     unlent: int = 0  # of the last team
+    surge: int = 0  # The replacement of a failing node joins so many seconds before that node goes.
+    unprotected: bool = False  # protectCovered is false.
 
 
 STUDENTS = tuple(f"student{i}" for i in range(12))
@@ -214,6 +218,18 @@ SITES = {
         Kind("small job", "job", 100, (1, 2, 4), 3),
         Kind("whole node", "job", 60, (8,), 8, owner="team0"),
     ), guarantees=(32, 16), unlent=8),
+    "guarded": Site("gangs that lose nodes, beside Jobs with a disruption budget or without retries", "a" * 6, (
+        Kind("long gang", "inferred gang", 8, (8,), 100, (2, 3)),
+        Kind("job with a budget", "job", 120, (8,), 8, guarded=True),
+        Kind("sweep without retries", "array", 40, (4,), 6, (2, 4), no_retries=True),
+        Kind("job that saves", "job", 40, (4,), 6, grace=600, no_retries=True),
+        Kind("urgent job", "job", 30, (4,), 1, rank="high"),
+    ), failures=6, surge=3 * HOUR),
+    "unprotected": Site("two teams with a minimum run time, whose covered jobs are not protected", "a" * 6, (
+        Kind("small job", "job", 200, (1, 2, 4), 5),
+        Kind("whole node", "job", 80, (8,), 10),
+        Kind("gang", "gang", 30, (8,), 10, (2, 3)),
+    ), guarantees=(24, 24), min_runtime="2h", unprotected=True),
 }
 
 
@@ -249,6 +265,8 @@ class Month:
 
     @property
     def queues(self) -> Manifest | list[Manifest]:
+        if self.site.unprotected:
+            return {"queues": {"protectCovered": False, "list": self.teams}}
         return {"queues": {"poolLabel": "model", "list": self.teams}} if self.site.pooled else self.teams
 
     def queue(self, index: int, guarantee: int) -> Manifest:
@@ -288,7 +306,7 @@ class Month:
                 swaps.append((at + 180, at, True))
             if i in failing:
                 at = rng.choice(other_days) * DAY + rng.randrange(DAY)
-                swaps.append((at, at + rng.randint(600, 12 * HOUR), True))
+                swaps.append((at, at - site.surge if site.surge else at + rng.randint(600, 12 * HOUR), True))
             for day in rng.sample(other_days, site.reboots):
                 at = day * DAY + rng.randrange(DAY - site.away)
                 swaps.append((at, at + site.away, False))
@@ -331,6 +349,8 @@ class Month:
                 "requests": {"cpu": drawn.size}, "limits": {"cpu": kind.cpu_limit}}
         if kind.form == "filler":
             o["spec"]["backoffLimit"] = 10**6
+        if kind.no_retries:
+            o["spec"] |= {"backoffLimit": 0, "podReplacementPolicy": "TerminatingOrFailed"}
         if kind.form == "gang":
             o["spec"]["scheduling"] = {"schedulingPolicy": {"gang": {}}, "disruptionMode": {"all": {}}}
             o["metadata"]["annotations"] = times(how["at"]) | {"simulate.muster/follow-peers-after": "5s"}
@@ -426,6 +446,10 @@ class Month:
         o = self.workload(f"{owner}/{name}", drawn, how)
         meta = o["spec"].get("template", o)["metadata"]
         meta["labels"] = meta.get("labels", {}) | {USER: rng.choice(kind.users)}
+        if kind.guarded:
+            meta["labels"]["guarded"] = name
+            spec = {"selector": {"matchLabels": {"guarded": name}}, "maxUnavailable": 0}
+            self.objects.append(make("PodDisruptionBudget", f"{owner}/{name}", "policy/v1", spec=spec))
         if kind.storage:
             self.objects.append(forms.add_volume(o, rng.choice(kind.storage), how["at"]))
             self.delete(o, how["at"] + DAY)
