@@ -61,10 +61,11 @@ static bool may_be_about(const struct mst_explain_target *t, const struct mst_fa
     return is_about(t, event) || (is_child && (t->bare || t->workload));
 }
 
-static const struct mst_failure_event *
-last_eviction(const struct mst_explain_target *target, const struct mst_diagnosis *d,
-              const struct mst_ns_scope *scope,
-              bool (*fits)(const struct mst_explain_target *, const struct mst_failure_event *))
+static const struct mst_failure_event *last_eviction(const struct mst_explain_target *target,
+                                                     const struct mst_diagnosis *d,
+                                                     const struct mst_ns_scope *scope,
+                                                     bool (*fits)(const struct mst_explain_target *,
+                                                                  const struct mst_failure_event *))
 {
     const struct mst_failure_event *last = NULL;
     MST_EACH_ITEM (event, d->scenario->evidence.list) {

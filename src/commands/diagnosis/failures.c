@@ -303,8 +303,8 @@ bool mst_diagnosis_explain_ended(struct mst_diagnosis *d, uint32_t index,
         .situation = { .diagnosed = true, .kind = MST_STR("Pod"), .advice = f.advice },
     };
     /* A pod that saves its work at SIGTERM may end with exit code 0. */
-    out->situation.evicted = mst_eviction_text(
-        mst_evidence_evicted(&d->scenario->evidence, d->syms, MST_STR("Pod"), &pod->u.meta),
-        &d->arena);
+    out->situation.evicted = mst_eviction_text(mst_evidence_evicted(&d->scenario->evidence, d->syms,
+                                                                    MST_STR("Pod"), &pod->u.meta),
+                                               &d->arena);
     return true;
 }
