@@ -49,14 +49,21 @@ bool sim_closes_within(const struct sim_world *w, int node, int64_t seconds)
     return left_s <= seconds && -left_s < w->horizon_s;
 }
 
+int sim_longest_run_s(const struct sim_world *w, int pod)
+{
+    enum { USUAL_GRACE_S = 30 };
+    const int deadline_s = w->pods[pod].extras.deadline_s;
+    if (!deadline_s)
+        return w->assumed_runtime_s;
+    return deadline_s + (w->trusts_runtimes ? 0 : MST_MAX(w->saves_s - USUAL_GRACE_S, 0));
+}
+
 bool sim_closes_early(const struct sim_world *w, int pod, int node)
 {
-    for (int i = 0; i < SIM_PODS && w->nodes[node].closes_s; i++) {
-        const int deadline_s = w->pods[i].extras.deadline_s;
+    for (int i = 0; i < SIM_PODS && w->nodes[node].closes_s; i++)
         if ((i == pod || (w->pods[i].live && sim_together(w, pod, i))) &&
-            sim_closes_within(w, node, deadline_s ? deadline_s : w->assumed_runtime_s))
+            sim_closes_within(w, node, sim_longest_run_s(w, i)))
             return true;
-    }
     return false;
 }
 

@@ -12,9 +12,10 @@ static void configure(struct sim *s, struct mst_buf *args)
     w->reserve_after_s = 2;
     w->assumed_runtime_s = brief ? 150 : 1200;
     w->horizon_s = brief ? 300 : 3600;
+    w->trusts_runtimes = sim_chance(w, 40);
     mst_buf_printf(args, "reserveAfter: 2s, assumedRuntime: %s, horizon: %s, trustRuntimes: %s, ",
                    brief ? "150s" : "20m", brief ? "5m" : "1h",
-                   sim_chance(w, 40) ? "true" : "false");
+                   w->trusts_runtimes ? "true" : "false");
     if (s->o.seed % 3)
         mst_buf_printf(args, "drainAfter: %s, ", s->o.seed % 3 == 1 ? "0s" : "5m");
     if (sim_chance(w, 10))

@@ -332,6 +332,7 @@ enum { SIM_SERVICES = 2, SIM_FIRST_SERVICE = 1 << 20 };
 struct sim_world {
     const int64_t *now_ns; /* It is set if nodes may have maintenance. */
     int assumed_runtime_s, horizon_s;
+    bool trusts_runtimes;
     int service_sizes[SIM_SERVICES];
     bool old_services; /* Their ReplicaSets were created before the run. */
     struct mst_syms *syms;
