@@ -150,7 +150,7 @@ test("a running job shows its risk of eviction", async (t) => {
   const page = await open(t, (await serve(t, "-f", stored, "--queues", queues)).url, DESKTOP);
   assert.deepEqual(await texts(page, "#rows tr:has-text('job/base') .why"), ["\u2013"]);
   await pick(page, "job/base");
-  await see(page, "#detail dd", "its team uses more than its guarantee");
+  await see(page, "#detail dd", "while it fits in its team's guarantee");
   await see(page, "#rows tr:has-text('job/extra') .why .bad", "eviction expected in 2h");
   await pick(page, "job/extra");
   await see(page, "#detail dd", "job/vision/fit is expected to evict it in 2h");
