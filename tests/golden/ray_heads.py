@@ -330,6 +330,12 @@ class Starts(Case):
         o["spec"]["workerGroupSpecs"].append({"groupName": "cpu", "replicas": 1, "maxReplicas": 1, "template": huge})
         self.expect(Run(node("c", gpus=0), node("n", at=60), o), ray=[0, 60])
 
+    def test_a_confined_head_awaits_no_optional_worker_of_another_priority(self):
+        o = ray("rack", 0, 1)
+        o["spec"]["enableInTreeAutoscaling"] = True
+        o["spec"]["workerGroupSpecs"][0]["template"]["spec"]["priorityClassName"] = "high"
+        self.expect(Run(node("c", gpus=0), node("n", at=60), o), ray=[0, 60])
+
     def test_the_first_worker_does_not_wait_for_an_old_head_to_terminate(self):
         o = ray("autoscaling", 0, 1)
         without_gpus(o["spec"]["workerGroupSpecs"][0]["template"])
