@@ -232,6 +232,12 @@ def covered_pods(c, leaf, guarantee, first=frozenset()):
     return {p for _, _, pods in covered_units(c, leaf, guarantee, first) for p in pods}
 
 
+def own_guarantee(c, queue):
+    """An only child has its parent's guarantee too."""
+    alone = queue.parent and len(c.children(queue.parent)) == 1
+    return queue.guarantee | own_guarantee(c, queue.parent) if alone else queue.guarantee
+
+
 def guarantee_towards_job(c, queue, pool, least):
     """Returns what a queue off the job's path is guaranteed against the job: less in a shortage, if it ranks lower.
 
@@ -361,8 +367,9 @@ class Rules:
         for leaf in self.leaves:
             if victims.intersection(c.pods(leaf)) and not self.may_reclaim(leaf):
                 yield "a job beyond its guarantee reclaims", f"from {leaf.name}"
+            covers = [*self.covers[leaf], covered_pods(c, leaf, own_guarantee(c, leaf))]
             for job in c.jobs(leaf) if c.protects else ():
-                if victims.issuperset(job.pods) and all(job.pods[0] in pods for pods in self.covers[leaf]):
+                if victims.issuperset(job.pods) and all(job.pods[0] in pods for pods in covers):
                     yield "a protected job is evicted", job.name
             left = c.charge(set(c.pods(leaf)) - victims)
             # Borrowed GPUs take along the CPU and memory that the guarantee does not name or has to spare.
