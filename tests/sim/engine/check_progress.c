@@ -260,7 +260,8 @@ static uint64_t victims_for(const struct trial *t, int pod, struct sim_range cla
                                awaits_terminating(s, pod, gang ? claim : sim_request_of(w, p))))
         return 0;
     struct sim_plan plan = sim_plan_of(s, false);
-    const int64_t end_s = sim_longest_run_s(w, pod) + VICTIMS_LEAVE_S + w->saves_s;
+    const int64_t end_s =
+        sim_longest_run_s(w, pod) + VICTIMS_LEAVE_S + MST_MAX(w->saves_s - SIM_USUAL_GRACE_S, 0);
     for (int k = 0; k < SIM_PODS; k++)
         if (victims >> k & 1 && sim_closes_within(w, w->pods[k].node, end_s))
             victims &= ~(UINT64_C(1) << k);

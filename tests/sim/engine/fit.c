@@ -51,11 +51,10 @@ bool sim_closes_within(const struct sim_world *w, int node, int64_t seconds)
 
 int sim_longest_run_s(const struct sim_world *w, int pod)
 {
-    enum { USUAL_GRACE_S = 30 };
     const int deadline_s = w->pods[pod].extras.deadline_s;
     if (!deadline_s)
         return w->assumed_runtime_s;
-    return deadline_s + (w->trusts_runtimes ? 0 : MST_MAX(w->saves_s - USUAL_GRACE_S, 0));
+    return deadline_s + (w->trusts_runtimes ? 0 : MST_MAX(w->saves_s - SIM_USUAL_GRACE_S, 0));
 }
 
 bool sim_closes_early(const struct sim_world *w, int pod, int node)

@@ -27,6 +27,9 @@ bool sim_welcome(const struct sim_world *w, const struct sim_pod *p, int node);
 bool sim_closes_within(const struct sim_world *w, int node, int64_t seconds);
 /* Returns whether it closes before the pod, or another of its job, would end. */
 bool sim_closes_early(const struct sim_world *w, int pod, int node);
+
+enum { SIM_USUAL_GRACE_S = 30 };
+
 /* A long grace period prolongs a deadline, unless run times are trusted. */
 int sim_longest_run_s(const struct sim_world *w, int pod);
 /* Returns whether one pod on its node wants to be away from the other on its node. */
