@@ -158,6 +158,14 @@ static void check_quorum(struct checking *x, uint32_t group)
             edit = (struct mst_edit){ MST_FIX_MIN_COUNT, .group = group, .count = g->all_count,
                                       .mistake = true };
     }
+    if (mst_ordered_member(a, group) != MST_ROW_NONE) {
+        require(x, edit, MST_CAUSE_STAGES,
+                TEXT(x,
+                     "it needs %lld pods at once, but its StatefulSet creates each pod only after "
+                     "the one before it runs",
+                     (long long)g->min_count));
+        return;
+    }
     const struct mst_group_row shown = mst_shown_row(a->cluster, group);
     require(x, edit, "too few pods",
             TEXT(x, "%s has only %lld of its %lld required pods",

@@ -12,12 +12,13 @@ struct census {
     const struct mst_plan *plan; /* of the last pod; NULL: some pod has none */
     uint64_t planned;            /* pods of the sets that have one in the group */
     bool staged;                 /* some plan has sets that wait for others */
+    uint32_t ordered;            /* a pod whose set has more, but creates them one by one */
 };
 
 static struct census census_of(const struct mst_advisor *a, uint32_t group)
 {
     MST_AUTO(mst_map) sets = { 0 };
-    struct census out = { 0 };
+    struct census out = { .ordered = MST_ROW_NONE };
     for (uint32_t pod = a->cluster->groups.v[group].first_pod; pod != MST_ROW_NONE;
          pod = a->cluster->pods.v[pod].group_next) {
         const struct mst_catalog_entry entry = mst_advisor_pod(a, pod);
@@ -27,6 +28,8 @@ static struct census census_of(const struct mst_advisor *a, uint32_t group)
         if (!mst_map_set(&sets, entry.set->key, 0))
             continue;
         out.planned += mst_set_size(entry.set);
+        if (entry.set->ordered && mst_set_size(entry.set) > 1)
+            out.ordered = pod;
         for (uint32_t i = 0; i < entry.plan->sets.n; i++)
             out.staged |= entry.plan->sets.v[i].after.n > 0;
     }
@@ -54,6 +57,13 @@ static bool counts_later_stage(const struct mst_group_row *g, const struct censu
         *(all->plan->sets.v[i].after.n ? &later : &first) += mst_set_size(&all->plan->sets.v[i]);
     return first == g->all_count && all->planned == first &&
            (uint64_t)g->min_count <= first + later;
+}
+
+uint32_t mst_ordered_member(const struct mst_advisor *a, uint32_t group)
+{
+    const struct census all = census_of(a, group);
+    const bool would_suffice = all.planned >= (uint64_t)a->cluster->groups.v[group].min_count;
+    return all.plan && would_suffice ? all.ordered : MST_ROW_NONE;
 }
 
 struct mst_str mst_stage_deadlock(struct mst_advisor *a, uint32_t group)
@@ -95,8 +105,22 @@ void mst_write_first_stage(struct mst_writing *w, struct mst_change *c)
         mst_command_patch(w, w->ns, m.resource, m.path.p, value.p);
 }
 
+static void write_parallel(struct mst_writing *w, uint32_t pod)
+{
+    const struct mst_str set = mst_plan_job(mst_advisor_pod(w->a, pod).plan, &w->a->arena);
+    MST_WRITE(w, "set podManagementPolicy: Parallel in %.*s", MST_ARG(set));
+    mst_write_field(w, (struct mst_field){ .object = set,
+                                           .path = MST_STR("spec.podManagementPolicy"),
+                                           .recreate = true });
+}
+
 void mst_write_members(struct mst_writing *w, struct mst_change *c)
 {
+    const uint32_t ordered = mst_ordered_member(w->a, w->edit->group);
+    if (ordered != MST_ROW_NONE) {
+        write_parallel(w, ordered);
+        return;
+    }
     const struct mst_str job = job_of_group(w->a, w->edit->group);
     if (!job.n)
         MST_WRITE(w, "create %u more", c->count);

@@ -34,6 +34,19 @@ static bool lacks_launcher(const struct mst_layout *l)
     return l->progress.present + 1 == l->progress.required;
 }
 
+/* The StatefulSets of a LeaderWorkerSet are parallel, as is one with two pods that wait. */
+static bool may_await_order(const struct mst_layout *l)
+{
+    MST_AUTO(mst_map) owners = { 0 };
+    if (!has_mark(l, "statefulset.kubernetes.io/pod-name") ||
+        has_mark(l, "leaderworkerset.sigs.k8s.io/name"))
+        return false;
+    for (uint32_t i = 0; i < l->member_count; i++)
+        if (!l->members[i]->bound && !mst_map_set(&owners, MST_KEY(l->members[i]->owner), 0))
+            return false;
+    return true;
+}
+
 #define QUOTA "a ResourceQuota may be refusing the missing pods"
 
 static const char *why_short(struct mst_layout *l)
@@ -55,6 +68,9 @@ static const char *why_short(struct mst_layout *l)
         return "if the JobSet has dependsOn or starts InOrder, count only its first jobs in the "
                "minimum; otherwise " QUOTA;
     l->hints.guesses_quota = true;
+    l->hints.may_await_order = may_await_order(l);
+    if (l->hints.may_await_order)
+        return MST_SAYS_ORDERED "; otherwise " QUOTA;
     return QUOTA ": see the events of their controller";
 }
 
