@@ -4,6 +4,7 @@ import json
 from itertools import pairwise
 
 from builders import make
+from dra_forms import claimed, published
 from timeline import HOUR, Case, Run, job, job_set, main, members, node, nodes, pod, service, team
 
 GPUS = "not enough free nvidia.com/gpu"
@@ -144,6 +145,67 @@ class Cause(Case):
         assert notices(run, "Job", "default/big")[-1][1].endswith(
             f"{GPUS}; it has no reservation, so later jobs can pass it"
         )
+
+
+def tainted(o, key="k"):
+    return o | {"spec": {"taints": [{"key": key, "effect": "NoSchedule"}]}}
+
+
+def cordoned(o):
+    return o | {"spec": tainted(o, "node.kubernetes.io/unschedulable")["spec"] | {"unschedulable": True}}
+
+
+CONTROL_PLANE = tainted(node("c", gpus=0), "node-role.kubernetes.io/control-plane")
+CLOCK = pod("clock", gpus=0, run=60)
+TAINT = "some nodes have a taint that it does not tolerate"
+SELECTOR = "some nodes didn't match Pod's node affinity/selector"
+NOWHERE = "no node could take it even when empty"
+
+
+class UselessNodes(Case):
+    """The node n0 is full, and each test adds others."""
+
+    def cause(self, *others, size=1, **how):
+        old = job("old", run=9 * HOUR, on="n0")
+        run = Run(nodes(1), *others, old, job("next", size, at=60, **how), until=100)
+        return notices(run, "Job", "default/next")[0][1].partition(": ")[2]
+
+    def test_nodes_without_gpus_give_no_reason(self):
+        closing = node("m", gpus=0, labels={"scheduling.muster/maintenance-time": "1780275600"})
+        down = tainted(node("d", gpus=0), "node.kubernetes.io/unreachable")
+        for other in CONTROL_PLANE, cordoned(node("c", gpus=0)), down, closing, tainted(node("t", gpus=4)):
+            self.assertEqual(self.cause(other, deadline=5 * HOUR), GPUS)
+        self.assertEqual(self.cause(CONTROL_PLANE, node("x", gpus=0), nodeSelector={"model": "N"}), GPUS)
+
+    def test_nodes_with_gpus_give_theirs(self):
+        closing = node("m", labels={"scheduling.muster/maintenance-time": "1780275600"})
+        for other, reason in ((tainted(node("t")), TAINT), (cordoned(node("t")), "some nodes are cordoned"),
+                              (tainted(node("d"), "node.kubernetes.io/unreachable"), "a node is down"),
+                              (closing, "some nodes close for maintenance before the job would end")):
+            self.assertEqual(self.cause(CONTROL_PLANE, other, deadline=5 * HOUR), f"{GPUS}, {reason}")
+        self.assertEqual(self.cause(CONTROL_PLANE, node("x"), nodeSelector={"model": "N"}), f"{GPUS}, {SELECTOR}")
+
+    def test_a_taint_on_a_node_that_it_does_not_select(self):
+        self.assertEqual(self.cause(tainted(node("t")), nodeSelector={"model": "N"}), GPUS)
+
+    def test_nodes_without_devices(self):
+        for others, expected in ([], ""), ([tainted(node("t"))], f", {TAINT}"):
+            objects = [*nodes(1), CONTROL_PLANE, *others, full(1), job("next", at=60)]
+            for form in published, claimed:
+                (_, note), *_ = notices(Run(form(objects), until=100), "Job", "default/next")
+                self.assertRegex(note, f"in line: not enough free [^,]*{expected}$")
+
+    def test_a_gang(self):
+        self.assertEqual(self.cause(CONTROL_PLANE, node("n1"), size=2), GPUS)
+
+    def test_the_only_nodes_with_gpus_have_two_obstacles(self):
+        run = Run(tainted(node("t")), node("x", gpus=0), job("next", nodeSelector={"model": "Y"}), CLOCK)
+        self.assertEqual(notices(run, "Job", "default/next")[0][1], f"place 1 of 1 in line: {NOWHERE}, {TAINT}")
+
+    def test_nodes_without_gpus_do_not_make_free_ones_scarce(self):
+        run = Run(cordoned(node("t")), node("x", gpus=0), CONTROL_PLANE, job("next"), CLOCK)
+        expected = f"place 1 of 1 in line: {NOWHERE}, some nodes are cordoned"
+        self.assertEqual(notices(run, "Job", "default/next")[0][1], expected)
 
 
 class Sweeps(Case):

@@ -3,6 +3,7 @@
  *
  * Not here: the reasons, and the plainer advice of the scheduler (explain/explain_team.c).
  */
+#include "backlog/suitability.h"
 #include "cluster/tree.h"
 #include "diagnosis/sums.h"
 #include "manifest/job_names.h"
@@ -191,6 +192,7 @@ void mst_find_stopped(struct mst_diagnosis *d)
     const struct mst_cluster *c = mst_engine_cluster(engine);
     struct mst_team_explanation **of_group =
         MST_NEW_N(&d->arena, struct mst_team_explanation *, c->groups.n + 1);
+    MST_AUTO(mst_suitability) nodes = { .engine = engine };
     EACH_PENDING (pod, i, d) {
         const uint32_t row = mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name);
         if (row == MST_ROW_NONE || pod->spec.scheduling_gates.n ||
@@ -201,6 +203,7 @@ void mst_find_stopped(struct mst_diagnosis *d)
         if (!t) {
             t = MST_NEW(&d->arena, struct mst_team_explanation);
             *t = mst_explain_team(engine, entity, &d->arena);
+            mst_explain_team_misfit(&nodes, entity, t);
         }
         if (mst_ref_is_group(entity))
             of_group[entity.row] = t;

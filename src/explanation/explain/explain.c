@@ -4,6 +4,7 @@
  * Invariants: the transaction is rolled back, the rotation of nodes and the generator of ties are
  * put back: looking never changes a later decision.
  */
+#include "backlog/suitability.h"
 #include "context/context.h"
 #include "explain/explain_internal.h"
 #include "health/health.h"
@@ -446,6 +447,8 @@ static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_expla
 {
     const struct mst_cluster *c = mst_engine_cluster(t.engine);
     struct mst_team_explanation team = mst_explain_team(t.engine, t.entity, t.arena);
+    MST_AUTO(mst_suitability) nodes = { .engine = t.engine };
+    mst_explain_team_misfit(&nodes, t.entity, &team);
     if (t.remedies)
         mst_explain_team_amounts(t.engine, t.entity, &team);
     struct mst_preview preview;

@@ -204,6 +204,10 @@ mst_holdings mst_holdings_shown(const struct mst_cluster *c, mst_holdings held);
 /* Without a trial. A member stands for its job. Not in a preview. */
 struct mst_team_explanation mst_explain_team(struct mst_engine *engine, struct mst_ref entity,
                                              struct mst_arena *arena);
+struct mst_suitability;
+/* Replaces the short cause of a stop if the job would still lack nodes after it. */
+void mst_explain_team_misfit(struct mst_suitability *nodes, struct mst_ref entity,
+                             struct mst_team_explanation *t);
 
 /* ---- scores, for `--scores` and comparison with the oracle ---- */
 

@@ -3,6 +3,7 @@
  *
  * Invariants: no advice names another queue, a label or more nodes as a way past a bound.
  */
+#include "backlog/suitability.h"
 #include "cluster/victims.h"
 #include "config/queue_args.h"
 #include "context/context.h"
@@ -115,6 +116,17 @@ struct mst_team_explanation mst_explain_team(struct mst_engine *engine, struct m
         describe_bound(&t, arena);
     }
     return t;
+}
+
+/* The stops before MST_STOP_LIMIT need a correction themselves, and so keep their words. */
+void mst_explain_team_misfit(struct mst_suitability *nodes, struct mst_ref entity,
+                             struct mst_team_explanation *t)
+{
+    if (t->verdict.stop < MST_STOP_LIMIT)
+        return;
+    const char *cause = mst_misfit_of(nodes, mst_whole_of(&nodes->engine->cluster, entity)).cause;
+    if (cause)
+        t->short_cause = mst_str_of(cause);
 }
 
 void mst_explain_team_amounts(struct mst_engine *engine, struct mst_ref entity,
