@@ -28,8 +28,8 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 2 of 63 steps differ" simulate --replay "$recording" ;;
     *0.8.0-elastic*) # Its Event Evicted had no run time.
         expect 1 "replayed to the end: 2 of 49 steps differ" simulate --replay "$recording" ;;
-    *0.7.0-setbacks*)
-        expect 1 "replayed to the end: 1 of 136 steps differ" simulate --replay "$recording" ;;
+    *0.7.0-setbacks*) # Its Event WaitingToStart named reasons of nodes that the job could not use.
+        expect 1 "replayed to the end: 2 of 136 steps differ" simulate --replay "$recording" ;;
     *0.11.0-covered*) # Its default let a reclaim evict a covered job.
         expect 1 "replayed to the end: 4 of 26 steps differ" simulate --replay "$recording" ;;
     *) expect 0 "same effects" simulate --replay "$recording" ;;
