@@ -21,9 +21,54 @@ static const struct mst_node *node_of(const struct mst_diagnosis *d, const struc
     return node && node->live ? &node->object.u.node : NULL;
 }
 
+/* Returns the node controller's Event about the pod's present lack of readiness, or NULL. */
+static const struct mst_failure_event *node_warning_of(const struct mst_diagnosis *d,
+                                                       const struct mst_pod *pod,
+                                                       const struct mst_condition *ready)
+{
+    const struct mst_failure_event *event =
+        mst_evidence_about(&d->scenario->evidence, d->syms, MST_STR("Pod"), &pod->meta,
+                           MST_SAID_WARNING);
+    if (!event || !mst_str_is(event->reason, "NodeNotReady"))
+        return NULL;
+    return event->at_s + MST_REACTION_S >= ready->last_transition.unix_s ? event : NULL;
+}
+
+/*
+ * For a user who may not read nodes. The node controller takes Ready from each pod of a dead node.
+ * Its Event expires, but a kubelet would also have changed ContainersReady or named a gate.
+ */
+static struct mst_fault node_fault_by_pod(const struct mst_diagnosis *d, const struct mst_pod *pod,
+                                          struct mst_arena *arena)
+{
+    const struct mst_condition *ready = mst_condition_find(&pod->status.conditions, "Ready");
+    if (!ready || !mst_str_is(ready->status, "False"))
+        return (struct mst_fault){ 0 };
+    const struct mst_failure_event *event = node_warning_of(d, pod, ready);
+    const struct mst_condition *containers =
+        mst_condition_find(&pod->status.conditions, "ContainersReady");
+    const bool is_overruled = containers && mst_str_is(containers->status, "True") &&
+                              !mst_str_is(ready->reason, "ReadinessGatesNotReady");
+    if (!event && !is_overruled)
+        return (struct mst_fault){ 0 };
+    const char *node = SYM_TEXT(d, pod->spec.node_name);
+    const char *sign = event ? mst_report_text(event, arena).p
+                             : "the pod has lost Ready, but its kubelet reports nothing";
+    return (struct mst_fault){
+        "node", mst_arena_printf(arena, "node %s is not ready", node),
+        mst_arena_printf(arena, "that node is not ready (%s)", sign),
+        mst_arena_printf(arena,
+                         "ask an administrator to repair the node %s, or to remove it, so that its "
+                         "pods can be replaced",
+                         node)
+    };
+}
+
 struct mst_fault mst_node_fault(const struct mst_diagnosis *d, const struct mst_pod *pod,
                                 struct mst_arena *arena)
 {
+    if (!d->facts.has_stored_nodes && !node_of(d, pod))
+        return node_fault_by_pod(d, pod, arena);
     const struct mst_node *node = node_of(d, pod);
     const struct mst_condition *c = node ? mst_condition_find(&node->conditions, "Ready") : NULL;
     if (!c || mst_str_is(c->status, "True"))
