@@ -164,6 +164,8 @@ struct mst_str mst_overpromise_for(struct mst_diagnosis *d, struct mst_ref job,
 
 /* Sets `running` and `waiting_pods`, before any attempt. */
 void mst_find_running(struct mst_diagnosis *d);
+/* Returns whether the run has evicted its pods only for jobs that their scheduler holds. */
+bool mst_is_evicted_in_vain(const struct mst_diagnosis *d, struct mst_ref entity);
 
 /* ---- faults.c ---- */
 

@@ -7,6 +7,7 @@
 
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
+#include "forecast/membership.h"
 #include "manifest/job_names.h"
 #include "share/ledger.h"
 
@@ -202,6 +203,56 @@ static void add_planned(const struct mst_planned_eviction *planned,
     first->pods += planned->shown_s == first->at_s;
 }
 
+/* Returns whether the cluster's scheduler cannot evict for the job that the run has evicted for. */
+static bool is_preemptor_held(const struct mst_diagnosis *d, const struct mst_logged_victim *victim)
+{
+    MST_EACH_ITEM (hold, d->holds) {
+        if (hold->layer != MST_LAYER_SCHEDULER || hold->passes || !mst_str_eq(hold->ns, victim->ns))
+            continue;
+        MST_EACH_ITEM (index, hold->pods) {
+            const struct mst_meta *pod = &d->server->served.v[*index].object.u.meta;
+            const uint32_t row = mst_cluster_pod(d->cluster, pod->namespace_, pod->name);
+            if (row != MST_ROW_NONE &&
+                mst_victim_is_for(victim, d->cluster, mst_pod_entity(d->cluster, row)))
+                return true;
+        }
+    }
+    return false;
+}
+
+bool mst_is_evicted_in_vain(const struct mst_diagnosis *d, struct mst_ref entity)
+{
+    const struct mst_cluster *c = d->cluster;
+    bool any = false;
+    MST_EACH_ITEM (victim, d->evictions->list) {
+        const struct mst_pod *pod = &d->server->served.v[victim->victim].object.u.pod;
+        const uint32_t row = mst_cluster_pod(c, pod->meta.namespace_, pod->meta.name);
+        const uint32_t group = mst_group_in_fact(d->options.run->engine, pod, row);
+        const bool is_own =
+            mst_ref_is_group(entity)
+                ? group != MST_ROW_NONE && mst_group_root(c, group) == mst_group_root(c, entity.row)
+                : row == entity.row;
+        if (is_own && !is_preemptor_held(d, victim))
+            return false;
+        any |= is_own;
+    }
+    return any;
+}
+
+/* The forecast also starts a job that the cluster holds back, as when it refuses the evictions. */
+static bool is_for_blocked_job(struct mst_diagnosis *d, const struct mst_starts *starts,
+                               const struct mst_planned_eviction *planned)
+{
+    if (!d->holds.n)
+        return false;
+    const mst_start_list started = mst_starts_so_far(starts);
+    MST_EACH_ITEM (start, started)
+        if (mst_str_eq((*start)->job, planned->for_job) &&
+            mst_str_eq((*start)->ns, planned->for_ns))
+            return mst_start_blocker(d, *start) != NULL;
+    return false;
+}
+
 static void add_plan(struct mst_diagnosis *d, mst_served_pods pods, struct mst_risk_facts *sum)
 {
     struct mst_starts *starts = forecast_for_risks(d);
@@ -211,7 +262,7 @@ static void add_plan(struct mst_diagnosis *d, mst_served_pods pods, struct mst_r
         const struct mst_meta *pod = &d->server->served.v[*index].object.u.meta;
         const struct mst_planned_eviction *planned =
             mst_starts_eviction_of(starts, SYM_STR(d, pod->namespace_), pod->name);
-        if (planned)
+        if (planned && !is_for_blocked_job(d, starts, planned))
             add_planned(planned, &sum->eviction);
     }
     if (starts == d->brief.starts && d->brief.work < 0 && !sum->eviction.pods)
