@@ -52,6 +52,9 @@ struct mst_share_report mst_share_report(struct mst_engine *engine, struct mst_a
 void mst_share_read_meters(const struct mst_engine *engine, int64_t now_ns,
                            struct mst_share_report *report);
 
+/* Returns whether past usage, and no priority, puts a leaf before another in the order of teams. */
+bool mst_share_history_favours(const struct mst_engine *engine, uint32_t leaf, uint32_t other);
+
 /* Whether a resource is worth showing for a queue. */
 static inline bool mst_share_concerns(const struct mst_share_report *report,
                                       const struct mst_share_queue *queue, uint32_t resource)
