@@ -132,7 +132,8 @@ enum {
         "v1beta2", "v1beta1"                                                                       \
     }
 #define CORE(plural, selector) "", { "v1" }, plural, "fieldSelector=" selector
-#define CONFIG_MAP(name) CORE("configmaps", "metadata.name%3D" name)
+#define NAMED(name) "fieldSelector=metadata.name%3D" name
+#define CONFIG_MAP(name) "", { "v1" }, "configmaps", NAMED(name)
 
 /* A server also denies a kind that is not installed, so only some refusals get a warning. */
 static const struct extra {
@@ -143,6 +144,7 @@ static const struct extra {
     { SETTINGS, 0, CONFIG_MAP(MST_QUEUES_NAME) },
     { SETTINGS, 0, CONFIG_MAP(MST_QUEUE_USAGE_NAME) },
     { DIAGNOSIS, 0, CONFIG_MAP(MST_AUTOSCALER_STATUS_NAME) },
+    { DIAGNOSIS, 0, "coordination.k8s.io", { "v1" }, "leases", NAMED(MST_LEASE_NAME) },
     { DIAGNOSIS, 0, KUEUE, "clusterqueues", NULL },
     { DIAGNOSIS, 0, KUEUE, "localqueues", NULL },
     { DIAGNOSIS, 0, KUEUE, "cohorts", NULL },

@@ -1,9 +1,10 @@
 /*
  * layer_pods.c - pods that exist but that no scheduler places: scheduling gates, a missing
- * ResourceClaimTemplate, a schedulerName that no scheduler answers to, a job that is set aside, or
- * a write that the API server refuses.
+ * ResourceClaimTemplate, a schedulerName that no scheduler answers to, a scheduler that has
+ * stopped, a job that is set aside, or a write that the API server refuses.
  */
 #include "api/availability.h"
+#include "api/conditions.h"
 #include "api/devices.h"
 #include "cluster/aside.h"
 #include "diagnosis/diagnosis_internal.h"
@@ -16,8 +17,23 @@ struct survey {
     struct mst_diagnosis *d;
     struct mst_apis apis;
     struct mst_map schedulers; /* the names that have bound or refused a stored pod */
+    int64_t acted_s;           /* when muster last bound or first refused one */
     MST_VEC(const struct mst_meta *) templates;
 };
+
+static bool names_muster(const struct mst_diagnosis *d, const struct mst_pod *pod)
+{
+    return mst_str_is(SYM_STR(d, pod->spec.scheduler_name), MST_LEASE_NAME);
+}
+
+static void note_activity(struct survey *s, const struct mst_pod *pod)
+{
+    if (!s->d->scenario->evidence.lease.renewed_s || !names_muster(s->d, pod))
+        return;
+    const struct mst_condition *c = mst_condition_find(&pod->status.conditions, "PodScheduled");
+    if (c && !mst_str_is(c->reason, "SchedulingGated"))
+        s->acted_s = MST_MAX(s->acted_s, c->last_transition.unix_s);
+}
 
 static void take_stock(struct survey *s)
 {
@@ -33,6 +49,7 @@ static void take_stock(struct survey *s)
         if (!object || object->kind != MST_KIND_POD || !mst_facts_stored(facts, i))
             continue;
         const struct mst_pod *pod = &object->u.pod;
+        note_activity(s, pod);
         /* The API server itself sets the condition of a gated pod. */
         if (pod->spec.node_name > MST_SYM_EMPTY ||
             pod->status.nominated_node_name > MST_SYM_EMPTY ||
@@ -178,6 +195,42 @@ static bool check_refused_write(struct mst_diagnosis *d, uint32_t index, const s
     return true;
 }
 
+/*
+ * A standby takes a released Lease within seconds. A held one may have been listed well before the
+ * present. A muster that has acted since the last renewal runs under another Lease, or without one.
+ */
+static bool has_stopped(const struct survey *s)
+{
+    enum { RELEASED_S = 15, HELD_S = 3 * MST_REACTION_S };
+    const struct mst_evidence *all = &s->d->scenario->evidence;
+    const int64_t age_s = s->d->options.now_s - all->lease.renewed_s;
+    return all->lease.renewed_s && age_s > (all->lease.released ? RELEASED_S : HELD_S) &&
+           s->acted_s <= all->lease.renewed_s + RELEASED_S;
+}
+
+/* What a scheduler has written on the pods stays there after it has stopped. */
+static bool check_lease(const struct survey *s, uint32_t index, const struct mst_pod *pod)
+{
+    struct mst_diagnosis *d = s->d;
+    if (!has_stopped(s) || !names_muster(d, pod) || !mst_facts_stored(&d->facts, index))
+        return false;
+    struct mst_hold *hold = mst_hold_for_pod(d, index);
+    MST_AUTO(mst_buf) age = { 0 };
+    if (!mst_hold_claim(hold, MST_LAYER_SCHEDULER))
+        return true;
+    mst_output_age(d->options.now_s - d->scenario->evidence.lease.renewed_s, &age);
+    hold->schedulable = true;
+    hold->short_cause = MST_STR("its scheduler does not run");
+    hold->cause =
+        TEXT(d,
+             "its scheduler does not run: nobody has renewed the Lease %.*s/" MST_LEASE_NAME
+             " for %.*s",
+             MST_ARG(d->scenario->scheduler_namespace), MST_ARG(mst_buf_span(&age)));
+    hold->advice = MST_STR("ask an administrator to start muster; if it was uninstalled, recreate "
+                           "the workload without schedulerName: muster");
+    return true;
+}
+
 static void check_scheduler(const struct survey *s, uint32_t index, const struct mst_pod *pod)
 {
     struct mst_diagnosis *d = s->d;
@@ -216,7 +269,7 @@ void mst_find_held_pods(struct mst_diagnosis *d)
     EACH_PENDING (pod, i, d)
         if (pod->spec.scheduling_gates.n)
             check_gates(d, i, pod);
-        else if (!check_claims(&s, i, pod) && !check_aside(d, i, pod) &&
+        else if (!check_claims(&s, i, pod) && !check_lease(&s, i, pod) && !check_aside(d, i, pod) &&
                  !check_refused_write(d, i, pod) && mst_facts_stored(&d->facts, i))
             check_scheduler(&s, i, pod);
     mst_map_done(&s.schedulers);

@@ -11,6 +11,7 @@
 #include "base/map.h"
 
 #define MST_AUTOSCALER_STATUS_NAME "cluster-autoscaler-status"
+#define MST_LEASE_NAME "muster" /* that of a second scheduler, which answers to this name too */
 #define MST_REASON_EXPECTED_START "ExpectedStart"
 /* A snapshot marks its Events with this annotation: an object that it lacks has been deleted. */
 #define MST_ANN_LISTED "scheduling.muster/listed"
@@ -42,6 +43,10 @@ struct mst_evidence {
     MST_VEC(struct mst_failure_event) list;
     struct mst_map last_by_object;
     int64_t now_s; /* the present (present.h); 0: the input has no dates */
+    struct {
+        int64_t renewed_s; /* 0: the input lacks the Lease */
+        bool released;
+    } lease;
 };
 
 /* Returns whether an Event of a cluster (core/v1) can matter to a command. Most are routine. */

@@ -228,6 +228,18 @@ static void take_queue(struct mst_scenario *scenario, const struct mst_other_doc
         count_ignored(scenario, mst_str_is(doc->kind, "Queue") ? MST_STR("KAI Queue") : doc->kind);
 }
 
+/* Only the scheduler's namespace counts, since a tenant can create a Lease of that name. */
+static void take_lease(struct mst_scenario *scenario, const struct mst_other_doc *doc,
+                       struct mst_str ns)
+{
+    if (!mst_str_eq(ns, scenario->scheduler_namespace))
+        return;
+    scenario->evidence.lease.renewed_s = mst_evidence_time(doc->source, "spec.renewTime");
+    /* A leader that stops cleanly leaves one second. A redacted Lease names no holder. */
+    scenario->evidence.lease.released =
+        mst_value_int_at(doc->source, "spec.leaseDurationSeconds", 0) == 1;
+}
+
 bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
                         const struct mst_other_doc *doc)
 {
@@ -272,6 +284,8 @@ bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
     } else if (mst_word_in(doc->kind, "TrainingRuntime ClusterTrainingRuntime") &&
                mst_str_is(doc->api_version, MST_TRAINER_GROUP "/" MST_TRAINER_VERSION)) {
         take_runtime(scenario, api, doc, ns);
+    } else if (mst_str_is(doc->kind, "Lease") && mst_str_is(name, MST_LEASE_NAME)) {
+        take_lease(scenario, doc, ns);
     } else if (is_of_queues(doc)) {
         take_queue(scenario, doc, ns, name);
     } else if (creates_pods) {
