@@ -5,6 +5,7 @@
   resources: [configmaps]
   resourceNames: [muster-installation, muster-queues, muster-queue-usage, cluster-autoscaler-status]
 - {apiGroups: [""], resources: [configmaps], resourceNames: {{ include "muster.answerNames" . }}}
+- {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [muster]}
 - {apiGroups: [apps], resources: [deployments, daemonsets]}
 - {apiGroups: [batch], resources: [cronjobs]}
 - {apiGroups: [node.k8s.io], resources: [runtimeclasses]}
