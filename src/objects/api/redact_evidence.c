@@ -69,6 +69,8 @@ SELECT(limit_range, INLINE(limits, "spec"));
 SELECT(csi_driver, KEEP("topologyKeys"));
 SELECT(csi_drivers, INLINE(csi_driver, "drivers"));
 SELECT(csi_node, INLINE(csi_drivers, "spec"));
+SELECT(renewal, KEEP("renewTime"), KEEP("leaseDurationSeconds"));
+SELECT(lease, INLINE(renewal, "spec"));
 SELECT(runtime_class, KEEP("handler"), KEEP("overhead"), KEEP("scheduling"));
 
 const struct mst_schema *mst_evidence_schema(struct mst_str group, struct mst_str kind)
@@ -83,6 +85,7 @@ const struct mst_schema *mst_evidence_schema(struct mst_str group, struct mst_st
         { "", "LimitRange", &limit_range },
         { "apps", "Deployment ReplicaSet StatefulSet DaemonSet", &workload },
         { "batch", "Job", &workload },
+        { "coordination.k8s.io", "Lease", &lease },
         { "jobset.x-k8s.io", "JobSet", &job_set },
         { "node.k8s.io", "RuntimeClass", &runtime_class },
         { "storage.k8s.io", "CSINode", &csi_node },
