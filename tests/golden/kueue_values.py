@@ -155,7 +155,25 @@ class Flavors(unittest.TestCase):
         del bare["metadata"]["labels"]["model"]
         self.assertEqual(holdings(site, "x", nodes=[*self.NODES, bare]), {"x@F": 3, "x@S": 2})
         (warning,) = convert(site)[1]
-        self.assertIn('run only in the pools ["F", "S", ""]', warning)
+        self.assertIn('run only in the pools ["", "F", "S"]', warning)
+
+    def test_a_job_without_gpus_spares_the_best_gpu_nodes(self) -> None:
+        site = [flavor("any"), flavor("f", model="F"), flavor("s", model="S"),
+                *queue("x", {"any": [quota(999, "cpu")]}, {"f": [quota(8)], "s": [quota(8)]})]
+        bare = node("u0", gpus=0)
+        del bare["metadata"]["labels"]["model"]
+        jobs = [job("x/prepare", gpus=0, cpu=48, schedulerName="muster"),
+                job("x/train", at=60, cpu=32, schedulerName="muster"),
+                job("x/overflow", at=120, gpus=0, cpu=48, schedulerName="muster")]
+        flags = inputs(convert(site)[0], node("f0"), node("s0"), bare, jobs)
+        items = json.loads(muster("simulate", *flags, "--until", "1h", "-o", "json"))["items"]
+        self.assertEqual({o["metadata"]["name"].partition("-")[0]: o["spec"].get("nodeName")
+                          for o in items if o["kind"] == "Pod"}, {"prepare": "u0", "train": "f0", "overflow": "s0"})
+
+    def test_reclaim_warns_of_namespaces_without_a_queue(self) -> None:
+        warning = "Reclaim can evict their jobs, which Kueue never did"
+        self.assertIn(warning, run(exported(two_models()))[2])
+        self.assertNotIn(warning, run(exported([*PLAIN, *queue("x", {"any": [quota(8)]})]))[2])
 
     def test_all_resources_of_a_group_are_counted_by_pool(self) -> None:
         def group(cpus: int, gpus: int) -> list[Json]:
