@@ -15,7 +15,7 @@ struct load {
     struct mst_api *api;
     bool (*each)(void *ctx, struct mst_object *object);
     void *ctx;
-    struct mst_arena scratch; /* the tape of a pod that will be packed */
+    struct mst_arena scratch; /* a tape that will be copied or packed */
     bool packing, stopped;
 };
 
@@ -103,6 +103,46 @@ static bool report_unrendered(const struct load *load, const struct mst_document
     return true;
 }
 
+static bool has_null(const struct mst_value *value)
+{
+    for (const struct mst_value *v = value; v < mst_value_next(value); v++)
+        if (v->type == MST_NULL)
+            return true;
+    return false;
+}
+
+/* kubectl apply drops an empty entry such as "cpu:", which the decoder would read as 0 or "". */
+static const struct mst_value *without_empty_entries(const struct mst_value *value,
+                                                     struct mst_arena *arena)
+{
+    struct container {
+        struct mst_value *copy;
+        const struct mst_value *end;
+    };
+    MST_VEC(struct container) open = { 0 };
+    struct mst_value *const tape = MST_NEW_N(arena, struct mst_value, value->span), *to = tape;
+    const struct mst_value *from = value;
+    do {
+        struct mst_value *parent = open.n ? open.v[open.n - 1].copy : NULL;
+        const bool is_key = parent && parent->type == MST_OBJECT;
+        if (is_key && from[1].type == MST_NULL) {
+            parent->n--;
+            from += 2;
+        } else {
+            if (is_key)
+                *to++ = *from++;
+            mst_vec_push(&open, (struct container){ to, mst_value_next(from) });
+            *to++ = *from++;
+        }
+        while (open.n && open.v[open.n - 1].end == from) {
+            struct mst_value *closed = open.v[--open.n].copy;
+            closed->span = (uint32_t)(to - closed);
+        }
+    } while (open.n);
+    mst_vec_done(&open);
+    return tape;
+}
+
 static bool on_document(void *ctx, const struct mst_document *document)
 {
     struct load *load = ctx;
@@ -114,14 +154,17 @@ static bool on_document(void *ctx, const struct mst_document *document)
     }
     if (report_unrendered(load, document))
         return true;
-    load->packing =
-        is_plain_stored_pod(document) && ++loader->stored_pod_count > MST_LOADER_UNPACKED_PODS;
-    const struct mst_value *meta = mst_value_get(document->value, "metadata");
+    const bool stored = is_plain_stored_pod(document);
+    load->packing = stored && ++loader->stored_pod_count > MST_LOADER_UNPACKED_PODS;
+    const struct mst_value *value = document->value;
+    /* Profile upstream reads an object as the API server's decoder does. */
+    if (!stored && !load->api->upstream && has_null(value))
+        value = without_empty_entries(value, &load->scratch);
+    const struct mst_value *meta = mst_value_get(value, "metadata");
     const struct mst_value *unread =
         loader->drops_managed_fields ? mst_value_get(meta, "managedFields") : NULL;
-    const struct mst_value *value =
-        mst_value_intern_without(document->value, unread, loader->texts,
-                                 load->packing ? &load->scratch : load->api->arena);
+    value = mst_value_intern_without(value, unread, loader->texts,
+                                     load->packing ? &load->scratch : load->api->arena);
     if (document->is_item)
         mst_api_decode_item(load->api, value, document->item_i, on_object, load);
     else
