@@ -433,6 +433,20 @@ static void assign_events(struct mst_diagnosis *d, struct census *all)
 
 /* ---- workloads ---- */
 
+static bool is_set(const struct mst_plan *plan, const char *path)
+{
+    const struct mst_value *flag = mst_value_at(plan->source, path);
+    return flag && flag->type == MST_TRUE;
+}
+
+static const char *how_to_resume(const struct mst_plan *plan)
+{
+    if (!is_set(plan, "spec.idleSuspend"))
+        return "unset suspend to start it";
+    return is_set(plan, "spec.suspend") ? "unset suspend and idleSuspend to start it"
+                                        : "unset idleSuspend to start it";
+}
+
 static void check_suspended(struct mst_diagnosis *d, uint32_t workload, const struct mst_plan *plan)
 {
     struct mst_hold *hold = mst_hold_for_workload(d, workload);
@@ -442,7 +456,7 @@ static void check_suspended(struct mst_diagnosis *d, uint32_t workload, const st
     hold->dormant = mst_reconciler_status(d->server->reconciler, workload).settled;
     hold->short_cause = MST_STR("suspended");
     hold->cause = MST_STR("suspended, so it has no pods");
-    hold->advice = MST_STR("unset suspend to start it");
+    hold->advice = mst_str_of(how_to_resume(plan));
 }
 
 /*

@@ -650,7 +650,8 @@ int64_t mst_workload_replicas(const struct mst_object *workload)
     const struct mst_value *count = mst_value_at(manifest, "spec.replicas");
     int64_t n = INT64_MAX;
     if (workload->u.meta.deleted.set || mst_workload_has_ended(manifest) ||
-        is_true(manifest, "spec.suspend") || is_true(manifest, "spec.runPolicy.suspend"))
+        is_true(manifest, "spec.suspend") || is_true(manifest, "spec.runPolicy.suspend") ||
+        is_true(manifest, "spec.idleSuspend"))
         return 0;
     if (count)
         (void)mst_value_int(count, &n);

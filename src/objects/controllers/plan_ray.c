@@ -155,6 +155,7 @@ static struct ray_cluster add_cluster(struct mst_planner *p, const struct mst_va
     struct mst_draft *head =
         add_group(p, &cluster, block, (struct ray_group){ MST_STR("headgroup"), 1, 1, 1 });
     p->plan->suspended |= mst_plan_flag(p, spec, "suspend");
+    p->plan->suspended |= mst_plan_flag(p, spec, "idleSuspend"); /* Ray's autoscaler sets this. */
     MST_EACH_ELEMENT (group, workers)
         add_worker_group(p, &cluster, group);
     if (cluster.autoscales)
