@@ -29,6 +29,8 @@ static void test_answer_bodies(struct mst_test *t)
         { "lines and controls", "a\r\nb\x01", "a  b", NULL, -1 },
         { "not UTF-8", "a\xff", "a\xef\xbf\xbd", NULL, -1 },
         { "nothing", "", "the server answered with HTTP status 409", NULL, -1 },
+        { "credentials in an image", "denied: ann:KEY@a.io/b?t=KEY is unsigned",
+          "denied: [...]@a.io/b?[...] is unsigned", NULL, -1 },
         { "a number", "12", "12", NULL, -1 },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {

@@ -47,6 +47,16 @@ static void test_urls_in_a_text(struct mst_test *t)
         { "[https://a.io/b,https://ann:KEY@c.io/d?KEY", "[https://a.io/b,https://_@c.io/d?_" },
         { "socks5://ann:KEY@KEY@proxy:1080 failed", "socks5://_@proxy:1080 failed" },
         { "https://KEY@a.io/b?to=ann@KEY", "https://_@a.io/b?_" },
+        { "https://ann:KEY/KEY@a.io/b", "https://_@a.io/b" },
+        { "Post \"https://hook.svc:443/check?timeout=10s\": refused", NULL },
+        { "https://hook.svc/check?timeout=10s&t=KEY", "https://hook.svc/check?_" },
+        { "image \"ann:KEY@a.io:5000/b:7\": denied", "image \"_@a.io:5000/b:7\": denied" },
+        { "KEY@a.io/b@sha256:79", "_@a.io/b@sha256:79" },
+        { "a.io/b:7?token=KEY: not found", "a.io/b:7?_: not found" },
+        { "'b:7?token=KEY'", "'b:7?_'" },
+        { "a.io/b@sha256:79 of oidc:ann@example.com", NULL },
+        { "nvidia.com/gpu@h100,nvidia.com/gpu@a100", NULL },
+        { "device.attributes.?model==x", NULL },
     };
     MST_AUTO(mst_arena) arena = { 0 };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {

@@ -45,10 +45,23 @@ static size_t scheme_length(struct mst_str text)
     return end ? (size_t)(end - text.p) + strlen(SCHEME_END) : 0;
 }
 
+/* The API server adds such a query, as in "?timeout=10s", to the URL of each webhook. */
+static bool is_timeout(struct mst_str query)
+{
+    if (!mst_str_has_prefix(query, "?timeout="))
+        return false;
+    (void)take(&query, strlen("?timeout="));
+    while (query.n && is_one_of(*query.p, "0123456789"))
+        (void)take(&query, 1);
+    return mst_str_is(query, "s");
+}
+
 static void put_without_query(struct mst_str rest, const char *mark, struct mst_buf *out)
 {
     mst_buf_str(out, take(&rest, length_before(rest, "?")));
-    if (rest.n)
+    if (is_timeout(rest))
+        mst_buf_str(out, rest);
+    else if (rest.n)
         mst_buf_printf(out, "?%s", mark);
 }
 
@@ -82,7 +95,8 @@ static size_t url_length(struct mst_str text)
     return n;
 }
 
-struct mst_str mst_urls_stripped(struct mst_str text, const char *mark, struct mst_arena *arena)
+static struct mst_str strip_with_schemes(struct mst_str text, const char *mark,
+                                         struct mst_arena *arena)
 {
     MST_AUTO(mst_buf) out = { 0 };
     for (size_t n = scheme_length(text); n; n = scheme_length(text)) {
@@ -97,5 +111,43 @@ struct mst_str mst_urls_stripped(struct mst_str text, const char *mark, struct m
             put_without_query(take(&text, url_length(text)), mark, &out);
     }
     mst_buf_str(&out, text);
+    return mst_arena_str(arena, mst_buf_span(&out));
+}
+
+/* Returns the length of a word up to and with its last "@" that "HOST/" follows, or 0. */
+static size_t bare_user_info_length(struct mst_str word)
+{
+    bool in_host = false;
+    for (size_t n = word.n; n; n--) {
+        const char c = word.p[n - 1];
+        if (c == '@' && in_host)
+            return n;
+        in_host = c == '/' || (in_host && !is_one_of(c, ",;=()"));
+    }
+    return 0;
+}
+
+/* The word may have schemes too, if a password with a "/" has hidden its user info so far. */
+static void put_bare_word(struct mst_str word, const char *mark, struct mst_buf *out)
+{
+    struct mst_str user_info = take(&word, bare_user_info_length(word));
+    for (size_t n = scheme_length(user_info); n; n = scheme_length(user_info))
+        mst_buf_str(out, take(&user_info, n));
+    if (user_info.n)
+        mst_buf_printf(out, "%s@", mark);
+    struct mst_str query = word;
+    const struct mst_str path = take(&query, length_before(word, "?"));
+    if (length_before(path, "/:") < path.n && mst_str_contains(query, "="))
+        put_without_query(take(&word, url_length(word)), mark, out);
+    mst_buf_str(out, word);
+}
+
+struct mst_str mst_urls_stripped(struct mst_str text, const char *mark, struct mst_arena *arena)
+{
+    MST_AUTO(mst_buf) out = { 0 };
+    for (text = strip_with_schemes(text, mark, arena); text.n;) {
+        put_bare_word(take(&text, length_before(text, " \t\r\n\"'")), mark, &out);
+        mst_buf_str(&out, take(&text, MST_MIN(text.n, (size_t)1)));
+    }
     return mst_arena_str(arena, mst_buf_span(&out));
 }

@@ -9,6 +9,7 @@
 #include "client/answer.h"
 
 #include "codec/json.h"
+#include "codec/url_secrets.h"
 
 enum {
     MESSAGE_BYTES_MAX = 2000,
@@ -134,10 +135,14 @@ static void read_json(struct mst_str body, struct mst_arena *arena, struct found
 
 /* ---- what people see ---- */
 
-/* Whole lines, clean, not too long; empty if nothing can be shown. */
+/*
+ * Whole lines, clean, not too long; empty if nothing can be shown. A policy's refusal may quote an
+ * image with its credentials, and goes into logs, Events and recordings.
+ */
 static struct mst_str presentable(struct mst_str text, struct mst_arena *arena)
 {
     MST_AUTO(mst_buf) clean = { 0 };
+    text = mst_urls_stripped(text, MST_OMITTED, arena);
     const bool cut = text.n > MESSAGE_BYTES_MAX;
     mst_utf8_clean((struct mst_str){ text.p, MST_MIN(text.n, (size_t)MESSAGE_BYTES_MAX) }, &clean);
     for (size_t i = 0; i < clean.n; i++)
