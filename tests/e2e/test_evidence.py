@@ -55,7 +55,7 @@ def evidence_in_snapshots(env):
         assert "CrashLoopBackOff after 5 restarts" in seen["deployment/serve"][0], seen
         assert f"kubectl logs -n {env.ns} pod/{plugin} -c c --previous" in seen["deployment/serve"][1], seen
         assert "deployment/wide" in str(seen["deployment/wide"][2]), seen
-        for flags in ([], ["--redact"]):
+        for flags in (["--redact=false"], []):
             snapshot = Path(env.plane.path("evidence.yaml"))
             snapshot.write_text(procs.run([env.command[0], "snapshot", *flags, *live]))
             assert answers(env, "-f", str(snapshot)) == seen, (flags, answers(env, "-f", str(snapshot)), seen)

@@ -27,11 +27,12 @@ class Evidence(unittest.TestCase):
         out = self.says(items, *texts)
         with cluster(items) as live:
             self.assertEqual(muster("explain", "-A", live).stdout, out)
-            for flags in ([], ["--redact"]):
+            for flags in (["--redact=false"], [], ["--redact"]):
                 snapshot = muster("snapshot", live, *flags, code=0).stdout
-                wanted = out.replace(unknown, "no message") if unknown and flags else out
+                whole = flags == ["--redact=false"]
+                wanted = out.replace(unknown, "no message") if unknown and not whole else out
                 self.assertEqual(muster("explain", text=snapshot).stdout, wanted)
-                self.assertEqual("PRIVATE" in snapshot, not flags)
+                self.assertEqual("PRIVATE" in snapshot, whole)
         return out
 
     def test_image_pull(self):
@@ -220,7 +221,9 @@ class Evidence(unittest.TestCase):
                       stored("karpenter.sh/v1", "NodeClaim", "c", status=status), pod("q", status=refusal)]) as live:
             full = muster("snapshot", "--redact", live, code=0)
             bare = muster("snapshot", "--redact", "--no-messages", live, code=0)
-            self.assertIn("needs --redact", muster("snapshot", "--no-messages", live, code=2).stderr)
+            self.assertIn("cannot be combined",
+                          muster("snapshot", "--redact=false", "--no-messages", live, code=2).stderr)
+            self.assertIn("can hold secrets", muster("snapshot", "--redact=false", live, code=0).stderr)
         self.assertEqual([(done.stdout.count("account-7"), "are included" in done.stderr) for done in (full, bare)],
                          [(3, True), (0, False)])
         self.assertRegex(muster("explain", text=bare.stdout).stdout, "(?s)all full.*ErrImagePull.*FailedMount")

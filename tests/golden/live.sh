@@ -114,15 +114,15 @@ expect 3 'pods: 4 bound' simulate --context all -f "$work/theirs.yaml" --record 
 expect 0 'same effects' simulate --replay "$work/recording"
 
 # However the server hands them out, the objects are the same.
-"$MUSTER" snapshot >"$work/snapshot.yaml"
-"$MUSTER" snapshot -o json >"$work/snapshot.json"
+"$MUSTER" snapshot --redact=false >"$work/snapshot.yaml"
+"$MUSTER" snapshot --redact=false -o json >"$work/snapshot.json"
 for context in paged expiring busy; do
-    same "$work/snapshot.yaml" snapshot --context $context
+    same "$work/snapshot.yaml" snapshot --redact=false --context $context
 done
 # A snapshot says what the cluster says, redacted or not.
 "$MUSTER" explain -A >"$work/explained" || :
 "$MUSTER" top >"$work/top"
-"$MUSTER" snapshot --redact >"$work/redacted.yaml"
+"$MUSTER" snapshot >"$work/redacted.yaml"
 for file in snapshot.yaml snapshot.json redacted.yaml; do
     same "$work/explained" explain -f "$work/$file"
     same "$work/top" top -f "$work/$file"
@@ -131,7 +131,7 @@ for text in hidden-value hunter2 private 'env:' 'args:' livenessProbe; do
     count=$((count + 1))
     if grep -qF "$text" "$work/redacted.yaml" || ! grep -qF "$text" "$work/snapshot.yaml"; then
         failed=$((failed + 1))
-        echo "snapshot --redact: $text is there, or was never there"
+        echo "snapshot: $text is there, or was never there"
     fi
 done
 

@@ -178,11 +178,12 @@ static int run(const struct mst_args *args)
     struct printing p = {
         .args = args,
         .yaml = strcmp(mst_args_text(args, "output", "yaml"), "yaml") == 0,
-        .redact = mst_args_has(args, "redact"),
+        .redact = mst_args_bool(args, "redact", true),
         .messages = !mst_args_has(args, "no-messages"),
     };
     if (!p.redact && !p.messages)
-        return mst_usage_error(args->command, "--no-messages needs --redact");
+        return mst_usage_error(args->command,
+                               "--no-messages cannot be combined with --redact=false");
     int code = mst_live_read(&live, args, NULL);
     if (!code)
         code = print_all(&p, live.snapshot);
@@ -190,6 +191,9 @@ static int run(const struct mst_args *args)
         mst_print_error(
             "muster snapshot: some messages of Events, containers and conditions are included, and "
             "can name Secrets or cloud accounts; --no-messages leaves them out\n");
+    if (!code && !p.redact)
+        mst_print_error("muster snapshot: commands, environment values and annotations "
+                        "are included, and can hold secrets\n");
     mst_map_done(&p.pods);
     mst_buf_done(&p.out);
     mst_arena_done(&p.arena);
@@ -205,28 +209,30 @@ static const struct mst_flag flags[] = {
       .values = "yaml|json",
       .help = "output format (default yaml); json has one object per line" },
     { .name = "redact",
-      .help = "keep only the fields and annotations that scheduling reads\n"
-              "(names, labels, images, volume identifiers and some messages remain)" },
+      .repeats = true,
+      .boolean = true,
+      .help = "keep only what scheduling reads, such as names and labels (default true);\n"
+              "--redact=false keeps all fields, which can hold secrets" },
     { .name = "no-messages",
-      .help = "with --redact: leave out the messages of Events, containers and conditions,\n"
+      .help = "leave out the messages of Events, containers and conditions,\n"
               "except those of conditions about scheduling" },
 };
 
 const struct mst_command mst_command_snapshot = {
     .name = "snapshot",
     .summary = "export a cluster's scheduling state for offline use or a bug report",
-    .usage = "[--redact] [flags]",
+    .usage = "[flags]",
     .about =
         "Lists nodes, pods, PodGroups, workloads, queues, Warning Events and whatever else "
         "explain\n"
         "reads, and prints them as one List for -f. No Secret is read, and no ConfigMap but\n"
-        "muster's own and Cluster Autoscaler's status. Pods may have secrets in their commands\n"
-        "and environment variables; --redact removes those fields.\n"
+        "muster's own and Cluster Autoscaler's status. Commands, environment values and foreign\n"
+        "annotations can hold secrets, so they are left out, and hashes replace images.\n"
         "\n"
         "Exit code 0: success. 1: the cluster is unreachable or denies access. 2: bad input.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
-    .examples = "  muster snapshot --redact > snapshot.yaml\n"
+    .examples = "  muster snapshot > snapshot.yaml\n"
                 "  muster explain -f snapshot.yaml podgroup/train\n",
     .plugin = true,
     .run = run,

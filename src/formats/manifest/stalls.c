@@ -86,7 +86,8 @@ static struct mst_stall describe(struct container c, struct mst_arena *arena)
     if (code.n)
         mst_buf_printf(&text, " (exit code %.*s%s%.*s)", MST_ARG(code), last.n ? ", " : "",
                        MST_ARG(last));
-    if (message.n)
+    /* An invalid name may be a credential, and reports repeat this text. */
+    if (message.n && !mst_str_is(waits, "InvalidImageName"))
         mst_buf_printf(&text, ": %s", mst_evidence_quote(MST_STR_NONE, message, arena).p);
     return (struct mst_stall){ .level = c.level,
                                .reason = waits.n ? waits : ended,

@@ -3,10 +3,12 @@
  */
 #include "record/record.h"
 
+#include "api/redact.h"
 #include "base/map.h"
 #include "cluster/aside.h"
 #include "manifest/show.h"
 #include "manifest/workloads.h"
+#include "provision/pod_shapes.h"
 #include "record/effect_lines.h"
 
 /* ---- hashing ---- */
@@ -116,6 +118,17 @@ static void write_aside(struct mst_json_writer *w, const struct mst_aside *aside
     mst_jw_object_end(w);
 }
 
+static void write_object(struct mst_recorder *recorder, struct mst_json_writer *w,
+                         const struct mst_object *object)
+{
+    struct mst_doc *doc = mst_show_object(recorder->syms, object, &recorder->arena);
+    mst_redact_for_replay(doc, object->kind, &recorder->arena);
+    if (recorder->live && object->kind == MST_KIND_POD)
+        mst_pod_shape_keep(object, &recorder->arena, doc);
+    mst_doc_write(doc, w);
+    mst_arena_reset(&recorder->arena);
+}
+
 void mst_recorder_event(struct mst_recorder *recorder, const struct mst_event *event,
                         int64_t now_ns)
 {
@@ -133,8 +146,7 @@ void mst_recorder_event(struct mst_recorder *recorder, const struct mst_event *e
         mst_jw_key(&w, event->kind == MST_EVENT_SET       ? "set"
                        : event->kind == MST_EVENT_REFUSED ? "refused"
                                                           : "succeeded");
-        mst_doc_write(mst_show_object(recorder->syms, event->object, &recorder->arena), &w);
-        mst_arena_reset(&recorder->arena);
+        write_object(recorder, &w, event->object);
         if (!recorder->live && mst_manifest_is_stored(event->object->source))
             mst_jw_put_bool(&w, "stored", true);
         break;

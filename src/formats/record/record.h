@@ -4,7 +4,8 @@
  * JSON lines. The first says how the engine was made, then one line per event and per step, then
  * the end. "body" is what an extender answered: a replay asks nobody. Effects are kept as hashes:
  * enough to say where a replay first differs. In a simulation, "stored":true marks an object that
- * comes from a real API server; the others have their spec as it was written.
+ * comes from a real API server; the others have their spec as it was written. Objects are redacted
+ * (mst_redact_for_replay).
  *
  *   {"muster":"recording","version":4,"profile":"muster","gates":"A=true,...","config":"...",
  *    "cluster":"live","rehearses":true,"rulesOff":"a,b","unschedulableSeconds":300,"seed":7}
@@ -29,6 +30,11 @@
  * lacked topology, trees and devices.
  */
 enum { MST_RECORD_VERSION = 4, MST_RECORD_VERSION_MIN = 2 };
+
+enum { MST_RECORD_MODE = 0600 };
+
+/* Opens an empty file with that mode, even if it exists. Returns NULL and sets errno on failure. */
+FILE *mst_record_create(const char *path);
 
 /* A running hash over effects: same bytes, same value. Zero-initialised is the beginning. */
 struct mst_effect_hash {

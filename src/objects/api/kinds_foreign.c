@@ -29,9 +29,9 @@ static void keep_phase(struct mst_decoder *d, const struct mst_field *field,
                                  count_of(value, "failed") };
 }
 
-/* ---- the fields that adapters read, for snapshot --redact; nothing is decoded with these ---- */
+/* ---- the fields that adapters read, which redaction keeps; nothing is decoded with these ---- */
 
-SELECT(status, KEEP("phase"));
+SELECT(status, KEEP("phase"), KEEP("running"), KEEP("succeeded"), KEEP("failed"));
 SELECT(coscheduling_spec, KEEP("minMember"), PRESENCE("minResources"));
 
 SELECT(volcano_topology, KEEP("mode"), KEEP("highestTierAllowed"), KEEP("highestTierName"));
@@ -132,7 +132,7 @@ SELECT(job_status, KEEP("succeeded"), KEEP("failed"), KEEP("failedIndexes"),
 
 SELECT(ray_group, KEEP("groupName"), KEEP("replicas"), KEEP("minReplicas"), KEEP("maxReplicas"),
        KEEP("numOfHosts"), KEEP("suspend"), INLINE(template, "template"));
-SELECT(ray_spec, KEEP("suspend"), KEEP("enableInTreeAutoscaling"),
+SELECT(ray_spec, KEEP("suspend"), KEEP("idleSuspend"), KEEP("enableInTreeAutoscaling"),
        INLINE(ray_group, "headGroupSpec"), INLINE(ray_group, "workerGroupSpecs"));
 SELECT(ray_status, INLINE(job_condition, "conditions"));
 
@@ -155,9 +155,10 @@ SELECT(spark_role, KEEP("instances"), KEEP("cores"), KEEP("coreRequest"), KEEP("
        KEEP("priorityClassName"), KEEP("hostNetwork"), BARE(ANNOTATIONS, "annotations"),
        INLINE(mst_schema_pod, "template"), INLINE(mst_schema_container, "sidecars"),
        INLINE(mst_schema_container, "initContainers"));
-SELECT(spark_spec, KEEP("type"), KEEP("mode"), KEEP("nodeSelector"), KEEP("memoryOverheadFactor"),
-       KEEP("batchScheduler"), KEEP("dynamicAllocation"), INLINE(spark_conf, "sparkConf"),
-       INLINE(spark_role, "driver"), INLINE(spark_role, "executor"));
+SELECT(spark_spec, KEEP("suspend"), KEEP("type"), KEEP("mode"), KEEP("nodeSelector"),
+       KEEP("memoryOverheadFactor"), KEEP("batchScheduler"), KEEP("dynamicAllocation"),
+       INLINE(spark_conf, "sparkConf"), INLINE(spark_role, "driver"),
+       INLINE(spark_role, "executor"));
 
 /* ---- descriptors ---- */
 

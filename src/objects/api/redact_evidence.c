@@ -40,13 +40,52 @@ SELECT(workload_status, KEEP("replicas"), KEEP("active"), KEEP("failed"), KEEP("
        KEEP("completedIndexes"), INLINE(condition, "conditions"));
 SELECT(workload, INLINE(workload_spec, "spec"), INLINE(workload_status, "status"));
 
-SELECT(replicated_job, INLINE(workload, "template"));
-SELECT(job_set_spec, KEEP("failurePolicy"), KEEP("successPolicy"),
+SELECT(replicated_job, KEEP("groupName"), INLINE(workload, "template"));
+SELECT(claim_policy, INLINE(mst_schema_pvc, "templates"));
+SELECT(job_set_spec, KEEP("failurePolicy"), KEEP("successPolicy"), KEEP("scheduling"),
+       KEEP("managedBy"), INLINE(claim_policy, "volumeClaimPolicies"),
        INLINE(replicated_job, "replicatedJobs"));
 SELECT(role_status, KEEP("jobRestartsCountTowardsMax"));
 SELECT(job_set_status, KEEP("restartsCountTowardsMax"),
        INLINE(role_status, "replicatedJobsStatus"));
 SELECT(job_set, INLINE(job_set_spec, "spec"), INLINE(job_set_status, "status"));
+
+SELECT(role, KEEP("restartPolicy"), INLINE(mst_schema_pod, "template"));
+SELECT(scheduling_policy, KEEP("queue"), KEEP("priorityClass"));
+SELECT(run_policy, KEEP("activeDeadlineSeconds"), KEEP("managedBy"),
+       INLINE(scheduling_policy, "schedulingPolicy"));
+SELECT(elastic_policy, KEEP("maxReplicas"));
+SELECT(kubeflow_spec, INLINE(role, "pytorchReplicaSpecs"), INLINE(role, "tfReplicaSpecs"),
+       INLINE(role, "jaxReplicaSpecs"), INLINE(role, "xgbReplicaSpecs"),
+       INLINE(role, "paddleReplicaSpecs"), INLINE(role, "mpiReplicaSpecs"),
+       INLINE(run_policy, "runPolicy"), INLINE(elastic_policy, "elasticPolicy"),
+       KEEP("runLauncherAsWorker"), KEEP("scheduling"));
+SELECT(kubeflow, INLINE(kubeflow_spec, "spec"), INLINE(conditions, "status"));
+
+SELECT(ray_group, KEEP("labels"), INLINE(mst_schema_pod, "template"));
+SELECT(ray_autoscaler, KEEP("resources"));
+SELECT(ray_spec, KEEP("scheduling"), KEEP("managedBy"), INLINE(ray_autoscaler, "autoscalerOptions"),
+       INLINE(ray_group, "headGroupSpec"), INLINE(ray_group, "workerGroupSpecs"));
+SELECT(ray_cluster, INLINE(ray_spec, "spec"), INLINE(conditions, "status"));
+
+SELECT(replica, KEEP("restartPolicy"), KEEP("subGroupPolicy"),
+       INLINE(mst_schema_pvc, "volumeClaimTemplates"));
+SELECT(leader_worker_spec, KEEP("scheduling"), INLINE(replica, "leaderWorkerTemplate"));
+SELECT(leader_worker_set, INLINE(leader_worker_spec, "spec"));
+
+SELECT(spark_conf, KEEP("spark.driver.cores"), KEEP("spark.driver.memory"),
+       KEEP("spark.driver.memoryOverhead"), KEEP("spark.driver.memoryOverheadFactor"),
+       KEEP("spark.kubernetes.container.image"), KEEP("spark.kubernetes.driver.container.image"),
+       KEEP("spark.kubernetes.executor.container.image"), KEEP("spark.kubernetes.driver.pod.name"),
+       KEEP("spark.kubernetes.driver.node.selector."),
+       KEEP("spark.kubernetes.driver.request.cores"));
+SELECT(spark_role, KEEP("image"), KEEP("podName"), KEEP("terminationGracePeriodSeconds"));
+SELECT(spark_spec, KEEP("sparkVersion"), KEEP("image"), KEEP("restartPolicy"),
+       KEEP("batchSchedulerOptions"), INLINE(spark_conf, "sparkConf"), INLINE(spark_role, "driver"),
+       INLINE(spark_role, "executor"));
+SELECT(spark_state, KEEP("state"));
+SELECT(spark_status, INLINE(spark_state, "applicationState"));
+SELECT(spark, INLINE(spark_spec, "spec"), INLINE(spark_status, "status"));
 
 SELECT(pod_set, KEEP("name"), KEEP("count"), KEEP("minCount"), KEEP("topologyRequest"),
        KEEP("flavors"), KEEP("resourceUsage"), INLINE(mst_schema_pod, "template"));
@@ -87,6 +126,10 @@ const struct mst_schema *mst_evidence_schema(struct mst_str group, struct mst_st
         { "batch", "Job", &workload },
         { "coordination.k8s.io", "Lease", &lease },
         { "jobset.x-k8s.io", "JobSet", &job_set },
+        { "kubeflow.org", "PyTorchJob TFJob JAXJob XGBoostJob PaddleJob MPIJob", &kubeflow },
+        { "ray.io", "RayCluster", &ray_cluster },
+        { "leaderworkerset.x-k8s.io", "LeaderWorkerSet", &leader_worker_set },
+        { "sparkoperator.k8s.io", "SparkApplication", &spark },
         { "node.k8s.io", "RuntimeClass", &runtime_class },
         { "storage.k8s.io", "CSINode", &csi_node },
         { "karpenter.sh", "NodeClaim", &reporting },

@@ -20,6 +20,9 @@ bool mst_pod_has_start_error(const struct mst_pod *pod);
 bool mst_pod_has_bad_command(const struct mst_pod *pod);
 /* Returns whether a container could not start because its node's GPU driver or hook is broken. */
 bool mst_pod_has_bad_driver(const struct mst_pod *pod);
+/* Returns a termination message, or none, that gets the same two verdicts and quotes nothing. */
+struct mst_str mst_start_error_gist(struct mst_str reason, struct mst_str message,
+                                    struct mst_arena *arena);
 
 /*
  * Returns a hash that a pod shares with its replacements. It covers the namespace and the name of

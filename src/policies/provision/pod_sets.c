@@ -4,98 +4,17 @@
 #include "provision/pod_sets.h"
 
 #include "api/api.h"
-#include "cluster/text.h"
 #include "cluster/tree.h"
 
-#define CONSUME "autoscaling.x-k8s.io/consume-provisioning-request"
 #define REQUIRED "requiredDuringSchedulingIgnoredDuringExecution"
 #define TERMS REQUIRED ".nodeSelectorTerms"
 #define TIE_LABEL "scheduling.muster/same-domain"
-
-static const char *const SPEC_FIELDS[] = {
-    "affinity",
-    "containers",
-    "hostNetwork",
-    "initContainers",
-    "nodeSelector",
-    "overhead",
-    "priority",
-    "priorityClassName",
-    "resourceClaims",
-    "resources",
-    "runtimeClassName",
-    "tolerations",
-    "topologySpreadConstraints",
-    "volumes",
-};
-static const char *const CONTAINER_FIELDS[] = { "name", "image", "ports", "resources",
-                                                "restartPolicy" };
 
 struct mst_str mst_pod_set_json(const struct mst_doc *doc, struct mst_arena *arena)
 {
     MST_AUTO(mst_buf) text = { 0 };
     mst_doc_write(doc, &(struct mst_json_writer){ .out = &text });
     return mst_arena_str(arena, mst_buf_span(&text));
-}
-
-static void copy_fields(struct mst_doc *to, const struct mst_value *from, const char *const *fields,
-                        size_t count, struct mst_arena *arena)
-{
-    mst_doc_clear(to);
-    for (size_t i = 0; i < count; i++)
-        mst_doc_put(arena, to, fields[i], mst_value_at(from, fields[i]));
-}
-
-static void trim_containers(const struct mst_doc *list, struct mst_arena *arena)
-{
-    for (struct mst_doc *c = list ? list->first : NULL; c; c = c->next)
-        if (c->type == MST_OBJECT)
-            copy_fields(c, mst_doc_tape(c, arena), CONTAINER_FIELDS, MST_COUNT(CONTAINER_FIELDS),
-                        arena);
-}
-
-/* The other volumes include the service account token, whose name differs from pod to pod. */
-static void keep_claim_volumes(struct mst_doc *list, struct mst_arena *arena)
-{
-    const struct mst_doc *volume = list ? list->first : NULL;
-    if (volume)
-        mst_doc_clear(list);
-    for (; volume; volume = volume->next)
-        if (mst_doc_get(volume, "persistentVolumeClaim"))
-            mst_doc_assign(arena, mst_doc_append(arena, list, MST_OBJECT),
-                           mst_doc_tape(volume, arena));
-}
-
-void mst_pod_shape_set(mst_pod_shapes *shapes, uint32_t row, const struct mst_object *pod,
-                       struct mst_arena *scratch)
-{
-    while (shapes->n <= row)
-        mst_vec_push(shapes, (struct mst_pod_shape){ 0 });
-    struct mst_pod_shape *shape = &shapes->v[row];
-    struct mst_doc *spec = mst_doc_new(scratch, MST_OBJECT);
-    copy_fields(spec, mst_value_at(pod->source, "spec"), SPEC_FIELDS, MST_COUNT(SPEC_FIELDS),
-                scratch);
-    trim_containers(mst_doc_get(spec, "containers"), scratch);
-    trim_containers(mst_doc_get(spec, "initContainers"), scratch);
-    keep_claim_volumes(mst_doc_get(spec, "volumes"), scratch);
-    mst_text_set(&shape->spec, mst_pod_set_json(spec, scratch));
-    const struct mst_value *labels = mst_value_at(pod->source, "metadata.labels");
-    mst_text_set(&shape->labels,
-                 labels ? mst_pod_set_json(mst_doc_of(scratch, labels), scratch) : MST_STR("{}"));
-    shape->consumes = mst_meta_annotation(&pod->u.meta, CONSUME).p != NULL;
-    const struct mst_doc *claims = mst_doc_get(spec, "resourceClaims");
-    shape->claim_templates = false;
-    for (const struct mst_doc *c = claims ? claims->first : NULL; c; c = c->next)
-        shape->claim_templates |= !mst_value_text(mst_doc_tape(c, scratch), "resourceClaimName").n;
-}
-
-void mst_pod_shape_clear(mst_pod_shapes *shapes, uint32_t row)
-{
-    if (row >= shapes->n)
-        return;
-    mst_text_free(&shapes->v[row].spec);
-    mst_text_free(&shapes->v[row].labels);
-    shapes->v[row] = (struct mst_pod_shape){ 0 };
 }
 
 /* ---- the missing members ---- */
@@ -155,14 +74,13 @@ static void add_member(struct collecting *x, uint32_t pod, struct mst_str domain
 {
     struct mst_pod_sets *sets = x->out;
     const struct mst_pod_shape *shape = &x->shapes->v[pod];
-    sets->hash +=
-        mst_hash_mix(mst_hash(shape->spec.p, shape->spec.n), mst_hash(domains.p, domains.n));
+    sets->hash += mst_hash_mix(shape->hash, mst_hash(domains.p, domains.n));
     if (shape->claim_templates)
         sets->obstacle = "the autoscaler does not expand the members' ResourceClaimTemplates";
     for (uint32_t i = 0; i < sets->n; i++) {
         struct mst_pod_set *set = &sets->v[i];
-        if (mst_str_eq(set->shape->spec, shape->spec) && mst_str_eq(set->domains, domains) &&
-            set->tie.group == tie.group) {
+        if (set->shape->hash == shape->hash && mst_str_eq(set->shape->spec, shape->spec) &&
+            mst_str_eq(set->domains, domains) && set->tie.group == tie.group) {
             set->count++;
             return;
         }

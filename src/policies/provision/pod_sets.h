@@ -8,21 +8,9 @@
 #define MST_POD_SETS_H
 
 #include "cluster/cluster.h"
-#include "codec/doc.h"
+#include "provision/pod_shapes.h"
 
 enum { MST_POD_SETS_MAX = 32 }; /* the limit of the ProvisioningRequest API */
-
-/* What is kept of a pending member. The texts are JSON, on the heap. */
-struct mst_pod_shape {
-    struct mst_str spec, labels;
-    bool consumes; /* it belongs to another controller's ProvisioningRequest */
-    bool claim_templates;
-};
-typedef MST_VEC(struct mst_pod_shape) mst_pod_shapes; /* by pod row */
-
-void mst_pod_shape_set(mst_pod_shapes *shapes, uint32_t row, const struct mst_object *pod,
-                       struct mst_arena *scratch);
-void mst_pod_shape_clear(mst_pod_shapes *shapes, uint32_t row);
 
 /* The members below `group` must share a domain of `key`, which no running member has fixed. */
 struct mst_domain_tie {

@@ -5,6 +5,7 @@
  */
 #include "eval/signature.h"
 
+#include "api/images.h"
 #include "base/sort.h"
 #include "cluster/copy.h"
 #include "dra/devices.h"

@@ -22,6 +22,7 @@ def trimmed(item):
         item["status"] = {"allocatable": item["status"]["allocatable"]}
     if item["kind"] == "Pod":
         del item["status"]
+        item.pop("shapeHash", None)  # Only a replay reads it.
         # The replay's admission knows the class pN, of value N.
         item["spec"] = {k: v for k, v in item["spec"].items() if k not in ("priority", "priorityClassName")}
         if priority := item.pop("priority"):
