@@ -497,7 +497,7 @@ test("a report shows health and the wait so far", async (t) => {
 });
 
 test("markup in an annotation and a message stays text", async (t) => {
-  const objects = gang("odd", 1, { annotations: { note: MARKUP }, spec: { schedulerName: "other" } });
+  const objects = gang("odd", 1, { annotations: { "volcano.sh/task-spec": MARKUP }, spec: { schedulerName: "other" } });
   objects[1].status = { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message: MARKUP }] };
   const input = ["-f", manifest(node("a"), objects), "--config", "tests/ui/one-profile.yaml"];
   for (const url of [report(...input), (await serve(t, ...input)).url]) {

@@ -3,6 +3,7 @@
  */
 #include "inspect/web_model.h"
 
+#include "api/redact.h"
 #include "inspect/forecast_plan.h"
 #include "inspect/job_list.h"
 #include "inspect/report_internal.h"
@@ -200,7 +201,7 @@ static void annotations_json(struct mst_status_list *list, const struct mst_obje
     mst_jw_object_begin(w);
     for (uint32_t i = 0; i < object->u.meta.annotations.n; i++) {
         const struct mst_annotation *a = &object->u.meta.annotations.v[i];
-        if (mst_str_is(a->key, "kubectl.kubernetes.io/last-applied-configuration"))
+        if (!mst_annotation_is_read(a->key))
             continue;
         mst_jw_key_str(w, a->key);
         mst_jw_str(w, a->value);
