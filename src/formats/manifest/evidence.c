@@ -5,6 +5,7 @@
 
 #include "api/unmodelled.h"
 #include "codec/doc.h"
+#include "codec/url_secrets.h"
 #include "controllers/plan.h"
 
 /* The reasons of the Event that a scheduler puts on each pod that it evicts. */
@@ -91,6 +92,8 @@ struct mst_failure_event *mst_evidence_add_event(struct mst_evidence *evidence,
                                    .failed = !mst_str_is(mst_value_text(event, "type"), "Normal") };
     if (!may_report(event, subject))
         return NULL;
+    if (mst_str_is(e.reason, "InspectFailed")) /* An invalid image's name may be a credential. */
+        e.message = MST_STR_NONE;
     for (size_t i = 0; i < MST_COUNT(times); i++)
         e.at_s = MST_MAX(e.at_s, mst_evidence_time(event, times[i]));
     for (size_t i = 0; i < MST_COUNT(sources) && !e.reporter.n; i++)
@@ -231,6 +234,7 @@ struct mst_str mst_evidence_quote(struct mst_str reason, struct mst_str message,
                                   struct mst_arena *arena)
 {
     MST_AUTO(mst_buf) line = { 0 };
+    message = mst_urls_stripped(message, MST_OMITTED, arena); /* Reports repeat the quote. */
     const struct mst_str text =
         mst_arena_printf(arena, "%.*s%s%.*s", MST_ARG(reason), reason.n && message.n ? ": " : "",
                          MST_ARG(message));

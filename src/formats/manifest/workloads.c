@@ -268,7 +268,7 @@ bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
     if (mst_owner_kind(doc->api_version, doc->kind) != MST_KIND_UNKNOWN) {
         /* It is an object of the scheduler too; a written one becomes that through its plan. */
         const bool written = origin_of(doc) == MST_DOC_WRITTEN;
-        /* A SparkApplication has no pod spec. Only a redacted one lacks its version. */
+        /* A SparkApplication has no pod spec. Only a reduced one lacks its version. */
         if (written || (mst_str_is(doc->kind, "SparkApplication")
                             ? mst_value_at(doc->source, "spec.sparkVersion") != NULL
                             : has_pod_spec(doc->source)))
