@@ -1,16 +1,18 @@
 /*
- * races.c - a world in which gangs and a pod of another scheduler wait for the same node.
+ * races.c - a world in which jobs and a pod of another scheduler wait for the same node.
  *
- * The gangs must start at an exact time: at once if that pod cannot take the node, when it is bound
- * or deleted, and otherwise after one second, however many gangs and such pods there are.
+ * Gangs and single pods must start at an exact time: at once if that pod cannot take their room,
+ * when it is bound elsewhere or deleted, and otherwise after one second, however many there are.
  */
 #include "sim.h"
 
 enum { NODE_CPU = 4000, MEMBER_CPU = 1000, GANG = 5, NEXT_GANG = 3, MEMBERS = 4, ROUNDS = 4 };
+enum { RIVAL_CPU = NODE_CPU - MEMBER_CPU + 1 }; /* No member fits beside it. */
 enum { SHARED_NODE, UNKNOWN_NODE };
 enum { TICKS = 10, TICK_NS = SIM_SECOND / TICKS };
 enum rival {
     TOO_LARGE,
+    HARMLESS,
     OTHER_ZONE,
     GATED,
     STALE,
@@ -26,7 +28,7 @@ static void expect_members(struct sim *s, int want, enum rival kind, int tick)
 {
     int n = 0;
     for (const struct sim_pod *p = s->world.pods; p < s->world.pods + SIM_PODS; p++)
-        n += p->live && p->group != SIM_NONE && p->node != SIM_NONE;
+        n += p->live && !p->other_scheduler && p->node != SIM_NONE;
     if (n != want)
         sim_flaw(s, SIM_FLAW_SCRIPT, "%d members run instead of %d, with rival %d at tick %d", n,
                  want, kind, tick);
@@ -40,13 +42,16 @@ static void bind_rival(struct sim *s, int pod, int node)
 
 static void add_members(struct sim *s)
 {
+    const int groups[] = { sim_chance(&s->world, 50) ? GANG : SIM_NONE,
+                           sim_chance(&s->world, 50) ? NEXT_GANG : SIM_NONE };
     for (int i = 0; i < MEMBERS; i++)
-        sim_add_plain_pod(s, i % 2 ? GANG : NEXT_GANG, MEMBER_CPU, 0);
+        sim_add_plain_pod(s, groups[i % 2], MEMBER_CPU, 0);
 }
 
 static void race(struct sim *s, enum rival kind)
 {
-    const struct sim_pod shape = { .cpu = kind == TOO_LARGE ? NODE_CPU + 1 : MEMBER_CPU,
+    const int cpu = kind == TOO_LARGE ? NODE_CPU + 1 : RIVAL_CPU;
+    const struct sim_pod shape = { .cpu = kind == HARMLESS ? 0 : cpu,
                                    .zone = kind == OTHER_ZONE ? 1 : SIM_NONE,
                                    .gated = kind == GATED };
     const int blocker = sim_add_rival(s, (struct sim_pod){ .cpu = NODE_CPU, .zone = SIM_NONE });
@@ -73,12 +78,12 @@ static void race(struct sim *s, enum rival kind)
     if (kind == DELETED)
         sim_remove_pod(s, rival);
     sim_wait(s, 0);
-    expect_members(s, kind == WINS ? MEMBERS / 2 : MEMBERS, kind, ticks);
+    expect_members(s, kind == WINS ? 0 : MEMBERS, kind, ticks);
     s->counts[SIM_COUNT_RIVAL_FIRST] += kind == WINS;
     s->counts[SIM_COUNT_RIVAL_FLOOD] += kind == FLOOD;
 }
 
-/* A gang that has evicted a pod does not wait for its replacement, but does for its own equal. */
+/* A job that has evicted a pod does not wait for its replacement, but does for its own equal. */
 static void race_after_preemption(struct sim *s, bool equal)
 {
     struct sim_pod shape = { .cpu = NODE_CPU, .zone = SIM_NONE, .priority = -1 };
@@ -86,14 +91,15 @@ static void race_after_preemption(struct sim *s, bool equal)
     bind_rival(s, victim, SHARED_NODE);
     shape.priority += equal;
     (void)sim_add_rival(s, shape);
-    for (int i = 0; i < MEMBERS / 2; i++)
-        sim_add_plain_pod(s, GANG, MEMBER_CPU, 0);
+    const int members = sim_chance(&s->world, 50) ? MEMBERS / 2 : 1;
+    for (int i = 0; i < members; i++)
+        sim_add_plain_pod(s, members > 1 ? GANG : SIM_NONE, MEMBER_CPU, 0);
     sim_wait(s, 20 * SIM_SECOND);
     sim_remove_pod(s, victim);
     sim_wait(s, 0);
-    expect_members(s, equal ? 0 : MEMBERS / 2, IDLE, 0);
+    expect_members(s, equal ? 0 : members, IDLE, 0);
     sim_wait(s, SIM_SECOND);
-    expect_members(s, MEMBERS / 2, IDLE, TICKS);
+    expect_members(s, members, IDLE, TICKS);
     s->counts[SIM_COUNT_RIVAL_OUTRANKED] += !equal;
 }
 

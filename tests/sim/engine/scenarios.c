@@ -34,7 +34,7 @@ static void history_ends_pause(struct sim *s)
     (void)sim_start_on(s, sim_shape(SIM_NONE, 2000, 0), 0);
     (void)sim_start_on(s, sim_shape(SIM_NONE, 1000, 1), 0);
     sim_wait(s, 59 * SIM_SECOND); /* The order sees the history once a minute. */
-    (void)sim_add_rival(s, sim_shape(SIM_NONE, 1000, 0));
+    (void)sim_add_rival(s, sim_shape(SIM_NONE, 8000, 0)); /* Only the single pod fits beside it. */
     sim_submit_gang(s, 4, 2000);
     const int pod = sim_submit(s, sim_shape(SIM_NONE, 1000, 1));
     sim_wait(s, 0);
