@@ -3,9 +3,11 @@ import contextlib
 import time
 from pathlib import Path
 
-from harness import hollow, procs
+from harness import hollow, procs, sweeps
 from harness.env import PODS
+from harness.sweeps import kube_scheduler
 from harness.tap import Skip, test
+from harness.trials import PLAIN, own_plane
 
 GPU, NODE, NODE_GPUS = "nvidia.com/gpu", "node-0", 8
 JOBS = "/apis/batch/v1/namespaces/{}/jobs"
@@ -61,16 +63,6 @@ def gpu_node(env):
         offer(None)
 
 
-@contextlib.contextmanager
-def kube_scheduler(env):
-    env.api.delete("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler")
-    env.plane.scheduler.start()
-    try:
-        yield
-    finally:
-        env.plane.scheduler.stop()
-
-
 def last_bound(env, version):
     """Of the three pods that were bound after this version, a kubelet would refuse the last."""
     names = set()
@@ -104,11 +96,16 @@ def race(env, gang):
     return excess
 
 
+def allow_for_load(env):
+    """Only the campaign depends on how fast kube-scheduler is."""
+    if env.rounds < CAMPAIGN_ROUNDS:
+        env.configuration += "  pluginConfig: [{name: GangScheduling, args: {waitForOtherSchedulers: 30s}}]\n"
+
+
 @test("a gang and a pod of kube-scheduler wait for one node, and do not both get it")
 def shared_node_race(env):
     with gpu_node(env):
-        if env.rounds < CAMPAIGN_ROUNDS:  # Only the campaign depends on how fast kube-scheduler is.
-            env.configuration += "  pluginConfig: [{name: GangScheduling, args: {waitForOtherSchedulers: 30s}}]\n"
+        allow_for_load(env)
         recording = env.plane.path("shared.jsonl")
         with kube_scheduler(env), env.scheduler(flags=("--record", recording)):
             refused = [name for i in range(env.rounds) if (name := race(env, f"gang{i}"))]
@@ -117,6 +114,45 @@ def shared_node_race(env):
         env.note(result)
         assert len(refused) <= env.rounds // CAMPAIGN_ROUNDS, result
         procs.run([env.command[0], "simulate", "--replay", recording])
+
+
+def free_one_gpu(env):
+    """Ends the oldest task, and returns the pods that were given its GPU."""
+    procs.until("tasks wait under both schedulers", 90, lambda: {"muster", "default-scheduler"} == {
+        p["spec"]["schedulerName"] for p in sweeps.waiting(env, env.ns)})
+    before = sorted(sweeps.holding(env, env.ns), key=lambda p: p["metadata"]["creationTimestamp"])
+    known = {p["metadata"]["uid"] for p in before}
+
+    def newcomers():
+        return [p for p in sweeps.holding(env, env.ns) if p["metadata"]["uid"] not in known]
+    sweeps.finish(env, before[:1])
+    procs.until("a scheduler has used the GPU", 60, newcomers)
+    time.sleep(0.5)  # Bindings that are in flight arrive.
+    winner, *excess = newcomers()
+    for pod in excess:
+        env.api.delete(f"{PODS.format(env.ns)}/{pod['metadata']['name']}", 0)
+    return [winner, *excess]
+
+
+@test("one-GPU tasks wait under both schedulers, and no freed GPU is given away twice")
+def shared_node_sweeps(outer):
+    """Under WorkloadWithJob, kube-scheduler would treat each Job as a group, and back off too long to compete."""
+    with own_plane(outer, PLAIN) as env, gpu_node(env):
+        env.rounds = outer.rounds
+        allow_for_load(env)
+        with kube_scheduler(env), env.scheduler():
+            sweeps.submit(env, env.ns, "ours", NODE_GPUS + 4, schedulerName="muster")
+            wait_running(env, "ours", NODE_GPUS)
+            sweeps.submit(env, env.ns, "theirs", NODE_GPUS + 4)
+            rounds = [free_one_gpu(env) for _ in range(env.rounds)]
+            twice = sum(len(pods) > 1 for pods in rounds)
+            ours = sum(pods[0]["spec"]["schedulerName"] == "muster" for pods in rounds if len(pods) == 1)
+            result = f"{twice} of {env.rounds} freed GPUs were bound twice; muster alone got {ours}"
+            env.note(result)
+            assert not twice, result
+            assert 2 * ours < env.rounds, f"kube-scheduler has hardly competed: {result}"
+            env.api.call("DELETE", f"{JOBS.format(env.ns)}/theirs", {"propagationPolicy": "Background"})
+            wait_running(env, "ours", NODE_GPUS)
 
 
 @test("a pod without a scheduler stops no gang; a refused member is replaced, and the commands name the cause")

@@ -343,7 +343,8 @@ def own_plane(outer: Env, flavour: str, addons: Path | None = None) -> Iterator[
         programs = oldest_programs(outer.binaries)
         server[0], controllers[0] = str(programs / "kube-apiserver"), str(programs / "kube-controller-manager")
     if flavour != WORKLOADS:
-        for argv, flag in (server, "--feature-gates"), (server, "--runtime-config"), (controllers, "--feature-gates"):
+        gated = [(argv, "--feature-gates") for argv in (server, controllers, env.plane.scheduler.argv)]
+        for argv, flag in *gated, (server, "--runtime-config"):
             del argv[argv.index(flag):argv.index(flag) + 2]
     server += ["--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none"]
     # By default, all Jobs would share 20 requests a second.
