@@ -1,10 +1,11 @@
 """docs/guide/pilot.md, executed as it is written, beside jobs that run and wait."""
 import contextlib
 import os
+import re
 import subprocess
 from pathlib import Path
 
-from harness import audit, procs, walk
+from harness import audit, procs, sweeps, walk
 from harness.charts import helm_program
 from harness.process_pods import PodProcess
 from harness.tap import Skip, test
@@ -12,6 +13,8 @@ from harness.tap import Skip, test
 PAGE = Path(__file__).resolve().parents[2] / "docs/guide/pilot.md"
 GPU = "nvidia.com/gpu"
 TEAMS = "vision", "speech"
+HANDED = [f"pilot-{i}" for i in range(4)]  # kube-scheduler keeps a fifth node.
+ALL_GPUS, BACKLOG = 40, 4
 
 
 class Reader:
@@ -34,7 +37,7 @@ class Reader:
 
     def type(self, codes=(0,)):
         """Runs the next block, and compares the output that the page shows for it."""
-        text = self.take("sh")
+        text = self.take("sh").replace("NODE...", " ".join(HANDED))
         script = f'set -eo pipefail\nmuster() {{ command muster "$@" || [ $1 = doctor -a $? = 3 ]; }}\n{text}'
         done = subprocess.run(["bash", "-c", script], cwd=self.folder, env=self.variables, text=True, timeout=120,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
@@ -61,9 +64,9 @@ class Reader:
 
 
 def submit(env, namespace, name):
-    """The gang needs two of the four nodes."""
+    """The gang needs two of muster's four nodes."""
     container = {"name": "c", "image": "pause", "resources": {"limits": {GPU: "8"}}}
-    spec = {"schedulerName": "muster", "restartPolicy": "Never", "containers": [container]}
+    spec = {"restartPolicy": "Never", "containers": [container]}
     env.api.create(f"/apis/batch/v1/namespaces/{namespace}/jobs", {
         "metadata": {"name": name, "annotations": {"scheduling.muster/gang": "true"}},
         "spec": {"parallelism": 2, "completions": 2, "backoffLimit": 99, "template": {"spec": spec}}})
@@ -100,30 +103,75 @@ def site(env):
                       env=reader.variables)
         undo.callback(env.plane.kubectl, "-n", "kube-system", "delete", "configmap", "muster-queue-usage",
                       "--ignore-not-found")
-        for name in env.hollow.add_nodes(4, "pilot", extended={GPU: "8"}):
+        for name in env.hollow.add_nodes(5, "pilot", extended={GPU: "8"}):
             undo.callback(env.api.delete, f"/api/v1/nodes/{name}")
             undo.callback(env.hollow.nodes.remove, name)
         for team in TEAMS:
             env.api.create("/api/v1/namespaces", {"metadata": {"name": team}})
             undo.callback(env.plane.kubectl, "-n", team, "delete", "jobs,pods", "--all", "--force", "--grace-period=0")
         undo.callback(reader.stop)
+        undo.enter_context(sweeps.kube_scheduler(env))
         yield reader
 
 
+def await_sweep(env, namespace, running, waiting):
+    procs.until(f"{running} tasks of {namespace} run, and {waiting} wait", 90, lambda: (
+        [p["status"]["phase"] for p in sweeps.holding(env, namespace)] == ["Running"] * running
+        and len(sweeps.waiting(env, namespace)) == waiting))
+
+
 def dry_run(env, reader):
-    submit(env, "vision", "base")
+    """Meanwhile, a team outside the pilot fills the cluster, so that most of vision's sweep waits."""
     log = env.plane.path("pilot-dry-run.log")
     command = ["bash", "-c", "exec " + reader.take("sh")]
+    # The selector puts the task that runs on a node that muster will get.
+    sweeps.submit(env, "vision", "sweep", 1, nodeSelector={"kubernetes.io/hostname": HANDED[0]})
+    await_sweep(env, "vision", 1, 0)
     program = procs.Program("dry run", command, log, reader.variables, cwd=reader.folder).start()
     try:
-        procs.until("the dry run has decided", 60, lambda: 'would bind the pod" pod="vision/base' in program.tail(200))
+        procs.until("the dry run has read the cluster", 60, lambda: "Caches synced" in program.tail(200))
+        sweeps.submit(env, env.ns, "outsider", ALL_GPUS + BACKLOG)
+        await_sweep(env, env.ns, ALL_GPUS - 1, BACKLOG + 1)
+        sweeps.resize(env, "vision", "sweep", 1 + BACKLOG)
+        await_sweep(env, "vision", 1, BACKLOG)
     finally:
         program.stop()
-    assert "jobs are held" not in program.tail(200)
-    assert not any(p["spec"].get("nodeName") for p in pods_of(env, "vision", "base"))
+    said = Path(log).read_text()
+    assert "jobs are held" not in said
+    summary = dict(re.findall(r'"Summary of the dry run" verdict="(.*)" count=(\d+)', said))
+    env.note(f"the dry run's summary: {summary}")
+    explained = re.findall(r"^\| `(.*?)` \|", PAGE.read_text(), re.M)
+    assert len(explained) == 4 and all(int(summary[v]) == said.count(f'"Dry run: {v}"') for v in explained), summary
+    assert sum(map(int, summary.values())) >= ALL_GPUS + BACKLOG, summary
 
 
-@test("the pilot's guide works as written: no deletion under [], the previewed victim under Reclaim, and back")
+def on_handed_nodes(env, namespace):
+    return [p for p in sweeps.holding(env, namespace) if p["spec"]["nodeName"] in HANDED]
+
+
+def is_adopted(env):
+    pod = {"metadata": {"name": "probe"}, "spec": {"containers": [{"name": "c", "image": "pause"}]}}
+    return env.api.create("/api/v1/namespaces/vision/pods?dryRun=All", pod)["spec"]["schedulerName"] == "muster"
+
+
+def move_sweep(env):
+    """One task of vision runs under kube-scheduler. Its waiting ones move as the page says."""
+    procs.until("the policy is in force", 60, lambda: is_adopted(env))
+    first, = sweeps.holding(env, "vision")
+    sweeps.resize(env, "vision", "sweep", 1)
+    await_sweep(env, "vision", 1, 0)
+    sweeps.resize(env, "vision", "sweep", 1 + BACKLOG)
+    await_sweep(env, "vision", 1, BACKLOG)
+    sweeps.finish(env, on_handed_nodes(env, env.ns))
+    await_sweep(env, "vision", 1 + BACKLOG, 0)
+    await_sweep(env, env.ns, 8, ALL_GPUS + BACKLOG - 8)
+    assert first["metadata"]["uid"] in {p["metadata"]["uid"] for p in on_handed_nodes(env, "vision")}
+    assert len(on_handed_nodes(env, "vision")) == 1 + BACKLOG and not on_handed_nodes(env, env.ns)
+    assert not sweeps.failures(env, "vision", "sweep")
+    env.plane.kubectl("-n", "vision", "delete", "job", "sweep")
+
+
+@test("the pilot's guide works as written: a sweep moves, no Job fails, Reclaim takes the previewed victim, and back")
 def pilot(env):
     if env.stand_in:
         raise Skip("kube-scheduler has no list of evictions")
@@ -133,8 +181,13 @@ def pilot(env):
         reader.type()
         dry_run(env, reader)
 
+        reader.type()
+        reader.type()
         reader.type(codes=(1,))  # `kubectl auth can-i` ends with 1 if it says no.
         reader.roll_out()
+        reader.type()
+        move_sweep(env)
+        submit(env, "vision", "base")
         await_start(env, "vision", "base")
         submit(env, "vision", "extra")
         await_start(env, "vision", "extra")
@@ -159,5 +212,13 @@ def pilot(env):
         await_start(env, "vision", "extra")
         submit(env, "speech", "again")
         await_refusal(env, "speech", "again")
-        assert len(deletions(env)) == sent and not reader.blocks
+        assert len(deletions(env)) == sent
+
+        assert "again" in reader.type()
+        env.plane.kubectl("-n", "vision", "delete", "jobs", "--all")
+        await_start(env, "speech", "again")
+        reader.stop()
+        reader.type()
+        await_sweep(env, env.ns, ALL_GPUS - 16, 16 + BACKLOG)
+        assert not sweeps.failures(env, env.ns, "outsider") and not reader.blocks
         assert not audit.forbidden(env.plane.audit()[env.audit_start:])

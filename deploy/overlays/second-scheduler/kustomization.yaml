@@ -1,5 +1,5 @@
 # muster beside kube-scheduler: it schedules the pods that say `schedulerName: muster`.
-# Two schedulers can overcommit a node that they share; see ../dedicated-nodes.
+# On shared nodes, kube-scheduler's backlog wins every contested GPU; see ../dedicated-nodes.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: kube-system
