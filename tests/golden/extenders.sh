@@ -233,6 +233,17 @@ hides 3 'at URL <>/filter, code 500' http500 "$names"
 hides 3 'extender \"<>\" claims a filtered node' stranger "$names"
 hides 0 '"extender":"<>/bind"' all 'bindVerb: bind'
 
+# A recording has neither the password nor the key, and replays the messages that quote the URL.
+key=$(base64 <$data/key.pem | tr -d '\n')
+config "urlPrefix: '@/http500', $names, tlsConfig: {certFile: $data/cert.pem, keyData: $key}" |
+    sed 's|//|//ann:KEY@|' >"$work/config.yaml"
+"$MUSTER" simulate -f $world --config "$work/config.yaml" --max-attempts 2 --record "$work/secret.jsonl" >/dev/null || :
+count=$((count + 1))
+if grep -qF -e KEY -e "$key" "$work/secret.jsonl" || ! "$MUSTER" simulate --replay "$work/secret.jsonl" | grep -q 'same effects'; then
+    failed=$((failed + 1))
+    echo "the recording has an extender's credentials, or does not replay"
+fi
+
 # The questions of one run, in order.
 before=$(wc -l <"$work/log")
 expect 0 '"op":"end"' muster "urlPrefix: '@/even', $names" \

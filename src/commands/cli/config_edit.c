@@ -3,6 +3,7 @@
  */
 #include "cli/config_edit.h"
 
+#include "codec/url_secrets.h"
 #include "codec/yaml.h"
 
 #define DEFAULT_CONFIG                                                                             \
@@ -72,4 +73,22 @@ bool mst_config_edit_commit(struct mst_setup *setup, const struct mst_doc *root,
     if (setup->no_extenders)
         setup->config.extenders.n = 0;
     return ok;
+}
+
+struct mst_str mst_config_for_recording(const struct mst_setup *setup, struct mst_arena *arena)
+{
+    if (!setup->config_text.p)
+        return MST_STR_NONE;
+    const struct mst_doc *root = mst_config_edit_begin(setup, arena);
+    const struct mst_doc *extenders = mst_doc_get(root, "extenders");
+    for (struct mst_doc *e = extenders ? extenders->first : NULL; e; e = e->next) {
+        struct mst_doc *url = mst_doc_get(e, "urlPrefix");
+        if (url)
+            url->text = mst_url_masked(url->text, arena);
+        if (e->type == MST_OBJECT)
+            mst_doc_remove(e, "tlsConfig");
+    }
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_doc_write(root, &(struct mst_json_writer){ .out = &text });
+    return mst_arena_str(arena, mst_buf_span(&text));
 }
