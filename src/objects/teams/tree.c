@@ -75,6 +75,11 @@ static bool is_set(mst_sym name)
     return name != MST_SYM_NONE && name != MST_SYM_EMPTY;
 }
 
+bool mst_team_lists_namespace(const struct mst_team_tree *tree, mst_sym ns)
+{
+    return mst_map_has(&tree->by_namespace, mst_team_key(&ns));
+}
+
 static bool may_use(const struct mst_team_tree *tree, struct mst_team_request request,
                     uint32_t leaf)
 {
@@ -82,8 +87,7 @@ static bool may_use(const struct mst_team_tree *tree, struct mst_team_request re
     if (team->any_namespace || team->name == request.ns_label)
         return true;
     if (leaf == tree->fallback && tree->fallback_open)
-        return !is_set(request.ns_label) &&
-               !mst_map_has(&tree->by_namespace, mst_team_key(&request.ns));
+        return !is_set(request.ns_label) && !mst_team_lists_namespace(tree, request.ns);
     for (uint32_t i = 0; i < team->namespaces.n; i++)
         if (team->namespaces.v[i] == request.ns)
             return true;

@@ -153,6 +153,8 @@ struct mst_team_choice {
     mst_sym wanted;     /* the queue that `hold` is about */
 };
 
+/* Returns whether some leaf lists the namespace by name. */
+bool mst_team_lists_namespace(const struct mst_team_tree *tree, mst_sym ns);
 /* O(1), plus the namespaces that the named queue lists. */
 struct mst_team_choice mst_team_choose(const struct mst_team_tree *tree,
                                        struct mst_team_request request);

@@ -74,6 +74,36 @@ static bool is_node_agent(const struct mst_share *s, uint32_t pod)
     return choice.leaf == tree->fallback && choice.hold != MST_TEAM_AMBIGUOUS;
 }
 
+static bool is_for_a_team(const struct mst_share *s, uint32_t pod)
+{
+    const struct mst_team_tree *tree = s->ledger.tree;
+    const struct mst_team_request request = mst_job_queue_request(&s->engine->cluster, pod);
+    if (request.ns_label > MST_SYM_EMPTY)
+        return true;
+    return tree && (mst_team_lists_namespace(tree, request.ns) ||
+                    mst_team_choose(tree, request).leaf != tree->fallback);
+}
+
+/* Any tenant can name a system class, so that exempts only what no team's limit is meant for. */
+static bool class_may_exempt(const struct mst_share *s, uint32_t pod)
+{
+    const struct mst_cluster *c = &s->engine->cluster;
+    const bool has_devices =
+        requests_devices(c, &c->pods.v[pod]) || mst_devices_pod_declares_claims(c->devices, pod);
+    return !has_devices || !is_for_a_team(s, pod);
+}
+
+static bool is_system_pod(const struct mst_share *s, uint32_t pod)
+{
+    return pod < s->pods.n && s->pods.v[pod].critical && class_may_exempt(s, pod);
+}
+
+static bool stands_for_system_pod(const struct mst_share *s, uint32_t stand_in)
+{
+    return s->engine->cluster.pods.v[stand_in].priority > MST_USER_PRIORITY_MAX &&
+           class_may_exempt(s, stand_in);
+}
+
 static bool is_listed(const struct mst_value *names, struct mst_str wanted)
 {
     MST_EACH_ELEMENT (name, names)
@@ -98,12 +128,11 @@ mst_charge_state mst_charge_state_of(const struct mst_share *s, uint32_t pod)
     if (p->early) /* Its member is still charged. */
         return MST_CHARGE_NONE;
     if (p->nominee >= MST_NOMINEE_MOVE && mst_charged_for(&s->engine->cluster, pod) == pod &&
-        p->priority <= MST_USER_PRIORITY_MAX && !is_exempted(s, p))
+        !stands_for_system_pod(s, pod) && !is_exempted(s, p))
         return MST_CHARGE_NOMINATED;
     if (!p->live || mst_pod_stands_in(p) || p->succeeded || (leaving && !placed))
         return MST_CHARGE_NONE;
-    if (!p->known_profile || is_node_agent(s, pod) || is_exempted(s, p) ||
-        (pod < s->pods.n && s->pods.v[pod].critical))
+    if (!p->known_profile || is_node_agent(s, pod) || is_exempted(s, p) || is_system_pod(s, pod))
         return MST_CHARGE_EXEMPT;
     if (placed)
         return leaving || (p->lost && p->given_up) ? MST_CHARGE_TERMINATING : MST_CHARGE_RUNNING;
@@ -376,7 +405,7 @@ struct mst_stake mst_stake_of(const struct mst_share *s, uint32_t pod, struct ms
     const bool waits = mst_charge_is_pending(charge.state);
     uint32_t leaf =
         charge.state == MST_CHARGE_PENDING || (waits && p->inherits) ? MST_TEAM_NONE : charge.leaf;
-    if (mst_pod_stands_in(p) && s->ledger.tree && p->priority <= MST_USER_PRIORITY_MAX &&
+    if (mst_pod_stands_in(p) && s->ledger.tree && !stands_for_system_pod(s, pod) &&
         !is_exempted(s, p))
         leaf = mst_team_choose(s->ledger.tree, mst_job_queue_request(c, pod)).leaf;
     if (leaf == MST_TEAM_NONE || !s->teams[leaf].capped || is_written_off(s, pod))

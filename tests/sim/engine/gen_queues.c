@@ -317,6 +317,15 @@ static void relabel(struct sim *s)
         sim_send_group(s, group);
 }
 
+/* Without the namespace's label, such a pod would be exempt, and so would a hold for a dead one. */
+static bool had_system_class(const struct sim_world *w)
+{
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
+        if (p->priority > MST_USER_PRIORITY_MAX)
+            return true;
+    return false;
+}
+
 static void change(struct sim *s)
 {
     struct sim_world *w = &s->world;
@@ -329,7 +338,8 @@ static void change(struct sim *s)
     } else if (draw < 95) {
         relabel(s);
     } else {
-        w->queues.namespace_label = sim_chance(w, 30) ? 0 : 1 + sim_draw(w, SIM_DEFAULT_QUEUE);
+        const bool removed = sim_chance(w, 30) && !had_system_class(w);
+        w->queues.namespace_label = removed ? 0 : 1 + sim_draw(w, SIM_DEFAULT_QUEUE);
         send_namespace(s);
     }
     sim_changed(s, SIM_NONE, SIM_NONE);
