@@ -61,6 +61,7 @@ provisioningTimeout: [1s, 168h]
 {{- $gang := $seen.GangScheduling | default dict }}
 {{- $preemption := $seen.DefaultPreemption | default dict }}
 {{- if eq .Values.profile "muster" }}
+  {{- include "muster.checkPluginNames" . }}
   {{- include "muster.checkGangArgs" $gang }}
 {{- else }}
   {{- range concat (pick $gang "evictions" | keys) (pick $preemption "improve" "searchBudget" "victimPolicy" "gangFirst" | keys) }}

@@ -34,7 +34,8 @@ def old_cluster(outer, name, minor=MINOR):
 
 
 def install_chart(env, *values):
-    helm(env, "upgrade", "--install", "--create-namespace", "muster", *chart(env, "mode=replace-volcano", *values))
+    return helm(env, "upgrade", "--install", "--create-namespace", "muster",
+                *chart(env, "mode=replace-volcano", "queues.source=None", *values))
 
 
 @contextlib.contextmanager

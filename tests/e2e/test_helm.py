@@ -117,9 +117,11 @@ def helm_queues(env):
     prompt = render("queues.source=ConfigMap", "queues.protectCovered=false")
     assert '"queues":{"protectCovered":false,"source":"ConfigMap"}' in prompt
     assert render("queues.protectCovered=false") == render("queues.protectCovered=true") == render()
-    volcano = render("mode=replace-volcano", "queues.source=Volcano")
+    volcano = render("mode=replace-volcano")
     assert '"queues":{"source":"Volcano"}' in volcano and "queues/status" in volcano
     assert "queues.yaml: " not in volcano
+    for off in "--set=queues.source=None", "--set=profile=upstream", "--api-versions=v1/Pod":  # The last has no CRD.
+        assert '"queues":' not in helm(env, "template", *chart(env, "mode=replace-volcano"), off), off
     kai = render("queues.source=KAI")
     assert "scheduling.run.ai" in kai and "queues/status" not in kai
 
@@ -160,6 +162,7 @@ def helm_modes(env):
                            ("replace-kube-scheduler", "default-scheduler")):
             helm(env, "upgrade", "--install", "--create-namespace", "muster",
                  *chart(env, f"mode={mode}", "replicas=0", "monitoring.enabled=true", "provisioningRBAC=true",
+                        "queues.source=None",
                         "featureGates.WatchListClient=true", r"dedicatedNodes.kubernetes\.io/hostname=node-3"))
             assert env.api.get(role)["rules"] == rules
             schedules_as(env, name)

@@ -1,12 +1,16 @@
 """The chart refuses the values that would stop the scheduler, and takes those that would not."""
 import json
 import re
+import sys
 from pathlib import Path
 
 from harness import procs
 from harness.charts import chart, helm
 from harness.tap import test
 from test_adoption import begin
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+from near_misses import MISTYPED_RESOURCES, OTHER_RESOURCES  # noqa: E402
 
 
 def args(plugin: str, **given: object) -> dict:
@@ -17,6 +21,14 @@ def ratio(score: int) -> dict:
     return args("NodeResourcesFit", scoringStrategy={
         "type": "RequestedToCapacityRatio",
         "requestedToCapacityRatio": {"shape": [{"utilization": 0, "score": score}]}})
+
+
+def disabling(*names: str) -> dict:
+    return {"plugins": {"multiPoint": {"disabled": [{"name": name} for name in names]}}}
+
+
+def limiting(*resources: str) -> dict:
+    return {"queues": {"poolLabel": "p", "list": [{"name": "a", "limit": dict.fromkeys(resources, 8)}]}}
 
 
 UPSTREAM = {"profile": "upstream"}
@@ -44,6 +56,10 @@ REFUSED = [
     ("NodePort", {"plugins": {"filter": {"enabled": [{"name": "NodePort"}]}}}),
     ("QPS", {"config": {"clientConnection": {"QPS": 5}}}),
     ("url", {"config": {"extenders": [{"url": "http://127.0.0.1:1"}]}}),
+    ('mean "GangScheduling"', args("GangSchedulling", evictions=[])),
+    *(('mean "DefaultPreemption"', disabling(name))
+      for name in ("DefaultPremption", "defaultpreemption", "DefualtPreemtpion", "Default-Preemptions")),
+    *((f'mean "{meant}"', limiting(given)) for given, meant in MISTYPED_RESOURCES.items()),
 ]
 TAKEN = [
     args("DefaultPreemption", victimPolicy="Smallest", kind="DefaultPreemptionArgs", improve=None),
@@ -53,6 +69,10 @@ TAKEN = [
     args("NodeAffinity", addedAffinity={"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [
         {"matchFields": [{"key": "metadata.name", "operator": "In", "values": ["n"]}]}]}}),
     args("Coscheduling", anything=1),
+    disabling("NodeLabel", "NodeNumber", "NodeResourcesFitPlus"),
+    UPSTREAM | disabling("DefaultPremption"),
+    limiting(*OTHER_RESOURCES),
+    {"mode": "replace-volcano", "queues": {"source": "None"}},
     UPSTREAM | args("GangScheduling", ignored=1, holdForRestart="1h"),
     {"scheduling": {"assumedRuntime": "2d", "horizon": "47h60m", "searchBudget": 0, "attemptBudget": 0}},
     {"scheduling": {"attemptBudget": 4000000, "horizon": "Auto", "reserveAfter": "Never"}},

@@ -127,6 +127,8 @@ class Schema(unittest.TestCase):
             "enabled": [{"name": name} for name in {word, "PrioritySort", "DefaultBinder"}]}}})}
         entry = SCHEMA["definitions"]["pluginSet"]["properties"]["enabled"]["items"]
         self.assertEqual(set(entry["properties"]["name"]["enum"]), known)
+        listed = (ROOT / "deploy/templates/_names.tpl").read_text().partition("$known := list")[2].partition("}}")[0]
+        self.assertEqual(set(re.findall(r"\w+", listed)), known)
 
     def test_the_commands_know_each_value(self) -> None:
         self.assertEqual(errors(dict.fromkeys(SCHEMA["properties"])), "")

@@ -1,4 +1,4 @@
-"""Settings that would silently do something else than their author meant get a warning, and edits are logged."""
+"""Settings that would silently do something else than their author meant are reported, and edits are logged."""
 
 import json
 import re
@@ -10,8 +10,9 @@ from typing import Any
 import dumps
 from builders import MUSTER, document, make, muster
 from guide_pages import findings, inputs
+from near_misses import MISTYPED_RESOURCES, OTHER_RESOURCES
 from stand_in import stand_in
-from timeline import Run, job, main, node, team
+from timeline import Run, job, main, node, pod, team
 
 Json = dict[str, Any]
 
@@ -24,6 +25,14 @@ def disabling(point: str, name: str) -> Json:
     return {point: {"disabled": [{"name": name}]}}
 
 
+def errors(values: object) -> list[str]:
+    Path("values.yaml").write_text(json.dumps(values))
+    done = run("config", "check", "values.yaml", "-o", "json")
+    found = [one["message"] for one in json.loads(done.stdout) if one["level"] == "error"]
+    assert bool(done.returncode) == bool(found), done
+    return found
+
+
 class Plugins(unittest.TestCase):
     def warnings(self, plugins: Json, *flags: str, **values: object) -> list[str]:
         Path("values.yaml").write_text(json.dumps({"plugins": plugins} | values))
@@ -31,13 +40,27 @@ class Plugins(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout)
         return [one["message"] for one in json.loads(done.stdout)]
 
-    def test_an_unknown_name_gets_the_nearest_one(self) -> None:
-        self.assertEqual(self.warnings(disabling("multiPoint", "DefaultPremption")), [
+    def test_a_mistyped_name_is_an_error(self) -> None:
+        self.assertEqual(errors({"plugins": disabling("multiPoint", "DefaultPremption")}), [
             'profiles[0].plugins.multiPoint.disabled[0]: no plugin "DefaultPremption" exists, so this disables '
             'nothing; did you mean "DefaultPreemption"?'])
-        for name, advice in ("acceleratorpacking", '"AcceleratorPacking"?'), ("Coscheduling", "lists the plugins"):
+        self.assertEqual(errors({"pluginConfig": [{"name": "GangSchedulling", "args": {"evictions": []}}]}), [
+            'profiles[0].pluginConfig[0]: no plugin "GangSchedulling" exists, its args have no effect; '
+            'did you mean "GangScheduling"?'])
+        self.assertIn('"AcceleratorPacking"?', errors({"plugins": disabling("score", "ACCELERATOR-PACKING")})[0])
+
+    def test_the_plugins_of_other_schedulers_and_profile_upstream_get_a_warning(self) -> None:
+        for name in "Coscheduling", "NodeLabel", "NodeResourcesFitPlus":
             (warning,) = self.warnings(disabling("score", name))
-            self.assertTrue(warning.endswith(advice), warning)
+            self.assertTrue(warning.endswith("lists the plugins"), warning)
+        (warning,) = self.warnings(disabling("multiPoint", "DefaultPremption"), "--profile=upstream")
+        self.assertIn("did you mean", warning)
+
+    def test_a_recording_with_a_mistyped_name_still_opens(self) -> None:
+        Run(node("a"), job("j"), plugins=disabling("score", "Placeholder")).at(60, "--record", "r.jsonl")
+        Path("r.jsonl").write_text(Path("r.jsonl").read_text().replace("Placeholder", "DefaultPremption"))
+        done = run("simulate", "--replay", "r.jsonl")
+        self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_names_that_exist_or_existed_are_accepted(self) -> None:
         for point, name in ("multiPoint", "DefaultPreemption"), ("score", "*"), ("filter", "EBSLimits"):
@@ -61,14 +84,62 @@ class Plugins(unittest.TestCase):
         (warning,) = self.warnings(plugins, "--profile=upstream", "--feature-gates=GenericWorkload=true")
         self.assertIn("disable DefaultPreemption under multiPoint", warning)
 
-    def test_the_scheduler_warns_and_goes_on(self) -> None:
-        plugins = disabling("postFilter", "*") | disabling("multiPoint", "DefaultPremption")
-        Path("c.yaml").write_text(json.dumps({"apiVersion": "kubescheduler.config.k8s.io/v1",
-                                              "kind": "KubeSchedulerConfiguration",
-                                              "profiles": [{"plugins": plugins}]}))
-        done = run("scheduler", "--config", "c.yaml", "--write-config-to", "out.yaml")
-        self.assertEqual(done.returncode, 0)
-        self.assertRegex(done.stderr, "warning: .*did you mean.*\n.*warning: .*gangs still evict")
+    def test_the_scheduler_goes_on_after_a_warning_and_stops_for_a_typo(self) -> None:
+        for plugins, code, text in ((disabling("postFilter", "*"), 0, "warning: .*gangs still evict"),
+                                    (disabling("multiPoint", "DefaultPremption"), 2, "error: .*did you mean")):
+            Path("c.yaml").write_text(json.dumps({"apiVersion": "kubescheduler.config.k8s.io/v1",
+                                                  "kind": "KubeSchedulerConfiguration",
+                                                  "profiles": [{"plugins": plugins}]}))
+            done = run("scheduler", "--config", "c.yaml", "--write-config-to", "out.yaml")
+            self.assertEqual(done.returncode, code)
+            self.assertRegex(done.stderr, text)
+
+
+class Resources(unittest.TestCase):
+    def test_a_mistyped_device_is_an_error(self) -> None:
+        for given, meant in MISTYPED_RESOURCES.items():
+            teams = [team("a", 0, {given: 8})]
+            wanted = f'queue "a": limit["{given}"]: unknown resource; did you mean "{meant}"?'
+            self.assertEqual(errors({"queues": {"poolLabel": "p", "list": teams}}), [wanted])
+        for field in "guarantee", "userLimit":
+            self.assertIn("did you mean", errors([{"name": "a", field: {"nvidia.com/gpus": 8}}])[0])
+
+    def test_other_devices_are_accepted(self) -> None:
+        self.assertEqual(errors([team("a", 0, dict.fromkeys(OTHER_RESOURCES, 8))]), [])
+
+    def test_a_mistyped_edit_leaves_the_limit_in_force(self) -> None:
+        edit = document([team("a", 0, {"nvidia.com/gpus": 8})])
+        edit["metadata"]["annotations"]["simulate.muster/arrive-at"] = "1m"
+        result = Run(node("n0"), node("n1"), document([team("a", 0, 8)]), edit, job("a/first"), job("a/second", at=90),
+                     queues={"source": "ConfigMap"})
+        self.assertEqual((result.starts["first"], result.starts["second"]), ([0], []))
+        self.assertIn("the last valid queues stay in force", result.text)
+
+
+class Volcano(unittest.TestCase):
+    def source(self, *flags: str, **values: object) -> str | None:
+        Path("values.yaml").write_text(json.dumps({"mode": "replace-volcano"} | values))
+        profile = json.loads(muster("config", "show", "--config", "values.yaml", "-o", "json", *flags))["profiles"][0]
+        args = next((p["args"] for p in profile["pluginConfig"] if p["name"] == "GangScheduling"), {})
+        return args.get("queues", {}).get("source")
+
+    def test_its_queues_are_the_default_of_its_mode(self) -> None:
+        own = [{"name": "GangScheduling", "args": {"queues": {"source": "KAI"}}}]
+        self.assertEqual([self.source(), self.source(queues={"source": "", "reclaim": "Share"})], ["Volcano"] * 2)
+        self.assertEqual([self.source(queues={"list": [team("a")]}), self.source(pluginConfig=own)],
+                         ["ConfigMap", "KAI"])
+        self.assertEqual([self.source(queues={"source": "None"}), self.source("--profile=upstream")], [None] * 2)
+
+    def test_a_capability_holds(self) -> None:
+        api = "scheduling.volcano.sh/v1beta1"
+        pods = [pod(f"train-{i}", schedulerName="volcano") for i in range(2)]
+        for one in pods:
+            one["metadata"]["annotations"]["scheduling.k8s.io/group-name"] = "train"
+        objects = (node("n0"), node("n1"), make("Queue", "a", api, spec={"capability": {"nvidia.com/gpu": 8}}),
+                   make("PodGroup", "train", api, spec={"minMember": 2, "queue": "a"}), pods)
+        for queues, binds in ("", 0), (", queues: {source: None}", 2):
+            done = run("simulate", *inputs(f"{{mode: replace-volcano{queues}}}", *objects), "-o", "effects")
+            self.assertEqual(done.stdout.count('"op":"bind"'), binds, done.stdout + done.stderr)
 
 
 def stored(name: str) -> Json:

@@ -332,8 +332,8 @@ class Warnings(Case):
         return texts
 
     def test_an_amount_that_nothing_provides(self):
-        r = Run(node("n0"), pod("a/j"), teams=[team("a", {GPU: 8, "nvidia.com/gpus": 8}, {"amd.com/gpu": 0})])
-        assert self.warnings(r) == ["the queues name nvidia.com/gpus, which no schedulable node provides"]
+        r = Run(node("n0"), pod("a/j"), teams=[team("a", {GPU: 8, "example.com/fpga": 8}, {"amd.com/gpu": 0})])
+        assert self.warnings(r) == ["the queues name example.com/fpga, which no schedulable node provides"]
 
     def test_guarantees_beyond_the_cluster(self):
         text = "the guarantees add up to 9 nvidia.com/gpu, but the schedulable nodes have 8"

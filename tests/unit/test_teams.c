@@ -264,6 +264,33 @@ static void test_teams_stored_copy_replaces_an_invalid_document(struct mst_test 
     }
 }
 
+static void test_teams_mistyped_resource_keeps_the_last_valid_queues(struct mst_test *t)
+{
+    static const char typo[] = "[{name: a, limit: {nvidia.com/gpus: 8}}, {name: b}]";
+    static const char note[] =
+        "InvalidQueue: the last valid queues stay in force, because the ConfigMap muster-queues is "
+        "invalid: line 1 of queues.yaml: queue \"a\": limit[\"nvidia.com/gpus\"]: unknown "
+        "resource; did you mean \"nvidia.com/gpu\"?\n";
+    /* The second copy is one that a release wrote which accepted the typo. */
+    static const char *const copies[] = { "[{name: a}]", typo };
+    for (int run = 0; run < 4; run++) {
+        struct fixture f = fixture_of(MST_TEAMS_CONFIG_MAP);
+        const bool copy_first = run & 1, upgraded = run >> 1;
+        if (copy_first)
+            (void)set_copy(&f, copies[upgraded]);
+        t_ok(t, set_document(&f, typo));
+        if (!copy_first)
+            t_ok(t, !mst_team_store_tree(f.store) && set_copy(&f, copies[upgraded]));
+        t_ok(t, team(&f, "a") && !team(&f, "b") == !upgraded);
+        t_str(t, warnings(&f), note);
+        t_ok(t, mst_str_is(mst_team_store_copy(f.store), copies[upgraded]));
+        t_ok(t, set_document(&f, "[{name: c, limit: {nvidia.com/gpu: 8}}]"));
+        t_ok(t, team(&f, "c") && !mst_team_store_error(f.store).p);
+        t_ok(t, set_document(&f, typo) && team(&f, "c") && !team(&f, "a"));
+        fixture_done(&f);
+    }
+}
+
 struct access_case {
     const char *ns, *named, *label, *leaf;
     mst_team_hold hold;
@@ -387,5 +414,6 @@ static void test_teams_kai(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_teams_document), T(test_teams_document_errors), T(test_teams_depth_is_limited),
               T(test_teams_last_valid_document_stays),
-              T(test_teams_stored_copy_replaces_an_invalid_document), T(test_teams_access),
+              T(test_teams_stored_copy_replaces_an_invalid_document),
+              T(test_teams_mistyped_resource_keeps_the_last_valid_queues), T(test_teams_access),
               T(test_teams_volcano), T(test_teams_kai))

@@ -84,8 +84,8 @@ static void read_all(struct job *job)
         job->is_queues =
             job->checks && mst_check_queues(job->syms, mst_buf_span(&job->text), &job->diags);
         if (!job->is_queues)
-            (void)mst_config_read(&job->config, &job->registry, job->syms, mst_buf_span(&job->text),
-                                  &job->diags);
+            (void)mst_config_read_file(&job->config, &job->registry, job->syms,
+                                       mst_buf_span(&job->text), &job->diags);
     }
 }
 

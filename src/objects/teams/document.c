@@ -145,23 +145,36 @@ void mst_team_list_check(struct mst_syms *syms, const struct mst_value *list,
     mst_team_tree_free(mst_team_tree_build(&drafts));
 }
 
-struct mst_team_tree *mst_team_document_read(struct mst_syms *syms, struct mst_str text,
-                                             struct mst_diags *diags)
+static struct mst_team_tree *read_document(struct mst_team_drafts *drafts, struct mst_str text)
 {
+    struct mst_diags *diags = drafts->diags;
     if (text.n > MST_TEAM_DOCUMENT_MAX) {
         mst_diag_add_at(diags, MST_DIAG_ERROR, 1, 1, "%zu bytes; a ConfigMap holds at most %d",
                         text.n, MST_TEAM_DOCUMENT_MAX);
         return NULL;
     }
-    MST_AUTO(mst_team_drafts) drafts = { .syms = syms, .diags = diags };
     const uint32_t errors = diags->error_count;
-    const struct mst_value *root = parse(&drafts, text);
+    const struct mst_value *root = parse(drafts, text);
     if (!root)
         return NULL;
-    read_list(&drafts, root);
-    struct mst_team_tree *tree = mst_team_tree_build(&drafts);
+    read_list(drafts, root);
+    struct mst_team_tree *tree = mst_team_tree_build(drafts);
     if (diags->error_count == errors)
         return tree;
     mst_team_tree_free(tree);
     return NULL;
+}
+
+struct mst_team_tree *mst_team_document_read(struct mst_syms *syms, struct mst_str text,
+                                             struct mst_diags *diags)
+{
+    MST_AUTO(mst_team_drafts) drafts = { .syms = syms, .diags = diags };
+    return read_document(&drafts, text);
+}
+
+struct mst_team_tree *mst_team_copy_read(struct mst_syms *syms, struct mst_str text,
+                                         struct mst_diags *diags)
+{
+    MST_AUTO(mst_team_drafts) drafts = { .syms = syms, .diags = diags, .keeps_near_misses = true };
+    return read_document(&drafts, text);
 }

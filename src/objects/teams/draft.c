@@ -7,6 +7,7 @@
 #include "api/names.h"
 #include "base/time_text.h"
 #include "codec/json.h"
+#include "teams/near_misses.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -215,7 +216,13 @@ void mst_team_read_amounts(struct mst_team_input in, mst_team_field field)
                                             mst_team_quote(in.drafts, resource))
                                .p;
         const struct mst_str pool = mst_amount_pool(resource);
-        if (in.drafts->diags && pool.n && !mst_name_ok(MST_NAME_LABEL_VALUE, pool))
+        const char *meant = in.drafts->diags && !in.drafts->keeps_near_misses
+                                ? mst_resource_meant(mst_amount_resource(resource))
+                                : NULL;
+        if (meant)
+            mst_team_fault(in.drafts, in.draft, key, "%s: unknown resource; did you mean \"%s\"?",
+                           path, meant);
+        else if (in.drafts->diags && pool.n && !mst_name_ok(MST_NAME_LABEL_VALUE, pool))
             mst_team_fault(in.drafts, in.draft, key,
                            "%s: expected a value of the nodes' poolLabel after \"@\"", path);
         else if (mst_team_resource_ok(in.drafts->diags ? mst_amount_resource(resource) : resource))

@@ -40,6 +40,7 @@ struct mst_team_drafts {
     struct mst_diags *diags;
     mst_sym top; /* Unless it is MST_SYM_NONE, this is the parent of the queues that name none. */
     bool own_pools; /* The pools are the source's: Volcano's node groups, or KAI's node pools. */
+    bool keeps_near_misses; /* A mistyped name of a device is then just another resource. */
     MST_VEC(struct mst_team_draft) list;
     struct mst_arena arena;
 };

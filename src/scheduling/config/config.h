@@ -148,6 +148,12 @@ void mst_config_default(struct mst_config *config, const struct mst_registry *re
  */
 bool mst_config_read(struct mst_config *config, const struct mst_registry *registry,
                      struct mst_syms *syms, struct mst_str text, struct mst_diags *diags);
+/*
+ * The same for a file that a user gives, in which the mistyped name of a plugin is an error. That
+ * is only a warning in profile upstream, and in what nobody can correct, such as a recording.
+ */
+bool mst_config_read_file(struct mst_config *config, const struct mst_registry *registry,
+                          struct mst_syms *syms, struct mst_str text, struct mst_diags *diags);
 
 /* "preEnqueue", "queueSort", ... */
 const char *mst_cfg_point_key(mst_cfg_point point);

@@ -71,14 +71,15 @@ bool mst_cfg_plugin_known(const struct mst_registry *registry, struct mst_str na
 /* Removed from Kubernetes: refused with words of its own. */
 bool mst_cfg_plugin_removed(struct mst_str name);
 
-/* Returns the known name of which this one may be a misspelling, or NULL. */
+/* Returns the known name of which this one is a misspelling, or NULL. The chart judges alike. */
 const char *mst_cfg_plugin_similar(const struct mst_registry *registry, struct mst_str name);
 
 /* ---- entries under `disabled` (config_disabled.c) ---- */
 
-/* Warns of unknown names; `path` is that of the set. */
+/* Warns of unknown names, and gives near misses their level; `path` is that of the set. */
 void mst_cfg_check_disabled_names(const struct mst_reading *rd, const struct mst_registry *registry,
-                                  const struct mst_cfg_set *set, struct mst_str path);
+                                  const struct mst_cfg_set *set, struct mst_str path,
+                                  mst_diag_level near_miss);
 /* Warns of preemption that is off only for single pods. The configuration must be valid. */
 void mst_cfg_check_disabled_preemption(const struct mst_reading *rd,
                                        const struct mst_config *config,

@@ -14,6 +14,7 @@
 #include "codec/doc.h"
 #include "config/config_internal.h"
 #include "config/evictions.h"
+#include "teams/near_misses.h"
 
 /* ---- points ---- */
 
@@ -163,13 +164,14 @@ bool mst_cfg_plugin_known(const struct mst_registry *registry, struct mst_str na
 
 const char *mst_cfg_plugin_similar(const struct mst_registry *registry, struct mst_str name)
 {
-    enum { TYPOS_MAX = 3 };
+    /* Other schedulers' plugins are further away: NodeLabel and NodeNumber are 3 from NodeName. */
+    enum { TYPOS_MAX = 2 };
     const char *similar = NULL;
     uint32_t fewest = TYPOS_MAX + 1;
     for (size_t i = 0; i < MST_COUNT(in_tree) + registry->n; i++) {
         const char *known =
             i < MST_COUNT(in_tree) ? in_tree[i].name : registry->v[i - MST_COUNT(in_tree)]->name;
-        const uint32_t typos = mst_edit_distance(name, mst_str_of(known), TYPOS_MAX);
+        const uint32_t typos = mst_typos_between(name, mst_str_of(known), TYPOS_MAX);
         if (typos < fewest)
             similar = known;
         fewest = MST_MIN(fewest, typos);
