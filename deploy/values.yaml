@@ -60,9 +60,10 @@ pluginConfig: []
 # GangScheduling: placeholders (Never, WithinQuota, Always), maxPlaceholders, maxPlaceholderTimeout,
 # trustGroupPriority, trustNonPreemptible, trustRuntimes.
 tenants: {}
-# Team queues (docs/queues.md). They are off unless source or list is set.
+# Team queues (docs/queues.md). They are off unless source or list is set, or mode is replace-volcano.
 queues:
-  # ConfigMap, Volcano or KAI. With ConfigMap and no list, you write muster-queues yourself.
+  # ConfigMap, Volcano, KAI or None. With ConfigMap and no list, you write muster-queues yourself.
+  # Default: ConfigMap for a list; else Volcano in the mode replace-volcano; else None.
   source: ""
   # The contents of queues.yaml. A change applies without a restart.
   #   - {name: vision, namespaces: [cv], guarantee: {nvidia.com/gpu: 16}}
@@ -88,6 +89,9 @@ queues:
   exemptNamespaces: []
   # Nor do they apply to the pods with these scheduler names.
   exemptSchedulers: []
+# Where queues.list limits a device, the API server refuses the pods that would get it without muster
+# (docs/queues.md). Needs Kubernetes v1.30.
+limitPolicy: true
 # Grants the permissions for ProvisioningRequests, if only pluginConfig names their class.
 provisioningRBAC: false
 # Other top-level fields of the KubeSchedulerConfiguration.

@@ -178,6 +178,8 @@ def mounts_a_volume(env, name, scheduler):
 @test(f"on v{OLDEST}, the chart and the static pod's role schedule gangs and pods with volumes")
 def access_oldest_server(outer):
     with old_cluster(outer, "oldest", OLDEST) as env:
+        limit = "queues.source=ConfigMap", "queues.list[0].name=a", r"queues.list[0].limit.nvidia\.com/gpu=8"
+        assert "has no ValidatingAdmissionPolicy" in install_chart(env, *limit)
         install_chart(env)
         for running, scheduler in ((chart_scheduler(env, "chart"), "muster"), (static_pod(env), "default-scheduler")):
             with running as program:

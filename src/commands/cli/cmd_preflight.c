@@ -2,8 +2,10 @@
  * cmd_preflight.c - muster preflight: checks a cluster or files before an installation or upgrade.
  */
 #include "cli/setup.h"
+#include "config/chart_values.h"
 #include "framework/gate_history.h"
 #include "manifest/files.h"
+#include "plugins/registry.h"
 #include "preflight/preflight.h"
 #include "view/table.h"
 
@@ -61,6 +63,38 @@ static int read_cluster(struct mst_preflight *p, const struct mst_args *args)
     return MST_EXIT_FAILED;
 }
 
+/* Sets `ret_values` to the chart's values that --config names, if it is given. */
+static int read_values(struct mst_preflight *p, const struct mst_args *args,
+                       const struct mst_value **ret_values)
+{
+    const char *path = mst_args_text(args, "config", NULL);
+    MST_AUTO(mst_buf) text = { 0 };
+    MST_AUTO(mst_diags) diags = { 0 };
+    struct mst_arena *arena = &p->findings.arena;
+    struct mst_err err;
+    if (!path)
+        return MST_EXIT_OK;
+    if (mst_file_read(path, &text, &err))
+        return mst_usage_error(args->command, "flag --config: %s", err.text);
+    *ret_values = mst_chart_values(mst_arena_str(arena, mst_buf_span(&text)), arena);
+    if (!*ret_values)
+        return mst_usage_error(
+            args->command, "flag --config: %s has no values of the chart; give other files with -f",
+            path);
+    const struct mst_registry registry = mst_plugins_registry();
+    struct mst_config config = { .upstream = mst_str_is(mst_value_text(*ret_values, "profile"),
+                                                        "upstream") };
+    mst_gates_default(&config.gates, config.upstream);
+    diags.file = mst_str_of(path);
+    const bool valid =
+        mst_config_read_file(&config, &registry, p->cluster.syms, mst_buf_span(&text), &diags);
+    mst_config_done(&config);
+    if (valid)
+        return MST_EXIT_OK;
+    mst_diags_show(&diags);
+    return MST_EXIT_BAD_INPUT;
+}
+
 static int read_flags(struct mst_preflight *p, const struct mst_args *args)
 {
     const char *to = mst_args_text(args, "to", NULL);
@@ -68,6 +102,7 @@ static int read_flags(struct mst_preflight *p, const struct mst_args *args)
     const char *slash = strchr(identity, '/');
     p->live = !mst_args_has(args, "filename") || mst_args_has(args, "kubeconfig") ||
               mst_args_has(args, "context") || args->plugin;
+    p->limits.awaited = mst_args_has(args, "filename") || mst_args_has(args, "config");
     p->to = to ? mst_kubernetes_minor(mst_str_of(to)) : p->live ? 0 : MST_GATES_MINOR;
     p->scheduler_name = mst_str_of(mst_args_text(args, "scheduler-name", "muster"));
     if (to && !p->to)
@@ -102,12 +137,18 @@ static int run(const struct mst_args *args)
     int code = read_flags(&p, args);
     mst_preflight_need_permissions(&p);
     mst_preflight_levels_init(&p);
+    const struct mst_value *values = NULL;
+    if (!code)
+        code = read_values(&p, args, &values);
     if (!code && p.live)
         code = read_cluster(&p, args);
     if (!code)
         code = read_files(&p, args);
+    if (!code && values)
+        mst_preflight_limit_values(&p, values);
     if (!code)
         code = report(&p, args);
+    mst_preflight_limits_done(&p);
     mst_preflight_levels_done(&p);
     mst_findings_done(&p.findings);
     mst_map_done(&p.served);
@@ -136,6 +177,9 @@ static const struct mst_flag flags[] = {
     { .name = "identity",
       .arg = "NAMESPACE/NAME",
       .help = "muster's ServiceAccount, or a user name (default kube-system/muster)" },
+    { .name = "config",
+      .arg = "FILE",
+      .help = "the chart's values, to check their queues before you apply them" },
     MST_FILENAME_FLAG,
     MST_LIVE_FLAGS,
     { .name = "output",
@@ -154,7 +198,8 @@ const struct mst_command mst_command_preflight = {
              "feature gates and renamed metrics. Each problem comes with a remedy, and a check\n"
              "that could not run is listed as unchecked. Nothing in the cluster is changed.\n"
              "\n"
-             "It warns of DaemonSets that the taint of dedicated nodes excludes.\n"
+             "It warns of DaemonSets that the taint of dedicated nodes excludes, and of workloads\n"
+             "that the chart's admission policy refuses, because they can pass a queue's limit.\n"
              "\n"
              "It lists the levels of compact placement: the node labels that divide the nodes\n"
              "with accelerators into racks, zones and models.\n"
@@ -167,7 +212,7 @@ const struct mst_command mst_command_preflight = {
              "Exit code 0: no blocker. 3: a blocker. 2: bad input. 1: the cluster is unreachable.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
-    .everyday = "to|output|context",
+    .everyday = "to|config|output|context",
     .examples = "  muster preflight\n"
                 "  muster preflight --scheduler-name volcano\n"
                 "  muster preflight --to 1.38 -f /etc/kubernetes/manifests -o json\n",

@@ -65,6 +65,26 @@ struct mst_daemon {
     const struct mst_pod_spec *spec;
 };
 
+/* A pod or a pod template with devices or claims. */
+struct mst_device_pod {
+    struct mst_str workload;
+    mst_sym ns;
+    bool is_template;
+    const struct mst_value *value; /* only the fields that admission policies read */
+};
+
+struct mst_limit_facts {
+    bool awaited;    /* Files or values, which are read after the cluster, may bring the queues. */
+    bool policy_off; /* by the value limitPolicy */
+    struct mst_team_tree *tree;
+    const struct mst_value *args, *profiles; /* the argument `queues`, and its configuration's */
+    struct mst_installation planned;         /* by the chart's values */
+    struct mst_map namespace_queues;         /* namespace -> the symbol of its label */
+    struct mst_map owners;                   /* workload -> the symbol of its controller */
+    struct mst_map kept;
+    MST_VEC(struct mst_device_pod) pods;
+};
+
 /* Texts live in findings.arena. The maps are sets unless noted. */
 struct mst_preflight {
     bool live;
@@ -84,6 +104,7 @@ struct mst_preflight {
     MST_VEC(struct mst_defined_queue) queues;
     bool gpus_settled; /* countGPUs is set, or the queues do not count nvidia.com/gpu */
     MST_VEC(struct mst_gpu_use) gpu_uses;
+    struct mst_limit_facts limits;
     struct mst_volcano_facts volcano;
     struct mst_cluster cluster; /* It has only nodes and their devices. */
     struct mst_levels levels;
@@ -119,6 +140,14 @@ void mst_preflight_queue_source(struct mst_preflight *p, const struct mst_value 
 void mst_preflight_inspect_queue(struct mst_preflight *p, const struct mst_document *document);
 /* Reports the queues that are not enforced, after all of the input. */
 void mst_preflight_check_queues(struct mst_preflight *p);
+
+/* These fill p->limits. The chart's values must be valid, and replace what the others found. */
+void mst_preflight_inspect_limits(struct mst_preflight *p, const struct mst_document *document);
+void mst_preflight_limit_config(struct mst_preflight *p, const struct mst_value *config);
+void mst_preflight_limit_values(struct mst_preflight *p, const struct mst_value *values);
+/* Reports the workloads that can pass a limit on devices, after all of the input. */
+void mst_preflight_check_limits(struct mst_preflight *p);
+void mst_preflight_limits_done(struct mst_preflight *p);
 
 static inline bool mst_preflight_counts_gpus(const struct mst_preflight *p)
 {

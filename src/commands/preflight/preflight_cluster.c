@@ -78,8 +78,11 @@ static const char *escaped(struct mst_preflight *p, struct mst_str text)
     return copy.p;
 }
 
+typedef void inspector(struct mst_preflight *p, const struct mst_document *document);
+
 /* `path` ends in a query. */
-static void inspect_list(struct session *s, const char *check, const char *path, const char *kind)
+static void list_for(inspector *inspect, struct session *s, const char *check, const char *path,
+                     const char *kind)
 {
     struct mst_str page = mst_str_of(path);
     for (uint32_t i = 0; i < PAGES_MAX && get(s, check, page); i++) {
@@ -89,13 +92,18 @@ static void inspect_list(struct session *s, const char *check, const char *path,
         MST_EACH_ELEMENT (item, items) {
             MST_AUTO(mst_arena) arena = { 0 };
             document.value = mst_item_typed(item, document.api_version, document.kind, &arena);
-            mst_preflight_inspect(s->p, &document);
+            inspect(s->p, &document);
         }
         const struct mst_str next = mst_value_text(s->body, "metadata.continue");
         if (!next.n)
             return;
         page = MST_PREFLIGHT_TEXT(s->p, "%s&continue=%s", path, escaped(s->p, next));
     }
+}
+
+static void inspect_list(struct session *s, const char *check, const char *path, const char *kind)
+{
+    list_for(mst_preflight_inspect, s, check, path, kind);
 }
 
 static void inspect_config_map(struct session *s, const char *check, struct mst_str ns,
@@ -190,10 +198,27 @@ static void inspect_queues(struct session *s)
         return;
     inspect_config_map(s, "queues", p->own_ns, p->own_config_map);
     inspect_config_map(s, "queues", mst_preflight_lease_namespace(p), MST_STR(MST_QUEUES_NAME));
+    if (s->status == 404 && !mst_str_eq(p->own_ns, mst_preflight_lease_namespace(p)))
+        inspect_config_map(s, "queues", p->own_ns, MST_STR(MST_QUEUES_NAME)); /* no --identity */
     if (!mst_preflight_counts_gpus(p))
         return;
     inspect_list(s, "queues", "/apis/resource.k8s.io/v1/deviceclasses?limit=500", "DeviceClass");
     inspect_list(s, "queues", "/apis/resource.k8s.io/v1/resourceclaims?limit=500", "ResourceClaim");
+}
+
+/* These workloads may have no pod now, and the other checks do not need them. */
+static void inspect_limits(struct session *s)
+{
+    static const char *const lists[][2] = {
+        { "/api/v1/namespaces?limit=500&labelSelector=" MST_LABEL_QUEUE, "Namespace" },
+        { "/apis/batch/v1/cronjobs?limit=100", "CronJob" },
+        { "/apis/apps/v1/deployments?limit=100", "Deployment" },
+        { "/apis/apps/v1/statefulsets?limit=100", "StatefulSet" },
+    };
+    if (!s->p->limits.tree && !s->p->limits.awaited)
+        return;
+    for (size_t i = 0; i < MST_COUNT(lists); i++)
+        list_for(mst_preflight_inspect_limits, s, "limits", lists[i][0], lists[i][1]);
 }
 
 /* The served kinds from which gangs are inferred. */
@@ -288,6 +313,7 @@ static void read_objects(struct session *s)
             inspect_config_map(s, "schedulers", p->schedulers.v[i].ns,
                                p->schedulers.v[i].config_map);
     inspect_queues(s);
+    inspect_limits(s);
     inspect_list(s, "levels", "/api/v1/nodes?limit=500", "Node");
     inspect_list(s, "levels", "/apis/resource.k8s.io/v1/resourceslices?limit=500", "ResourceSlice");
     inspect_config_map(s, "feature-gates", MST_STR("kube-system"), MST_STR("kubeadm-config"));

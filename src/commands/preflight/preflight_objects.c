@@ -384,6 +384,7 @@ static void inspect_scheduler_config(struct inspection *in, const struct mst_val
     const bool is_default = mst_str_is(p->scheduler_name, "default-scheduler");
     bool ours = !profiles->n && is_default, permit = false;
     bool newer = mst_value_at(root, "percentageOfPlacementsToScore") != NULL;
+    mst_preflight_limit_config(p, root);
     MST_EACH_ELEMENT (profile, profiles) {
         const struct mst_str name = mst_value_text(profile, "schedulerName");
         const struct mst_value *plugins = mst_preflight_list(profile, "plugins.permit.enabled");
@@ -508,6 +509,7 @@ void mst_preflight_inspect(struct mst_preflight *p, const struct mst_document *d
         (void)mst_value_int(replicas, &count);
     mst_preflight_inspect_volcano(p, d);
     mst_preflight_inspect_queue(p, d);
+    mst_preflight_inspect_limits(p, d);
     mst_preflight_inspect_dedicated(p, d, in.object);
     if (mst_str_is(d->kind, "Pod"))
         inspect_pod(&in, d);

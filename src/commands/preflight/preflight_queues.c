@@ -43,14 +43,14 @@ static void report_first_error(struct mst_preflight *p, const struct mst_diags *
 static void inspect_document(struct mst_preflight *p, struct mst_str document)
 {
     MST_AUTO(mst_diags) diags = { 0 };
-    struct mst_syms *syms = mst_syms_new();
+    struct mst_syms *syms = p->cluster.syms;
     struct mst_team_tree *tree = mst_team_document_read(syms, document, &diags);
     if (tree)
         p->gpus_settled |= ignores_gpus(syms, tree);
     else
         report_first_error(p, &diags);
-    mst_team_tree_free(tree);
-    mst_syms_free(syms);
+    mst_team_tree_free(p->limits.tree);
+    p->limits.tree = tree;
 }
 
 void mst_preflight_queue_source(struct mst_preflight *p, const struct mst_value *profile)
@@ -107,14 +107,14 @@ void mst_preflight_check_queues(struct mst_preflight *p)
                           mst_str_is(p->scheduler_name, volcano ? "volcano" : "kai-scheduler");
         if (p->queue_sources >> q->source & 1)
             continue;
-        mst_findings_add(&p->findings,
-                         (struct mst_finding){
-                             lost ? MST_FINDING_WARNING : MST_FINDING_INFO,
-                             volcano ? "volcano" : "queues", q->object,
-                             MST_PREFLIGHT_TEXT(p, "muster does not enforce: %s", q->rules.p),
-                             MST_PREFLIGHT_TEXT(p,
-                                                "set queues: {source: %s} in the arguments of "
-                                                "GangScheduling, or the chart's queues.source",
-                                                source) });
+        mst_findings_add(
+            &p->findings,
+            (struct mst_finding){
+                lost ? MST_FINDING_WARNING : MST_FINDING_INFO, volcano ? "volcano" : "queues",
+                q->object, MST_PREFLIGHT_TEXT(p, "muster does not enforce: %s", q->rules.p),
+                MST_PREFLIGHT_TEXT(p,
+                                   "set queues: {source: %s} in the arguments of "
+                                   "GangScheduling, or the chart's queues.source%s",
+                                   source, volcano ? "; its mode replace-volcano does so" : "") });
     }
 }

@@ -40,14 +40,15 @@ def rendered(env, values: dict) -> dict[str, dict]:
 
 
 @contextlib.contextmanager
-def release(env, *values):
+def release(env, *values, file=None):
     """Installs the chart in place of the overlay, runs its pod as a process, and yields the chart's notes."""
     helm(env, "version")  # Without Helm, the test is skipped before anything has changed.
     env.plane.kubectl("delete", "-k", os.path.join(env.root, "deploy", "overlays", "second-scheduler"))
     with contextlib.ExitStack() as undo:
         undo.callback(env.deploy, "second-scheduler")
         undo.callback(helm, env, "uninstall", "--ignore-not-found", "muster")
-        notes = helm(env, "install", "--create-namespace", "muster", *chart(env, "replicas=0", *values))
+        notes = helm(env, "install", "--create-namespace", "muster", *chart(env, "replicas=0", *values),
+                     *(["-f", file] if file else []))
         pod = {"metadata": {"name": env.ns, "namespace": NAMESPACE}, "spec": own_pod(env)["spec"]}
         program = PodProcess(env.plane, env.command, env.plane.path("helm"), pod).program.start()
         undo.callback(program.stop)
