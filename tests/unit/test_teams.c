@@ -264,26 +264,28 @@ static void test_teams_stored_copy_replaces_an_invalid_document(struct mst_test 
     }
 }
 
+#define TYPO_FAULT                                                                                 \
+    ", because the ConfigMap muster-queues is invalid: line 1 of queues.yaml: queue \"a\": "       \
+    "limit[\"nvidia.com/gpus\"]: unknown resource; did you mean \"nvidia.com/gpu\"?\n"
+
 static void test_teams_mistyped_resource_keeps_the_last_valid_queues(struct mst_test *t)
 {
     static const char typo[] = "[{name: a, limit: {nvidia.com/gpus: 8}}, {name: b}]";
-    static const char note[] =
-        "InvalidQueue: the last valid queues stay in force, because the ConfigMap muster-queues is "
-        "invalid: line 1 of queues.yaml: queue \"a\": limit[\"nvidia.com/gpus\"]: unknown "
-        "resource; did you mean \"nvidia.com/gpu\"?\n";
-    /* The second copy is one that a release wrote which accepted the typo. */
-    static const char *const copies[] = { "[{name: a}]", typo };
-    for (int run = 0; run < 4; run++) {
+    /* A release that accepted the typo has written the second copy, and none for the third. */
+    static const char *const copies[] = { "[{name: a}]", typo, "" };
+    for (int run = 0; run < 6; run++) {
         struct fixture f = fixture_of(MST_TEAMS_CONFIG_MAP);
-        const bool copy_first = run & 1, upgraded = run >> 1;
+        const bool copy_first = run & 1, upgraded = run >= 2;
         if (copy_first)
-            (void)set_copy(&f, copies[upgraded]);
-        t_ok(t, set_document(&f, typo));
+            (void)set_copy(&f, copies[run / 2]);
+        t_ok(t, set_document(&f, typo) && team(&f, "a"));
         if (!copy_first)
-            t_ok(t, !mst_team_store_tree(f.store) && set_copy(&f, copies[upgraded]));
+            (void)set_copy(&f, copies[run / 2]);
         t_ok(t, team(&f, "a") && !team(&f, "b") == !upgraded);
-        t_str(t, warnings(&f), note);
-        t_ok(t, mst_str_is(mst_team_store_copy(f.store), copies[upgraded]));
+        t_str(t, warnings(&f),
+              upgraded ? "InvalidQueue: the queues apply without a mistyped amount" TYPO_FAULT
+                       : "InvalidQueue: the last valid queues stay in force" TYPO_FAULT);
+        t_ok(t, mst_str_is(mst_team_store_copy(f.store), upgraded ? typo : copies[0]));
         t_ok(t, set_document(&f, "[{name: c, limit: {nvidia.com/gpu: 8}}]"));
         t_ok(t, team(&f, "c") && !mst_team_store_error(f.store).p);
         t_ok(t, set_document(&f, typo) && team(&f, "c") && !team(&f, "a"));

@@ -172,8 +172,8 @@ struct mst_team_tree *mst_team_document_read(struct mst_syms *syms, struct mst_s
     return read_document(&drafts, text);
 }
 
-struct mst_team_tree *mst_team_copy_read(struct mst_syms *syms, struct mst_str text,
-                                         struct mst_diags *diags)
+struct mst_team_tree *mst_team_document_read_leniently(struct mst_syms *syms, struct mst_str text,
+                                                       struct mst_diags *diags)
 {
     MST_AUTO(mst_team_drafts) drafts = { .syms = syms, .diags = diags, .keeps_near_misses = true };
     return read_document(&drafts, text);
