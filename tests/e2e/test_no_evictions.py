@@ -48,24 +48,22 @@ def no_evictions_list(env) -> None:
         assert "Error" in output and message in output, (value, output[:500])
 
 
-@test("the chart publishes releaseBrokenAfter if it is given, since Never differs from the default")
-def no_evictions_release(env) -> None:
-    for values, wanted in [({"scheduling": {"releaseBrokenAfter": "Never"}}, "Never"),
-                           (gang_args(releaseBrokenAfter="10m"), "10m"), ({"scheduling": {"evictions": []}}, None)]:
-        assert rendered(env, values)["ConfigMap/muster-installation"]["data"].get("releaseBrokenAfter") == wanted
-
-
-@test("the chart publishes the plugins only if they turn preemption off")
-def no_evictions_plugins(env) -> None:
-    plugin = [{"name": "DefaultPreemption"}]
-    off, on, none = {"disabled": plugin}, {"enabled": plugin}, {"disabled": [{"name": "*"}]}
-    for plugins in ({"multiPoint": off}, {"postFilter": off}, {"podGroupPostFilter": none},
-                    {"multiPoint": off, "postFilter": on}, {"multiPoint": on, "postFilter": none}):
-        assert published(rendered(env, {"plugins": plugins}), "plugins") == plugins
-    for plugins in ({"multiPoint": none | on}, {"postFilter": off | on}, {"score": none}, {"postFilter": None},
-                    {"multiPoint": {"disabled": [{"name": "ImageLocality"}]}},
-                    {"multiPoint": off, "postFilter": on, "podGroupPostFilter": on}):
-        assert "ConfigMap/muster-installation" not in rendered(env, {"plugins": plugins}), plugins
+@test("the chart publishes every argument and plugin for the commands, but no credential")
+def no_evictions_settings(env) -> None:
+    victims = {"name": "DefaultPreemption", "args": {"victimPolicy": "Smallest"}}
+    plugins = {"postFilter": {"disabled": [{"name": "DefaultPreemption"}]}}
+    extender = {"urlPrefix": "https://user:hidden@127.0.0.1:1/", "filterVerb": "filter"}
+    objects = rendered(env, {
+        "scheduling": {"releaseBrokenAfter": "Never", "evictions": ["Move"]}, "tenants": {"trustRuntimes": True},
+        "queues": {"source": "KAI"}, "dedicatedNodes": {"a": "b"}, "pluginConfig": [victims], "plugins": plugins,
+        "config": {"podMaxBackoffSeconds": 20, "extenders": [extender]}, "featureGates": {"WorkloadWithJob": False}})
+    gangs = gang_args(releaseBrokenAfter="Never", trustRuntimes=True)["pluginConfig"]
+    assert published(objects, "pluginConfig") == [victims, *gangs]
+    assert published(objects, "plugins") == plugins
+    assert published(objects, "schedulerConfig") == {"podMaxBackoffSeconds": 20}
+    data = objects["ConfigMap/muster-installation"]["data"]
+    assert data["featureGates"] == "WorkloadWithJob=false" and "hidden" not in json.dumps(data), data
+    assert rendered(env, {"profile": "upstream"})["ConfigMap/muster-installation"]["data"]["profile"] == "upstream"
 
 
 @test("an upgrade to an empty list takes the right to delete pods, the next one returns it, and readers see the list")

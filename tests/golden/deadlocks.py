@@ -110,7 +110,8 @@ class Settings(Case):
 
     def test_commands_learn_never_from_the_chart(self):
         items = whole_dump(two(), LOSS + 600)
-        for data, starts in ({}, {"a": DUE + GRACE - LOSS - 600}), ({"releaseBrokenAfter": "Never"}, {}):
+        never = [{"name": "GangScheduling", "args": {"releaseBrokenAfter": "Never"}}]
+        for data, starts in ({}, {"a": DUE + GRACE - LOSS - 600}), ({"pluginConfig": json.dumps(never)}, {}):
             published = make("ConfigMap", "kube-system/muster-installation", data=data)
             Path("dump.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": [*items, published]}))
             jobs = json.loads(muster("forecast", "-A", "-f", "dump.json", "-o", "json"))["items"]

@@ -6,9 +6,6 @@
 #include "codec/url_secrets.h"
 #include "codec/yaml.h"
 
-#define DEFAULT_CONFIG                                                                             \
-    "{\"apiVersion\":\"kubescheduler.config.k8s.io/v1\",\"kind\":\"KubeSchedulerConfiguration\"}"
-
 struct mst_doc *mst_config_edit_parse(struct mst_str text, struct mst_arena *arena)
 {
     MST_AUTO(mst_diags) diags = { 0 };
@@ -34,7 +31,7 @@ struct mst_doc *mst_config_edit_entry(const struct mst_doc *profile, const char 
 struct mst_doc *mst_config_edit_begin(const struct mst_setup *setup, struct mst_arena *arena)
 {
     const struct mst_str text =
-        setup->config_text.n ? mst_buf_span(&setup->config_text) : MST_STR(DEFAULT_CONFIG);
+        setup->config_text.n ? mst_buf_span(&setup->config_text) : MST_STR(MST_EMPTY_CONFIG);
     struct mst_doc *root = mst_config_edit_parse(text, arena);
     mst_assert(root); /* The text was read before. */
     return root;
@@ -48,6 +45,12 @@ struct mst_doc *mst_config_edit_args(struct mst_doc *root, const char *plugin,
         profiles->first ? profiles->first : mst_doc_append(arena, profiles, MST_OBJECT);
     if (profile->type == MST_NULL) /* the reader takes it for an empty profile */
         *profile = (struct mst_doc){ .type = MST_OBJECT, .next = profile->next };
+    return mst_config_edit_profile_args(profile, plugin, arena);
+}
+
+struct mst_doc *mst_config_edit_profile_args(struct mst_doc *profile, const char *plugin,
+                                             struct mst_arena *arena)
+{
     struct mst_doc *entry = mst_config_edit_entry(profile, plugin);
     if (!entry) {
         entry = mst_doc_append(arena, mst_doc_at(arena, profile, "pluginConfig", MST_ARRAY),

@@ -7,6 +7,9 @@
 #include "cli/setup.h"
 #include "codec/doc.h"
 
+#define MST_EMPTY_CONFIG                                                                           \
+    "{\"apiVersion\":\"kubescheduler.config.k8s.io/v1\",\"kind\":\"KubeSchedulerConfiguration\"}"
+
 /* Returns NULL unless `text` is a YAML object. */
 struct mst_doc *mst_config_edit_parse(struct mst_str text, struct mst_arena *arena);
 /* The setup's configuration as a document. */
@@ -16,6 +19,8 @@ struct mst_doc *mst_config_edit_entry(const struct mst_doc *profile, const char 
 /* The plugin's arguments in the first profile, which are added if there are none. */
 struct mst_doc *mst_config_edit_args(struct mst_doc *root, const char *plugin,
                                      struct mst_arena *arena);
+struct mst_doc *mst_config_edit_profile_args(struct mst_doc *profile, const char *plugin,
+                                             struct mst_arena *arena); /* likewise */
 /*
  * Reads `root` in place of the configuration. Recordings keep its text. Returns false after errors
  * in `diags`, whose lines are not the user's, and whose warnings may have been shown before.

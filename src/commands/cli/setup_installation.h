@@ -1,5 +1,5 @@
 /*
- * setup_installation.h - lets a command without --config know which evictions the site allows.
+ * setup_installation.h - lets a command without --config know the installed settings.
  */
 #ifndef MST_SETUP_INSTALLATION_H
 #define MST_SETUP_INSTALLATION_H
@@ -7,9 +7,9 @@
 #include "cli/setup.h"
 
 /*
- * Gives every profile the `evictions`, `releaseBrokenAfter` and `plugins` of the ConfigMap
- * muster-installation. What this release cannot read is left out with a warning, since the
- * scheduler may be newer.
+ * Adds the settings of the ConfigMap muster-installation to the configuration, and notes which
+ * profiles only stand for other schedulers. What this release cannot read is left out with a
+ * warning, since the scheduler may be newer.
  */
 void mst_setup_installation_apply(struct mst_setup *setup);
 

@@ -191,10 +191,9 @@ static struct mst_doc *observed_argument(const struct mst_scenario *scenario,
 static void exempt_others(const struct mst_setup *setup, struct mst_doc *queues,
                           struct mst_arena *arena)
 {
-    const struct mst_str own = mst_served_scheduler_names(&setup->scenario, arena);
-    for (uint32_t i = 0; own.n && i < setup->config.profiles.n; i++) {
+    for (uint32_t i = 0; i < setup->config.profiles.n; i++) {
         const struct mst_str name = setup->config.profiles.v[i].scheduler_name;
-        if (!mst_word_in(name, own.p) && !mst_str_is(name, "muster"))
+        if (mst_only_modelled(&setup->scenario, name))
             mst_doc_append(arena, mst_doc_at(arena, queues, "exemptSchedulers", MST_ARRAY),
                            MST_STRING)
                 ->text = name;
@@ -249,7 +248,7 @@ static int configure(struct mst_setup *setup, const struct mst_args *args)
         mst_doc_set_str(&arena, queues, "reclaim", mst_str_of(reclaim));
     if (label)
         mst_doc_set_str(&arena, queues, "poolLabel", mst_str_of(label));
-    if (observed && !setup->configured)
+    if (observed)
         exempt_others(setup, queues, &arena);
     if (!off)
         put_argument(root, queues, &arena);

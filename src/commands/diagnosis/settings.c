@@ -15,6 +15,7 @@
 #include "diagnosis/diagnosis_internal.h"
 #include "forecast/remedied.h"
 #include "forecast/start_text.h"
+#include "manifest/queue_maps.h"
 #include "manifest/workloads.h"
 
 struct search {
@@ -254,6 +255,16 @@ static void lift_recorded_never(const struct search *s, struct mst_doc *args)
                         mst_str_of(mst_reclaim_mode_name(MST_RECLAIM_GUARANTEE)));
 }
 
+/* The command has added the schedulers that it only models, so those are no setting of the site. */
+static void keep_modelled(const struct search *s, struct mst_doc *schedulers)
+{
+    const struct mst_doc *name = schedulers->first;
+    mst_doc_clear(schedulers);
+    for (; name; name = name->next)
+        if (mst_only_modelled(s->d->scenario, name->text))
+            mst_doc_append(s->arena, schedulers, MST_STRING)->text = name->text;
+}
+
 /* Returns the arguments of one profile without the setting. */
 static const struct mst_value *edited(const struct search *s, const struct mst_setting *setting,
                                       const struct mst_value *args)
@@ -263,7 +274,9 @@ static const struct mst_value *edited(const struct search *s, const struct mst_s
     struct mst_doc *doc = mst_doc_of(s->arena, args);
     struct mst_doc *section = mst_doc_at(s->arena, doc, setting->section, MST_OBJECT);
     struct mst_doc *member = mst_doc_get(section, setting->name);
-    if (!setting->value)
+    if (member && !strcmp(setting->name, "exemptSchedulers"))
+        keep_modelled(s, member);
+    else if (!setting->value)
         mst_doc_remove(section, setting->name);
     else if (member && member->type == MST_ARRAY)
         mst_doc_append(s->arena, member, MST_STRING)->text = mst_str_of(setting->value);
@@ -396,7 +409,9 @@ void mst_settings_find(struct mst_diagnosis *d, const struct mst_start *job,
                               arena, out };
     if (s.job.row == MST_ROW_NONE)
         return;
-    const bool has_arguments = s.config->behaviour.gang_options;
+    /* The run lends muster's arguments to other schedulers, which do not have them in fact. */
+    const bool has_arguments =
+        s.config->behaviour.gang_options && !mst_only_modelled(d->scenario, job->scheduler);
     if (has_arguments) {
         find_forbidden_evictions(&s);
         find_protection(&s);

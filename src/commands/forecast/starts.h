@@ -33,6 +33,7 @@ struct mst_start {
     struct mst_str ns, name;
     struct mst_str job;   /* "job/train", else "podgroup/NAME" or "pod/NAME" */
     struct mst_str queue; /* absent without team queues */
+    struct mst_str scheduler;
     uint32_t pods;
     int64_t cards; /* by mst_job_pod_gpus */
     int32_t priority;

@@ -4,6 +4,7 @@
 #include "manifest/queue_maps.h"
 
 #include "api/queue_objects.h"
+#include "api/unmodelled.h"
 
 #define FLAG_NAMESPACE "muster-simulate"
 
@@ -105,4 +106,10 @@ struct mst_str mst_served_scheduler_names(const struct mst_scenario *scenario,
     const struct mst_str own =
         mst_value_text(usage ? usage->object.u.foreign.spec : NULL, "schedulerNames");
     return own.n ? mst_arena_str(arena, own) : scenario->admission.installation.schedulers;
+}
+
+bool mst_only_modelled(const struct mst_scenario *scenario, struct mst_str scheduler)
+{
+    return scenario->modelled_schedulers.n &&
+           mst_word_in(scheduler, scenario->modelled_schedulers.p);
 }

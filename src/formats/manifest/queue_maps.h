@@ -22,5 +22,7 @@ const struct mst_scenario_doc *mst_queue_map_find(const struct mst_scenario *sce
 /* Returns the names that the cluster's muster serves, between spaces. Empty if they are unknown. */
 struct mst_str mst_served_scheduler_names(const struct mst_scenario *scenario,
                                           struct mst_arena *arena);
+/* Returns whether that is another scheduler, for which only the command has added a profile. */
+bool mst_only_modelled(const struct mst_scenario *scenario, struct mst_str scheduler);
 
 #endif

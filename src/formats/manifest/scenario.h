@@ -93,6 +93,7 @@ struct mst_scenario {
     mst_sym default_storage_class;
     mst_kind queue_kind; /* set after loading: the source of team queues, if they are on */
     struct mst_str scheduler_namespace; /* set before loading; see queue_maps.h */
+    struct mst_str modelled_schedulers; /* set after loading; likewise */
     struct mst_map missing_classes;     /* PriorityClasses whose definition was suggested */
     /* See workloads.h. */
     MST_VEC(struct mst_workload_doc) workloads;
