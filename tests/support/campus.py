@@ -52,6 +52,7 @@ class Job:
         self.user, self.space, self.team = f"user-{user}", site.spaces[user % len(site.spaces)], site.team_of(user)
         self.name = f"{kind}-{dice.getrandbits(32):08x}"
         self.wide, self.lasts = kind in ("gang", "jobset"), kind in ("service", "notebook")
+        self.zone = None  # of its own volume
         gangs = [2, 2, 2, 3, 4, 4, max(2, args.gang // 2), args.gang]
         sizes = {"gang": gangs, "jobset": gangs, "sweep": [4, 8, 8, 16], "service": [2, 3, 4]}
         self.tasks = self.pods = dice.choice(sizes[kind]) if kind in sizes else 1

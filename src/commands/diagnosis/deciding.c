@@ -24,11 +24,9 @@ static bool may_try(const struct mst_diagnosis *d)
 /* Returns how soon the job must start for a setting to count, or MST_NEVER for any time. */
 static int64_t horizon_of(const struct mst_diagnosis *d, const struct mst_start *start)
 {
-    const struct mst_starts_summary summary = mst_starts_summary(d->starts);
-    if (start->at_ns != MST_NEVER)
-        return mst_sooner_ns(d, start) - summary.now_s * MST_NS_PER_S;
-    return summary.stopped_s ? (summary.stopped_s - summary.now_s) * 4 / 5 * MST_NS_PER_S
-                             : MST_NEVER;
+    if (mst_start_fate(d->starts, start) == MST_FATE_NEVER)
+        return MST_NEVER;
+    return mst_sooner_ns(d, start) - mst_starts_summary(d->starts).now_s * MST_NS_PER_S;
 }
 
 static void try_without(struct mst_diagnosis *d, const struct mst_start *start,

@@ -193,6 +193,8 @@ struct mst_starts *mst_diagnosis_forecast(struct mst_diagnosis *d,
 const struct mst_hold *mst_start_blocker(struct mst_diagnosis *d, const struct mst_start *start);
 /* Returns NULL unless the job waits for a team queue, nodes or a back-off, and has a forecast. */
 const struct mst_start *mst_diagnosis_start(struct mst_diagnosis *d, struct mst_ref entity);
+/* Returns a pod of the job that awaits an attempt in the run, or NULL. */
+const struct mst_pod_row *mst_waiting_pod_of(const struct mst_cluster *c, struct mst_ref job);
 
 /* mst_run_explain with the facts applied and out->situation set. After mst_diagnosis_attempt. */
 void mst_diagnosis_explain(struct mst_diagnosis *d, struct mst_ref entity, struct mst_arena *arena,

@@ -6,14 +6,17 @@
 #include "api/conditions.h"
 #include "api/device_names.h"
 #include "diagnosis/diagnosis_internal.h"
+#include "remedy/room.h"
 #include "volumes/volume_orders.h"
 
 #define SELECTED_NODE "volume.kubernetes.io/selected-node"
 
-static int64_t places_on(const struct mst_cluster *c, const struct mst_usage *usage, uint32_t row)
+static int64_t places_on(const struct mst_cluster *c, uint32_t pod, uint32_t row)
 {
-    int64_t places = c->nodes.unschedulable[row] ? 0 : c->nodes.pods_allowed[row];
-    MST_EACH_ITEM (wanted, usage->amounts)
+    const int64_t by_claims = mst_room_by_claims_if_empty(c, pod, row);
+    int64_t places =
+        c->nodes.unschedulable[row] ? 0 : MST_MIN(c->nodes.pods_allowed[row], by_claims);
+    MST_EACH_ITEM (wanted, mst_cluster_usage(c, c->pods.v[pod].usage)->amounts)
         if (wanted->amount > 0)
             places = MST_MIN(places, c->nodes.allocatable[wanted->resource][row] / wanted->amount);
     return places;
@@ -37,7 +40,7 @@ static mst_sym other_zone(const struct mst_diagnosis *d, const struct mst_pod *p
         if (zone == MST_SYM_NONE || zone == refused)
             continue;
         (void)mst_map_get(&totals, MST_KEY(zone), &total);
-        total += (uint64_t)places_on(c, mst_cluster_usage(c, c->pods.v[own].usage), row);
+        total += (uint64_t)places_on(c, own, row);
         mst_map_set(&totals, MST_KEY(zone), total);
         best = total > most ? zone : best;
         most = MST_MAX(most, total);

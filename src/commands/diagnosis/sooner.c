@@ -117,10 +117,24 @@ static int64_t wait_at_stake_s(const struct mst_diagnosis *d, const struct mst_s
     return MST_MAX(summary.stopped_s - summary.now_s, (int64_t)UNKNOWN_WAIT_S);
 }
 
+/* Returns whether waiting lets the job start. Beyond the forecast, a trial has to tell. */
+static bool is_in_line(struct mst_diagnosis *d, const struct mst_start *start,
+                       struct mst_arena *arena)
+{
+    const mst_fate fate = mst_start_fate(d->starts, start);
+    const struct mst_ref job = mst_start_entity(start, d->cluster);
+    if (fate != MST_FATE_UNREACHED || job.row == MST_ROW_NONE)
+        return fate == MST_FATE_TIMED;
+    struct mst_run *run = d->options.run;
+    return mst_fits_without(run->engine, mst_endings_mask(mst_run_endings(run), d->cluster, arena),
+                            &job, 1);
+}
+
 void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
                      struct mst_arena *arena, struct mst_explanation *e)
 {
-    if (start->at_ns != MST_NEVER) /* Otherwise such a remedy still helps in the end. */
+    const bool in_line = is_in_line(d, start, arena);
+    if (in_line) /* Otherwise such a remedy still helps in the end. */
         drop_overtaken(&e->fixes);
     if (!waits_long(d, start) || !e->situation.start.text.n || e->situation.evicts.n)
         return;
@@ -138,6 +152,6 @@ void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
         if (!is_repeat(all, &e->fixes.v[i]))
             all.v[all.n++] = e->fixes.v[i];
     mst_fixes_weigh(all, (double)start->cards / MST_CARD, wait_at_stake_s(d, start, e));
-    mst_fixes_sort(all, start->at_ns != MST_NEVER || mst_waiting_suffices(e->fixes));
+    mst_fixes_sort(all, in_line || mst_waiting_suffices(e->fixes));
     e->fixes = (mst_fixes){ all.v, MST_MIN(all.n, (uint32_t)MST_FIXES_MAX) };
 }

@@ -34,7 +34,7 @@ const struct mst_hold *mst_start_blocker(struct mst_diagnosis *d, const struct m
     const struct mst_hold *hold = entity.row == MST_ROW_NONE ? NULL : mst_hold_of_entity(d, entity);
     if (!hold || hold->layer >= MST_LAYER_TEAM_QUEUE || mst_hold_only_throttles(hold, entity))
         return NULL;
-    return hold->passes && start->at_ns != MST_NEVER ? NULL : hold;
+    return hold->passes && mst_start_fate(d->starts, start) != MST_FATE_NEVER ? NULL : hold;
 }
 
 /* Returns NULL unless the entity is pending, and has a forecast. */
@@ -65,10 +65,11 @@ static bool starts_at_once(const struct mst_diagnosis *d, const struct mst_start
 }
 
 /* A later job of the same queue starts earlier only where this one does not fit. */
-static bool is_ahead(const struct mst_start *other, const struct mst_start *own)
+static bool is_ahead(const struct mst_diagnosis *d, const struct mst_start *other,
+                     const struct mst_start *own)
 {
     if (!mst_str_eq(other->queue, own->queue))
-        return own->at_ns != MST_NEVER;
+        return mst_start_fate(d->starts, own) != MST_FATE_NEVER;
     return !own->rank.place || other->rank.place < own->rank.place;
 }
 
@@ -92,6 +93,19 @@ static void add_ahead(struct mst_diagnosis *d, struct mst_ref job, mst_jobs_ahea
         ahead->v[ahead->n++] = job;
 }
 
+/* No second forecast checks what such a job would gain, so all that may pass it count. */
+static void add_possibly_ahead(struct mst_diagnosis *d, const struct mst_start *own,
+                               mst_jobs_ahead *ahead)
+{
+    const mst_start_list all = mst_starts_all(d->starts);
+    for (uint32_t i = 0; i < all.n && ahead->n <= MST_AHEAD_MAX; i++) {
+        const struct mst_ref job = mst_start_entity(all.v[i], d->cluster);
+        if (all.v[i] != own && job.row != MST_ROW_NONE && is_ahead(d, all.v[i], own) &&
+            mst_waiting_pod_of(d->cluster, job))
+            add_ahead(d, job, ahead);
+    }
+}
+
 /* A gang that is held for its restart gets new nodes before the other jobs of its priority. */
 mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *own,
                               struct mst_arena *arena)
@@ -109,9 +123,11 @@ mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *o
         const struct mst_start *other = all.v[i];
         const bool yields =
             restarts && other->priority <= own->priority && !is_restarting(d, other);
-        if (!yields && is_ahead(other, own) && !starts_at_once(d, other))
+        if (!yields && is_ahead(d, other, own) && !starts_at_once(d, other))
             add_ahead(d, mst_start_entity(other, d->cluster), &ahead);
     }
+    if (mst_start_fate(d->starts, own) == MST_FATE_UNREACHED && !restarts)
+        add_possibly_ahead(d, own, &ahead);
     return ahead;
 }
 

@@ -3,6 +3,7 @@
  */
 #include "forecast/budget.h"
 
+#include <stdlib.h>
 #include <time.h>
 
 #include "backlog/backlog.h"
@@ -70,6 +71,13 @@ static int64_t renewal_cost(const struct mst_run *run)
            4 * MST_MIN((int64_t)mst_engine_cluster(run->engine)->nodes.count, (int64_t)NODES_MAX);
 }
 
+/* With this variable, a test stops the forecasts of a small cluster as early as a large one's. */
+static bool is_cut_by_test(const struct mst_run *run)
+{
+    const char *steps = getenv("MST_FORECAST_STEPS");
+    return steps && run->step_count >= strtoull(steps, NULL, 10);
+}
+
 mst_spent mst_forecast_budget_charge(struct mst_forecast_budget *budget, const struct mst_run *run,
                                      uint32_t waiting)
 {
@@ -86,5 +94,5 @@ mst_spent mst_forecast_budget_charge(struct mst_forecast_budget *budget, const s
         return MST_SPENT_MEMORY;
     if (scenario->forecasts.cpu_ns > budget->cpu_max_ns)
         return MST_SPENT_CPU;
-    return *budget->work_left < 0 ? MST_SPENT_WORK : MST_SPENT_NOTHING;
+    return *budget->work_left < 0 || is_cut_by_test(run) ? MST_SPENT_WORK : MST_SPENT_NOTHING;
 }

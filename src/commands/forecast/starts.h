@@ -15,6 +15,7 @@
 #include "forecast/job_timers.h"
 #include "forecast/ranks.h"
 #include "forecast/run_times.h"
+#include "remedy/catalog.h"
 
 /* Why a pod has left its node. */
 typedef enum { MST_LEFT_ENDED, MST_LEFT_EXPIRED, MST_LEFT_EVICTED } mst_leaving;
@@ -48,7 +49,7 @@ struct mst_start {
     bool begins_job, guaranteed;
     mst_sym node;    /* of its first pod */
     int64_t end_ns;  /* likewise */
-    int64_t at_ns;   /* when its next pod gets a node; MST_NEVER: not as far as the run has gone */
+    int64_t at_ns;   /* when its next pod gets a node; with MST_NEVER, ask mst_start_fate */
     int64_t shown_s; /* that time for all output: rounded, if it is a guess */
     struct mst_str tried_node; /* a node that has refused pods, and gets its trial with this job */
     struct mst_job_timers timers;
@@ -88,6 +89,11 @@ void mst_starts_free(struct mst_starts *starts);
 const struct mst_start *mst_start_of(struct mst_starts *starts, mst_entity_kind kind,
                                      struct mst_str ns, struct mst_str name);
 
+/* Both take a result of mst_start_of. A cause that depends on a missing time must ask these. */
+mst_fate mst_start_fate(const struct mst_starts *starts, const struct mst_start *start);
+/* Returns the start, the end of a forecast that has not reached it, or MST_NEVER. */
+int64_t mst_start_earliest_ns(const struct mst_starts *starts, const struct mst_start *start);
+
 /* Returns when a pod has ended by itself so far, or MST_NEVER. One that came pending has 0. */
 int64_t mst_starts_end_of(struct mst_starts *starts, struct mst_str ns, struct mst_str pod);
 
@@ -102,6 +108,8 @@ const struct mst_planned_eviction *mst_starts_eviction_of(struct mst_starts *sta
                                                           struct mst_str ns, struct mst_str pod);
 
 typedef MST_LIST(const struct mst_start *) mst_start_list;
+/* Returns all that have waited at the present, whether or not they have started since. */
+mst_start_list mst_starts_all(const struct mst_starts *starts);
 /* Returns those that have started so far, in that order. */
 mst_start_list mst_starts_so_far(const struct mst_starts *starts);
 /*

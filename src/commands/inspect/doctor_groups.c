@@ -130,7 +130,8 @@ static void check_min_count(struct doctor *d, struct subject *s, const struct ms
     if (hold && hold->uncreated)
         return;
     const struct mst_start *start = mst_diagnosis_start(&d->diagnosis, s->ref);
-    if (start && start->timers.backoff_s && start->at_ns != MST_NEVER)
+    if (start && start->timers.backoff_s &&
+        mst_start_fate(d->diagnosis.starts, start) != MST_FATE_NEVER)
         return; /* The check of its placement gives the start. */
     struct mst_workload_status w = { 0 };
     if (s->workload)

@@ -31,6 +31,8 @@ const char *mst_node_objection(struct mst_advisor *a, const struct mst_shortfall
     for (uint32_t i = 0; i < s->usage.amounts.n; i++)
         if (a->nodes->allocatable[wants[i].resource][row] <= 0)
             return MST_PHRASE(a, "has no %s", mst_advisor_text(a, wants[i].name));
+    if (!mst_room_by_claims_if_empty(a->cluster, s->member->pod, row))
+        return "has too few devices for its claims";
     if (a->nodes->maintenance[row] & MST_NODE_REFUSING)
         return "is closed for refusing pods";
     if (mst_closing_refuses(a->cluster, row))
@@ -46,6 +48,8 @@ const char *mst_node_objection(struct mst_advisor *a, const struct mst_shortfall
                               mst_advisor_text(a, wants[i].name),
                               mst_advisor_amount(a, wants[i].name, wants[i].amount));
     }
+    if (!mst_room_by_claims(a->cluster, s->member->pod, row))
+        return "has too few free devices for its claims";
     return NULL;
 }
 

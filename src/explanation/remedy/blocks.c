@@ -98,6 +98,14 @@ struct mst_str mst_advisor_reasons(struct mst_advisor *a, const struct mst_eval 
     return mst_arena_str(&a->arena, mst_reasons_joined(&reasons, &a->arena));
 }
 
+/* To lift a block is no use where the devices are too few. An open node gets a device finding. */
+static void rule_out_by_claims(const struct mst_advisor *a, struct mst_shortfall *s)
+{
+    for (uint32_t row = 0; row < a->node_count; row++)
+        if (s->blocks[row] && !mst_room_by_claims_if_empty(a->cluster, s->member->pod, row))
+            s->blocks[row] |= MST_BLOCK_FINAL;
+}
+
 void mst_remedy_find_blocks(struct mst_advisor *a, struct mst_eval *eval, struct mst_shortfall *s)
 {
     const uint32_t cordon = mst_advisor_filter(a, "NodeUnschedulable");
@@ -130,6 +138,8 @@ void mst_remedy_find_blocks(struct mst_advisor *a, struct mst_eval *eval, struct
         closest = distance < least ? row : closest;
         least = MST_MIN(least, distance);
     }
+    if (s->eligible)
+        rule_out_by_claims(a, s);
     if (!s->eligible && a->node_count && eval->verdict[closest] != MST_VERDICT_OK)
         quote_filter(a, eval, closest, s);
 }

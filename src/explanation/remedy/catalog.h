@@ -47,10 +47,21 @@ struct mst_named_cause {
     struct mst_str text;
 };
 
+/* A job without a start time is not thereby one that never starts. */
+typedef enum {
+    MST_FATE_NEVER,     /* The forecast has run to its end without a start. */
+    MST_FATE_UNREACHED, /* The forecast has stopped early, so any start is later than that. */
+    MST_FATE_TIMED,
+} mst_fate;
+
+typedef enum { MST_HELPS_NOT, MST_HELPS, MST_HELPS_UNKNOWN } mst_helps;
+
 /* What a driver's forecast knows about the subject's wait. */
 struct mst_wait_outlook {
-    bool known, starts;
-    /* Pods that end well before the start, or that only a trial has placed. */
+    bool known;
+    mst_fate fate;
+    bool order_is_open; /* Beyond the forecast, jobs may go first by another rule than `order`. */
+    /* Pods that end well before the earliest start, or that only a trial has placed. */
     MST_LIST(uint32_t) leaving;
     /* Pods that only a trial has evicted. The list is valid even without `known`. */
     MST_LIST(uint32_t) evicted;
@@ -58,7 +69,7 @@ struct mst_wait_outlook {
     struct mst_named_cause policy;    /* why the subject does not reclaim its guarantee */
     struct mst_named_cause guarantee; /* why the queues do not give the subject its guarantee */
     /* Returns whether it would start sooner if no node were cordoned or unhealthy. This is slow. */
-    bool (*healing_helps)(void *ctx);
+    mst_helps (*healing_helps)(void *ctx);
     void *ctx;
 };
 

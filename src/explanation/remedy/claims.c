@@ -47,8 +47,7 @@ bool mst_remedy_volume_limit(struct mst_advisor *a, const struct mst_shortfall *
         const struct mst_pv *pv = volume_of(c, &volumes->list.v[i]);
         for (uint32_t row = 0; pv && row < a->node_count; row++) {
             *out = (struct mst_volume_limit){ volumes->list.v[i].id, pv->meta.name, .row = row };
-            if (!s->blocks[row] && s->objections[row] &&
-                mst_fit_count(&c->nodes, &s->usage, row, MST_FIT_ALL) && excludes(a, pv, out))
+            if (s->has_room[row] && s->objections[row] && excludes(a, pv, out))
                 return true;
         }
     }

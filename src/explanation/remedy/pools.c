@@ -25,7 +25,7 @@ mst_sym mst_forbidden_pool(struct mst_advisor *a, const struct mst_draft *base,
     const uint32_t pod = a->pending.v[0];
     for (uint32_t row = 0; row < a->node_count; row++) {
         if (mst_queue_has_pool_of(a, pod, row) ||
-            !mst_fit_count(a->nodes, &s->usage, row, MST_FIT_ALL))
+            !mst_room_now(a->cluster, s->member->pod, &s->usage, row))
             continue;
         const mst_sym pool = pool_of(a, pod, row);
         if (!mst_map_set(&tried, MST_KEY(pool), 0))

@@ -233,6 +233,6 @@ void mst_remedy_propose(struct mst_advisor *a)
     if (ledger)
         propose_for_team(a, ledger);
     propose_uncordon(a);
-    if (a->catalog->outlook.starts && a->catalog->proposing.thorough)
+    if (a->catalog->outlook.fate == MST_FATE_TIMED && a->catalog->proposing.thorough)
         propose_half(a);
 }

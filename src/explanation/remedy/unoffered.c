@@ -18,12 +18,13 @@ static bool lacks_only(const struct mst_advisor *a, const struct mst_shortfall *
     MST_EACH_ITEM (want, s->usage.amounts)
         if (want != device && mst_nodes_free(a->nodes, want->resource, row) < want->amount)
             return false;
-    return true;
+    return mst_room_by_claims(a->cluster, s->member->pod, row) > 0;
 }
 
 struct mst_edit mst_unoffered_device(struct mst_advisor *a, const struct mst_shortfall *s)
 {
-    bool accelerated = false;
+    bool accelerated =
+        s->member && mst_devices_needed(a->cluster->devices, mst_advisor_class(a, s->member->pod));
     MST_EACH_ITEM (want, s->usage.amounts)
         accelerated |= is_accelerator(a, want);
     if (!accelerated)
