@@ -18,6 +18,7 @@ from collections import Counter, defaultdict
 
 from builders import MUSTER
 from campus import Campus
+from campus_pods import HOUR
 
 SAMPLE = [11]
 STEPS_BY_NODE = {"cut early": 8, "cut late": 16}
@@ -51,7 +52,9 @@ class Site:
         if "startsInSeconds" not in self.whole[job.name]:
             return any(node.cordoned and node.has_room(job) for node in self.campus.nodes)
         self.healed = self.healed or waiting(map(uncordoned, self.objects))
-        return self.healed[job.name].get("startsInSeconds", float("inf")) < self.whole[job.name]["startsInSeconds"]
+        wait, then = self.whole[job.name]["startsInSeconds"], self.healed[job.name].get("startsInSeconds", float("inf"))
+        step = 300 if wait < HOUR else 900 if wait < 4 * HOUR else HOUR
+        return then < wait or (then == wait and wait / 5 < step)  # Rounding can hide a gain of a fifth.
 
     def volume_delays(self, job):
         return job.zone and any(node.zone != job.zone and node.fits(job) for node in self.campus.nodes)

@@ -101,6 +101,22 @@ class Claims(Case):
         for got in plugin, claims:
             self.assertNotIn("cordon", got.explained["cause"])
 
+    def test_free_devices_on_a_node_that_offers_no_network_card(self):
+        fast, fit = node("n0"), task("a/fit", at=9)
+        fast["status"]["allocatable"]["rdma/ib"] = 1
+        fit["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"]["rdma/ib"] = 1
+        answers = self.answers(fast, node("n1"), task("a/run", on="n0"), fit)
+        self.assertEqual([got.cause for got in answers], ["free nodes offer no rdma/ib"] * 3)
+
+    def test_doctor_sees_that_a_nominated_node_is_full(self):
+        def nominate(o):
+            if o["kind"] == "Pod" and o["metadata"]["name"].startswith("fit"):
+                o["status"]["nominatedNodeName"] = "n0"
+
+        for form in list, claimed:
+            got = Answer(form([node("n0"), task("a/run"), task("a/fit", at=9)]), until=HOUR, edit=nominate)
+            self.assertIn("is full and has no terminating pod", " ".join(got.ask("doctor", "-A").split()))
+
     def test_jobs_on_nodes_with_too_few_devices_are_not_ahead(self):
         small = [job(f"a/{name}{on}", at=at, gpus=4, on=on, rank="meek", **exact(HOUR + 600))
                  for name, at in (("first", 0), ("second", 5), ("third", 6)) for on in ("s0", "s1")]

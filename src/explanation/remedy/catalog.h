@@ -60,7 +60,8 @@ typedef enum { MST_HELPS_NOT, MST_HELPS, MST_HELPS_UNKNOWN } mst_helps;
 struct mst_wait_outlook {
     bool known;
     mst_fate fate;
-    bool order_is_open; /* Beyond the forecast, jobs may go first by another rule than `order`. */
+    uint32_t jobs_ahead; /* So many start earlier on its nodes, as far as the forecast goes. */
+    bool order_is_open;  /* Beyond the forecast, jobs may go first by another rule than `order`. */
     /* Pods that end well before the earliest start, or that only a trial has placed. */
     MST_LIST(uint32_t) leaving;
     /* Pods that only a trial has evicted. The list is valid even without `known`. */

@@ -139,6 +139,8 @@ static bool maintenance_decides(const struct inquiry *x)
 static bool repairs_are_slight(const struct inquiry *x, const struct mst_draft *repairs)
 {
     struct mst_advisor *a = x->a;
+    if (a->catalog->outlook.jobs_ahead > MST_AHEAD_MAX) /* A whole forecast would not ask either. */
+        return true;
     bool *seen = MST_NEW_N(&a->arena, bool, a->node_count);
     uint32_t repaired = 0, freed = 0;
     for (uint32_t i = 0; i < repairs->n; i++)
