@@ -42,7 +42,7 @@ void mst_starts_note_preemptor(struct mst_starts *s, const struct mst_effect *ev
     struct mst_planned_eviction *planned = find(s, event->ns, event->name);
     if (!planned || !mst_str_eq(planned->uid, event->uid))
         return;
-    struct mst_str name = event->related;
+    struct mst_str name = event->preemptor;
     const mst_entity_kind kind = entity_kind_named(mst_message_take(&name, " "));
     const struct mst_str ns = mst_message_take(&name, "/");
     const struct mst_str job = mst_job_of_entity(s->scenario, kind, ns, name);

@@ -68,7 +68,7 @@ struct mst_work *mst_work_new(const struct mst_writer_options *options,
 {
     struct mst_work draft = { .effect = *effect, .stage = MST_STAGE_MAIN };
     struct mst_effect *e = &draft.effect;
-    e->url = e->type = e->reason = e->action = e->note = e->related = MST_STR_NONE;
+    e->url = e->type = e->reason = e->action = e->note = e->preemptor = e->related = MST_STR_NONE;
     draft.is_probe = effect->probe_for.n > 0;
     e->probe_for = MST_STR_NONE;
     e->victim_job = NULL;
