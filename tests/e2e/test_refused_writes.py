@@ -39,14 +39,15 @@ def refusing(env, write, prefix, pod):
     specs = {"validatingadmissionpolicies": {"matchConstraints": {"resourceRules": [rule]},
                                              "validations": [{"expression": allowed, "message": SAYS}]},
              "validatingadmissionpolicybindings": {"policyName": env.ns, "validationActions": ["Deny"]}}
+    name = env.ns
     try:
         for kind, spec in specs.items():
-            env.api.create(f"{ADMISSION}/{kind}", {"metadata": {"name": env.ns}, "spec": spec})
+            env.api.create(f"{ADMISSION}/{kind}", {"metadata": {"name": name}, "spec": spec})
         procs.until("the policy is enforced", 30, lambda: is_refused(env, write, pod))
         yield
     finally:
         for kind in specs:
-            env.api.delete(f"{ADMISSION}/{kind}/{env.ns}")
+            env.api.delete(f"{ADMISSION}/{kind}/{name}")
 
 
 def command(env, *arguments):
@@ -100,6 +101,30 @@ def victim_is_protected(env):
             assert len([pod for pod, _ in sent if pod.startswith("free-")]) == 8, sent
         env.wait_bound(10, "claim-")
         assert scheduler.gauges("muster_queue_reclaimed_pods_total") == {'{queue="a"}': 10}
+
+
+@test("a refusal in another namespace is not quoted, and the victim does not learn the preemptor's name")
+def victim_is_elsewhere(env):
+    with team_queues(env), env.scheduler() as scheduler:
+        theirs, anyone = env.ns, {"namespaces": ["*"]}
+        set_queues(env, a=anyone, b=anyone | {"guarantee": nodes(10)})
+        add_gang(env, "kept", 10, "a")
+        env.wait_bound(10)
+        with refusing(env, "deletion", "kept-", "kept-0"):
+            ours = env.namespace()
+            add_gang(env, "claim", 10, "b")
+            procs.until("the job learns of the refusal", 30, lambda: env.events("EvictionRefused") and
+                        env.pod_condition("claim-0")[2].startswith("cannot evict pod of another namespace (UID "))
+            written = env.plane.kubectl("-n", ours, "get", "events,pods,podgroups.scheduling.k8s.io", "-o", "json")
+            assert SAYS not in written and "kept-" not in written, written
+            assert f"cannot evict pod {theirs}/kept-" in command(env, "explain", "podgroup/claim")
+            assert scheduler.logged(SAYS)
+        env.wait_bound(10, "claim-")
+        env.ns = theirs
+        procs.until("the Events are there", 20, lambda: env.events("Evicted") and env.events("Preempted", "kept-0"))
+        written = env.plane.kubectl("-n", theirs, "get", "events,podgroups.scheduling.k8s.io", "-o", "json")
+        assert f'"{ours}"' not in written and "/claim" not in written, written
+        assert f"for podgroup {ours}/claim" in command(env, "explain", "pod/kept-0")
 
 
 @test("a job takes another victim while a policy protects the best one")

@@ -275,12 +275,13 @@ class Past(Case):
         for size in 1, 2:
             run = Run(nodes(2), job("a/train", size), job("b/fit", 2, at=600, run=600), teams=[team("a"), TEAMS[1]])
             [note] = notes(run)
-            assert "for job b/fit" in note and note.endswith("had run for 10m"), note
+            named = re.sub(r"a job of another namespace \(UID \S+\)", "job b/fit", note)
+            assert named != note and note.endswith("had run for 10m"), note
             for at in 900, HOUR:
                 text = with_objects(dump(run, at), event("Evicted", note, "00:10"), event("Later", "other", "00:11"))
                 answer = explain(text, "job/train")
-                assert f"evicted  at 2026-06-01T00:10:00Z: {note}\n" in answer and answer.count(note) == 1, answer
-                assert note in json.loads(ask(text, "jobs", "-n", "a", "-o", "json"))["items"][0]["evicted"]
+                assert f"evicted  at 2026-06-01T00:10:00Z: {named}\n" in answer and answer.count(named) == 1, answer
+                assert named in json.loads(ask(text, "jobs", "-n", "a", "-o", "json"))["items"][0]["evicted"]
             namesake = with_objects(dump(run, HOUR), event("Evicted", note, "00:10", uid="earlier"))
             assert "evicted " not in explain(namesake, "job/train")
 

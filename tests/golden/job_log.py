@@ -175,8 +175,10 @@ class FoundJobs(Case):
 
 class Events(Case):
     def test_the_workload_gets_one(self):
-        note = '2 pods evicted: Reclaimed by queue "b" for job b/own; they had run for 10m'
-        assert evicted_events(reclaim()) == [("Job", "a/big", "Warning", note)]
+        [(*subject, note)] = evicted_events(reclaim())
+        assert subject == ["Job", "a/big", "Warning"]
+        self.assertRegex(note, r'^2 pods evicted: Reclaimed by queue "b" for a job of another namespace \(UID \S+\); '
+                               "they had run for 10m$")
 
     def test_a_bare_pod_needs_no_second(self):
         assert evicted_events(Run(nodes(1), pod("low"), pod("high", at=60, rank="high"))) == []

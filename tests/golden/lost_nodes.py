@@ -28,7 +28,8 @@ class Evicting(Case):
         for name, teams in ("a/young", ()), ("a/young", [team("a")]), ("b/young", [team("a"), team("b")]):
             run = lose_node(young(name), teams=teams)
             self.expect(run, {"young": [DUE]}, train=[0, DUE + 30])
-            assert "making room for job a/train, an older gang that has lost a node" in run.text
+            gang = "job a/train" if name == "a/young" else r"a job of another namespace \(UID \S+\)"
+            self.assertRegex(run.text, f"making room for {gang}, an older gang that has lost a node")
 
     def test_the_hold_outlasts_a_long_grace_period(self):
         run = lose_node(young(grace=1200), job("a/next", at=LOSS - 60))

@@ -21,11 +21,12 @@ for recording in "$stored"/*.jsonl; do
     *0.4.0-hold*) # Each waiting member had an Event, and workloads had none.
         expect 1 "replayed to the end: 5 of 44 steps differ" simulate --replay "$recording" ;;
     *0.6.0-reclaim*) # Its Events WaitingToStart had a time and other causes, its Event Evicted no run time, and Reserved other words.
-        expect 1 "replayed to the end: 19 of 195 steps differ" simulate --replay "$recording" ;;
+        # Here and in 0.9.0, the victims' Events named a job of another namespace.
+        expect 1 "replayed to the end: 20 of 195 steps differ" simulate --replay "$recording" ;;
     *0.10.0-loss*) # Its gang kept the nodes for a new volume for 10 minutes instead of 30.
         expect 1 "replayed to the end: 2 of 50 steps differ" simulate --replay "$recording" ;;
     *0.9.0-shrunk*) # Its Event Reserved had the words of the condition.
-        expect 1 "replayed to the end: 2 of 63 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 4 of 63 steps differ" simulate --replay "$recording" ;;
     *0.8.0-elastic*) # Its Event Evicted had no run time.
         expect 1 "replayed to the end: 2 of 49 steps differ" simulate --replay "$recording" ;;
     *0.7.0-setbacks*) # Its Event WaitingToStart named reasons of nodes that the job could not use.

@@ -155,6 +155,27 @@ static void test_nominee_waits_for_a_victim_stopped_in_pre_bind(struct mst_test 
     host_free(h);
 }
 
+static void test_awaited_claim_of_another_namespace_is_not_named(struct mst_test *t)
+{
+    struct host *h = device_host_new();
+    h->write = NULL;
+    device_host_node(h, "n1", "a", "{name: d}");
+    device_host_pod(h, POD(.name = "victim"), "");
+    host_run(h);
+    device_host_applyf(h, DRA_KIND
+                       "ResourceClaim\nmetadata: {name: c, namespace: def}\n"
+                       "spec: {devices: {requests: [{name: r, exactly: {deviceClassName: gpu}}]}}");
+    device_host_applyf(h, "apiVersion: v1\nkind: Pod\nmetadata: {name: urgent, namespace: def}\n"
+                          "spec: {priorityClassName: p9, containers: [{name: c, image: i}], "
+                          "resourceClaims: [{name: c, resourceClaimName: c}]}");
+    host_wait(h, 20);
+    device_host_node(h, "n2", "a", ""); /* causes another attempt */
+    host_wait(h, 20);
+    t_ok(t, host_count(h, "the deallocation of a ResourceClaim of another namespace") > 0);
+    t_int(t, host_count(h, "the deallocation of ResourceClaim"), 0);
+    host_free(h);
+}
+
 static struct mst_effect held_writes[2];
 static size_t held_count;
 
@@ -421,6 +442,7 @@ MST_TEST_MAIN(T(test_search_passes_over_the_first_partition),
               T(test_gang_starts_when_the_node_declares_a_feature),
               T(test_search_chooses_the_device_of_a_group_claim), T(test_nominee_keeps_its_device),
               T(test_nominee_waits_for_a_victim_stopped_in_pre_bind),
+              T(test_awaited_claim_of_another_namespace_is_not_named),
               T(test_nominee_is_requeued_when_a_release_fails),
               T(test_refused_group_releases_the_claim_of_a_failed_binding),
               T(test_victims_group_claim_is_released_after_a_restart),

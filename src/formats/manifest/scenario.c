@@ -16,6 +16,7 @@
 #include "manifest/node_manifests.h"
 #include "manifest/present.h"
 #include "manifest/queue_maps.h"
+#include "manifest/stranger_names.h"
 #include "manifest/workloads.h"
 
 /* Nodes and other surroundings without creationTimestamp have existed since well before the run. */
@@ -639,6 +640,7 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
     mst_map_done(&last);
     mst_check_node_resources(scenario, diags);
     mst_workloads_complete(scenario, gates, diags);
+    mst_strangers_name(scenario);
     scenario->admits_ns = 0;
     diags->file = diags->object = MST_STR_NONE;
     return diags->error_count == 0;

@@ -144,9 +144,12 @@ static struct refused_pod *refused_pod_of(const struct mst_engine *engine,
                                                 .pod = v->pod };
     if (e->sent || e->step == MST_EVICTION_UNTRACKS)
         pod->why = mst_arena_str(&pod->arena, e->why);
-    pod->message = mst_arena_printf(&pod->arena, MST_SAYS_CANNOT_EVICT "%.*s/%.*s: %.*s",
-                                    MST_ARG(mst_sym_str(engine->syms, v->ns)), MST_ARG(v->name),
-                                    MST_ARG(shortened(e->error)));
+    if (v->stranger)
+        pod->message = mst_arena_str(&pod->arena, e->error);
+    else
+        pod->message = mst_arena_printf(&pod->arena, MST_SAYS_CANNOT_EVICT "%.*s/%.*s: %.*s",
+                                        MST_ARG(mst_sym_str(engine->syms, v->ns)), MST_ARG(v->name),
+                                        MST_ARG(shortened(e->error)));
     pod->denied_ns = INT64_MAX;
     return pod;
 }

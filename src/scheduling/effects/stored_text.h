@@ -4,8 +4,8 @@
  * Never reword these phrases. They are a stored format: a new leader and the commands look for
  * them in what earlier releases have written.
  *
- * Not here: MST_PAST_LIMIT and the reasons of mst_nominee_texts, which belong to the module cluster
- *           and are just as fixed; the fields of a restart hold (restart/stored.c).
+ * Not here: MST_PAST_LIMIT, the reasons of mst_nominee_texts and strangers.h, which belong to the
+ *           module cluster and are just as fixed; the fields of a restart hold (restart/stored.c).
  */
 #ifndef MST_STORED_TEXT_H
 #define MST_STORED_TEXT_H

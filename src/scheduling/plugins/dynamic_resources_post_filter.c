@@ -4,6 +4,7 @@
  *
  * Source: spec/dra.md 5, spec/preemption.md 11.
  */
+#include "cluster/strangers.h"
 #include "dra/binding.h"
 #include "framework/post_filter.h"
 #include "plugins/dynamic_resources.h"
@@ -25,6 +26,18 @@ static struct mst_unplaced_pod unplaced(const struct mst_view *view,
     return out;
 }
 
+/* The awaited claim is often a victim's. Its `key` is "ns/name". */
+static struct mst_str awaited_text(const struct mst_view *view, uint32_t pod, struct mst_str key,
+                                   struct mst_arena *arena)
+{
+    const struct mst_str ns = mst_sym_str(view->syms, view->cluster->pods.v[pod].ns);
+    const bool own = mst_str_has_prefix(key, ns.p) && key.n > ns.n && key.p[ns.n] == '/';
+    if (!own && view->behaviour.hide_other_namespaces)
+        return MST_STR("waiting for the deallocation of a ResourceClaim " MST_STRANGER);
+    return mst_arena_printf(arena, "waiting for the deallocation of ResourceClaim %.*s",
+                            MST_ARG(key));
+}
+
 static void release_and_wait(const struct mst_view *view, const struct mst_post_filter *in,
                              mst_unplaced_pods pods, struct mst_status *out)
 {
@@ -43,8 +56,7 @@ static void release_and_wait(const struct mst_view *view, const struct mst_post_
     if (!claim.p)
         return;
     out->code = MST_UNRESOLVABLE;
-    out->reason = mst_arena_printf(in->arena, "waiting for the deallocation of ResourceClaim %.*s",
-                                   MST_ARG(claim));
+    out->reason = awaited_text(view, pods.v[0].pod, claim, in->arena);
     in->result->keep_nominations = true;
 }
 

@@ -11,6 +11,7 @@
  *          (spec/preemption.md 11).
  */
 #include "cluster/awaited.h"
+#include "cluster/strangers.h"
 #include "plugins/attachables.h"
 #include "plugins/csi_translate.h"
 #include "plugins/registry.h"
@@ -93,7 +94,14 @@ static struct mst_str collect_of_pods(const struct mst_view *view, struct limits
         return oldest;
     for (uint32_t pod = view->nodes->first_pod[row]; pod != MST_ROW_NONE;
          pod = view->cluster->pods.v[pod].node_next) {
-        const struct mst_str first = mst_attachables_of_pod(view, pod, scratch, &state->attached);
+        const struct mst_pod_row *p = &view->cluster->pods.v[pod];
+        struct mst_str first = mst_attachables_of_pod(view, pod, scratch, &state->attached);
+        if (first.p && view->behaviour.hide_other_namespaces && p->ns != state->volumes->ns)
+            first =
+                mst_arena_printf(scratch, "%s on the node has a PVC that was not created for it",
+                                 mst_stranger_text(MST_STRANGER_POD,
+                                                   p->placeholder ? MST_STR_NONE : p->uid, scratch)
+                                     .p);
         oldest = first.p ? first : oldest; /* the list has the newest first */
     }
     return oldest;
