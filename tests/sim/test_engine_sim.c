@@ -7,6 +7,7 @@
  * One in two has a failure of a real cluster (engine/mishaps.c).
  * One in four shares a node with another scheduler (engine/races.c).
  * Some worlds also run with and without reports; the bindings and evictions must be the same.
+ * Some run again in several namespaces, none of which may learn another's names (engine/tenants.c).
  * Held capacity is contested in engine/contests.c and engine/hoards.c.
  *
  *     test_engine_sim --seed N              one seed, traced
@@ -156,6 +157,17 @@ static void compare_with_explanations(struct sim *plain)
     sim_done(&twin);
 }
 
+static void repeat_with_tenants(struct sim *plain)
+{
+    static struct sim twin;
+    struct sim_options o = plain->o;
+    o.tenants = o.unlogged = true;
+    sim_run(&twin, &o);
+    adopt_findings(plain, &twin, "with tenants");
+    plain->counts[SIM_COUNT_STRANGER] += twin.counts[SIM_COUNT_STRANGER];
+    sim_done(&twin);
+}
+
 static void finish_run(struct sim *s, struct sim_outcome *outcome)
 {
     const unsigned long long seed = s->o.seed;
@@ -203,6 +215,9 @@ static void run_seed(uint64_t seed, int world, struct sim_outcome *outcome)
         compare_without_reports(&plain);
     if (!plain.failed && pries)
         compare_with_explanations(&plain);
+    const bool evicts = world == MUSTER || world == EVICTIONS || world == TURNS;
+    if (!plain.failed && evicts && one_in(seed, 128 + (uint64_t)world, 2))
+        repeat_with_tenants(&plain);
     finish_run(&plain, outcome);
 }
 

@@ -132,7 +132,10 @@ static void answer_eviction(struct sim *s, uint32_t k, const char *failure)
         evict(s, &r);
         sim_send_pod(s, r.pod);
     }
-    answer(s, r.effect_id, failure,
+    /* A real server names the pod, which the preemptor's namespace may not know. */
+    const char *text =
+        failure ? mst_arena_printf(&s->world.arena, "pods \"p%d\": %s", r.pod, failure).p : NULL;
+    answer(s, r.effect_id, text,
            (struct mst_event){ .gone = gone, .survives = s->rehearses && failure });
     SIM_CHECKS(s, answered, MST_EFFECT_EVICT, &r, happens);
     /* The world of races.c ends the grace period itself. */

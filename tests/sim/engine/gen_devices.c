@@ -42,7 +42,7 @@ static void send_slice(struct sim *s, int pool, char part, const char *content)
              sim_object(w,
                         "{" DRA ",'kind':'ResourceSlice','metadata':{'name':'s%d%c'},"
                         "'spec':{'driver':'%s',%s,"
-                        "'pool':{'name':'p%d','generation':%u,'resourceSliceCount':%d},%s}}",
+                        "'pool':{'name':'o%d','generation':%u,'resourceSliceCount':%d},%s}}",
                         pool, part, domain_of(w, driver_of(pool)), access.p, pool, w->version,
                         *driver_of(pool) == 'm' ? 2 : 1, content));
 }

@@ -177,7 +177,7 @@ static void note_attempt(struct sim *s, const struct mst_effect *e)
     sim_trace(s, "  -> try %.*s #%u\n", MST_ARG(e->name), e->attempt);
     s->first_attempt_id = MST_MIN(s->first_attempt_id, e->id);
     for (uint32_t k = 0; k < MST_MAX(e->pods.n, 1u); k++) {
-        if (e->pods.n && !mst_str_has_prefix(e->pods.v[k], "default/p"))
+        if (e->pods.n && !mst_str_contains(e->pods.v[k], "/p"))
             continue; /* a placeholder */
         const int pod = sim_index(e->pods.n ? e->pods.v[k] : e->name);
         /* A terminating member does not give a foreign gang its priority. */

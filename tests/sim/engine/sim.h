@@ -206,6 +206,18 @@ struct sim_notice {
     uint32_t uid;
 };
 
+enum { SIM_TENANTS = 3 };
+
+struct sim_tenants {
+    struct mst_map of_pod;    /* from a pod's UID to its tenant */
+    struct mst_map uids;      /* all that the server has shown, also in owner references */
+    unsigned homes[SIM_PODS]; /* These tenants have had a pod of that name, a bit each. */
+    struct sim_namesake {
+        mst_sym ns;
+        uint32_t uid;
+    } last[SIM_PODS]; /* the pod of that name that was sent last */
+};
+
 struct sim_options {
     uint64_t seed;
     const struct sim_script *script; /* See script.h. It may be NULL. */
@@ -217,6 +229,7 @@ struct sim_options {
     bool crashes; /* The world is that of crashes.c. */
     bool races;   /* The world is that of races.c. */
     bool prying;  /* explain, log, and step early: none of it may change a decision */
+    bool tenants; /* The jobs are spread over namespaces (tenants.c). */
     bool unlogged;
     bool steady; /* Watches are prompt, and the number of steps changes no later draw. */
     unsigned
@@ -315,6 +328,7 @@ struct sim {
     struct mst_aside aside; /* This is the crash note, and the next two name its pod. */
     int aside_pod;
     uint32_t aside_uid;
+    struct sim_tenants tenants;
     struct mst_rng pry;
     struct mst_arena pry_arena;
     bool failed; /* The run cannot go on. */
@@ -398,6 +412,12 @@ extern const struct sim_check *const sim_checks[];
         (s)->world.drawing = outer_;                                                               \
     } while (0)
 
+/* The other checks model one namespace, and every world with tenants has also run without. */
+static inline bool sim_check_applies(const struct sim *s, const struct sim_check *check)
+{
+    return s->o.tenants == (check == &sim_check_names);
+}
+
 /* Calls a hook of every feature of this world, or of every check. */
 #define SIM_FEATURES(s, hook, ...)                                                                 \
     for (int f_ = 0; sim_features[f_]; f_++)                                                       \
@@ -405,7 +425,7 @@ extern const struct sim_check *const sim_checks[];
     SIM_AS_FEATURE(s, f_, sim_features[f_]->hook((s), ##__VA_ARGS__))
 #define SIM_CHECKS(s, hook, ...)                                                                   \
     for (int c_ = 0; sim_checks[c_] && !(s)->failed; c_++)                                         \
-        if (sim_checks[c_]->hook)                                                                  \
+        if (sim_checks[c_]->hook && sim_check_applies(s, sim_checks[c_]))                          \
     sim_checks[c_]->hook((s), ##__VA_ARGS__)
 
 /* ---- watch.c ---- */
@@ -433,6 +453,13 @@ bool sim_sync(struct sim *s, int percent);
 void sim_list(struct sim *s);
 /* Records a change to the node or the group, or SIM_NONE, that the engine did not ask for. */
 void sim_changed(struct sim *s, int node, int group);
+
+/* ---- tenants.c ---- */
+
+extern const char *const sim_tenant_names[SIM_TENANTS];
+int sim_tenant_of_group(const struct sim_world *w, int group);
+/* Returns a copy of the object that is in its tenant's namespace. */
+const struct mst_object *sim_move_to_tenant(struct sim *s, const struct mst_object *object);
 
 /* ---- server.c ---- */
 

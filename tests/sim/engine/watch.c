@@ -6,6 +6,8 @@
 
 void sim_send(struct sim *s, mst_event_kind kind, const struct mst_object *object)
 {
+    if (s->o.tenants)
+        object = sim_move_to_tenant(s, object);
     const struct mst_event event = { .kind = kind, .object = object };
     if (object->kind == MST_KIND_NODE || object->kind == MST_KIND_RESOURCE_SLICE)
         s->last_supply_ns = s->now;
