@@ -38,6 +38,11 @@ void check_settled(void);
 /* The first job that has not ended yet, or NULL. */
 const struct job *check_unfinished_job(void);
 
+/* ---- check_names.c: what one namespace learns of another ---- */
+
+/* A request leaves an instance. */
+void check_names(const struct exchange *x);
+
 /* ---- check_tracking.c: the finalizer of Jobs' pods ---- */
 
 void check_tracking_init(void);

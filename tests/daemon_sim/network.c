@@ -224,6 +224,7 @@ struct exchange *network_send(const char *method, const char *path, struct mst_s
     const bool json = body.n && (body.p[0] == '{' || body.p[0] == '[');
     sim_trace("%u: sends %s %s %s", x->instance, method, path, json ? x->body.p : "");
     check_departure(x);
+    check_names(x);
     check_tracking_departure(x);
     if (sim.now_ns < network.outage_ns[x->instance]) {
         break_off(x, CURLE_COULDNT_CONNECT);

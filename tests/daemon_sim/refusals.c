@@ -136,7 +136,8 @@ bool refusals_strike(struct exchange *x)
     if (refusal.status == SILENT)
         x->closed = true;
     else
-        server_refuse(x, refusal.status, "Forbidden", MESSAGE);
+        server_refuse(x, refusal.status, "Forbidden", /* A real server also names the object. */
+                      sim_json("%.*s: " MESSAGE, (int)strcspn(x->path, "?"), x->path).p);
     return true;
 }
 
@@ -194,7 +195,8 @@ void refusals_check_recovery(void)
         const struct mst_value *said = store_condition(pod, "PodScheduled");
         if (!said)
             sim_fail("%s waits without the condition PodScheduled", pod->name);
-        else if (mst_str_contains(mst_value_text(said, "message"), MESSAGE))
+        else if (mst_str_contains(mst_value_text(said, "message"), MESSAGE) ||
+                 mst_str_has_prefix(mst_value_text(said, "message"), "cannot evict pod "))
             sim_fail("%s still reports the refusal", pod->name);
     }
     const struct object *usage =

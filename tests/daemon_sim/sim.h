@@ -60,6 +60,8 @@ enum { INSTANCES = 2, NOBODY = INSTANCES };
     X(EVICTION, "evictions")                                                                       \
     X(REHEARSAL, "rehearsed deletions")                                                            \
     X(RECLAIM, "evictions for another team queue")                                                 \
+    X(STRANGER, "writes that give a UID for a job of another namespace")                           \
+    X(HIDDEN_REFUSAL, "writes that report a refusal in another namespace")                         \
     X(QUEUES_EDIT, "edits of the team queues")                                                     \
     X(NATIVE_GANG, "native gangs started")                                                         \
     X(FOREIGN_GANG, "foreign gangs started")                                                       \
