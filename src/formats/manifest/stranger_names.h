@@ -4,7 +4,7 @@
  * The scheduler's messages have only their UIDs (cluster/strangers.h). Whoever could read such an
  * object has it in the scenario; any other UID stays as it is.
  *
- * Invariants: no command writes these messages back to the cluster, except in the published answers.
+ * Invariants: no command writes these messages to a namespace that tenants read.
  */
 #ifndef MST_STRANGER_NAMES_H
 #define MST_STRANGER_NAMES_H

@@ -14,9 +14,9 @@
 #define MST_STRANGER "of another namespace"
 #define MST_STRANGER_UID MST_STRANGER " (UID "
 
-/* Returns whether the text is short, and spelled like a UID. In an owner reference it may be any. */
+/* Returns whether the text is short and spelled like a UID. A tenant can make up an owner's. */
 bool mst_uid_is_plain(struct mst_str uid);
-/* Returns "a job of another namespace (UID 6f0c...)" for the `lead` "a job ". A UID may be absent. */
+/* Returns "a job of another namespace (UID 6f0c)" for the `lead` "a job ". A UID may be absent. */
 struct mst_str mst_stranger_text(const char *lead, struct mst_str uid, struct mst_arena *arena);
 
 #endif
