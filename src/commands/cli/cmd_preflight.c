@@ -179,6 +179,7 @@ static const struct mst_flag flags[] = {
       .help = "muster's ServiceAccount, or a user name (default kube-system/muster)" },
     { .name = "config",
       .arg = "FILE",
+      .file = true,
       .help = "the chart's values, to check their queues before you apply them" },
     MST_FILENAME_FLAG,
     MST_LIVE_FLAGS,
