@@ -4,13 +4,14 @@
 #include "trace/parts_claims.h"
 
 #include "api/devices.h"
+#include "api/gpu_names.h"
+#include "dra/gpus.h"
 
 enum { DEVICES_MAX = 1 << 20 };
 
-/* The vendors call their drivers, and the classes of whole cards, gpu.VENDOR.com. */
 static bool names_gpus(const struct mst_value *object, const char *path)
 {
-    return mst_str_has_prefix(mst_value_text(object, path), "gpu.");
+    return mst_is_gpu_driver(mst_value_text(object, path));
 }
 
 static bool is_admin(const struct mst_value *object)
@@ -35,10 +36,28 @@ static int64_t gpus_of_request(const struct mst_value *request)
     return given && mst_value_int(given, &count) && count > 0 && count <= DEVICES_MAX ? count : 1;
 }
 
-static int64_t gpus_of_result(const struct mst_value *result)
+/* In the name of a device, the profile 3g.40gb lacks its dot: "gpu-0-mig-3g40gb-4". */
+static int64_t part_of_partition(struct mst_parts *all, struct mst_str profile)
 {
-    const bool is_partition = mst_str_contains(mst_value_text(result, "device"), "-mig-");
-    return names_gpus(result, "driver") && !is_admin(result) && !is_partition;
+    if (profile.n < 3 || profile.p[1] != 'g')
+        return 0;
+    const size_t skip = profile.p[2] == '.' ? 3 : 2;
+    return mst_gpu_of_resource(MST_SCRATCH(all, MST_MIG_PREFIX "%cg.%.*s", profile.p[0],
+                                           (int)(profile.n - skip), profile.p + skip));
+}
+
+/* In units of MST_GPU. A replay has one resource for all jobs, and so takes only whole GPUs. */
+static int64_t parts_of_result(struct mst_parts *all, const struct mst_value *result)
+{
+    const struct mst_str device = mst_value_text(result, "device");
+    const char *mark = mst_str_find(device, "-mig-");
+    if (!names_gpus(result, "driver") || is_admin(result))
+        return 0;
+    if (!mark)
+        return MST_GPU;
+    const char *profile = mark + strlen("-mig-");
+    const size_t length = (size_t)(device.p + device.n - profile);
+    return all->rows->accounting ? part_of_partition(all, (struct mst_str){ profile, length }) : 0;
 }
 
 static struct mst_str key_of(struct mst_parts *all, const struct mst_part *beside, bool is_template,
@@ -56,10 +75,10 @@ void mst_parts_note_claim(struct mst_parts *all, const struct mst_part *about,
     const struct mst_value *list = results ? results : requests;
     if (!list || list->type != MST_ARRAY)
         return;
-    int64_t gpus = 0;
+    int64_t parts = 0;
     MST_EACH_ELEMENT (item, list)
-        gpus += results ? gpus_of_result(item) : gpus_of_request(item);
-    mst_map_set(&all->claims, key_of(all, about, is_template, about->name), (uint64_t)gpus);
+        parts += results ? parts_of_result(all, item) : gpus_of_request(item) * MST_GPU;
+    mst_map_set(&all->claims, key_of(all, about, is_template, about->name), (uint64_t)parts);
 }
 
 void mst_parts_use_claims(struct mst_parts *all, struct mst_part *part, const struct mst_pod *pod)
@@ -86,11 +105,11 @@ static struct mst_str sharers_key(struct mst_parts *all, const struct mst_part *
 static double gpus_per_pod(struct mst_parts *all, const struct mst_part *part,
                            const struct mst_part_claim *claim, const struct mst_map *sharers)
 {
-    uint64_t gpus = 0, pods = 1;
-    if (!mst_map_get(&all->claims, key_of(all, part, false, claim->name), &gpus))
-        (void)mst_map_get(&all->claims, key_of(all, part, true, claim->template), &gpus);
+    uint64_t parts = 0, pods = 1;
+    if (!mst_map_get(&all->claims, key_of(all, part, false, claim->name), &parts))
+        (void)mst_map_get(&all->claims, key_of(all, part, true, claim->template), &parts);
     (void)mst_map_get(sharers, sharers_key(all, part, claim), &pods);
-    return pods ? (double)gpus / (double)pods : 0;
+    return pods ? (double)parts / MST_GPU / (double)pods : 0;
 }
 
 void mst_parts_count_claims(struct mst_parts *all)

@@ -14,11 +14,17 @@ static inline bool mst_is_whole_gpu(struct mst_str name)
     return name.n > 4 && memcmp(name.p + name.n - 4, "/gpu", 4) == 0 && memchr(name.p, '.', name.n);
 }
 
+/* The vendors call their DRA drivers, and the classes of whole cards, gpu.VENDOR.com. */
+static inline bool mst_is_gpu_driver(struct mst_str name)
+{
+    return mst_str_has_prefix(name, "gpu.") && !mst_str_contains(name, "/");
+}
+
 /* Returns whether the name stands for a GPU, a time slice of one, or a MIG partition. */
 static inline bool mst_is_named_gpu(struct mst_str name)
 {
     return mst_is_whole_gpu(name) || mst_str_contains(name, "/gpu.shared") ||
-           mst_str_contains(name, "/mig-");
+           mst_str_contains(name, "/mig-") || mst_is_gpu_driver(name);
 }
 
 /*
@@ -38,7 +44,7 @@ static inline bool mst_counts_as_gpu(struct mst_str name, int64_t amount, bool b
     for (size_t i = 0; i < MST_COUNT(ports); i++)
         if (mst_str_contains(name, ports[i]))
             return false;
-    return true;
+    return mst_str_contains(name, "/") || !mst_str_has_prefix(name, "nic.");
 }
 
 #endif

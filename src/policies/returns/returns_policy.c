@@ -9,6 +9,7 @@
 #include "cluster/tree.h"
 #include "context/context.h"
 #include "effects/job_log.h"
+#include "queue/queue_backlog.h"
 
 struct mst_returns {
     struct mst_job_records records;
@@ -55,9 +56,11 @@ static void check(struct mst_engine *engine)
     mst_job_records_check(&engine->cluster);
 }
 
-static bool has_accelerator(const void *engine, uint32_t pod)
+static bool has_accelerator(const void *ctx, uint32_t pod)
 {
-    return mst_job_pod_gpus(engine, pod) > 0;
+    const struct mst_engine *engine = ctx;
+    const int64_t cards = mst_job_pod_cards(engine, pod);
+    return cards && cards > mst_queue_pod_ports(engine->queue, pod);
 }
 
 static bool init(struct mst_engine *engine)

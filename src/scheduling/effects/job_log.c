@@ -67,11 +67,10 @@ static void add(int64_t *sum, int64_t amount)
     *sum += MST_MIN(MST_MAX(amount, (int64_t)0), INT64_MAX - *sum);
 }
 
-int64_t mst_job_pod_cards(const struct mst_engine *engine, uint32_t pod)
+/* `cards` has a whole card for each MIG partition among the pod's requests. */
+static int64_t with_partitions_as_parts(const struct mst_cluster *c, uint32_t pod, int64_t cards)
 {
-    const struct mst_cluster *c = &engine->cluster;
     const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
-    int64_t cards = mst_queue_pod_cards(engine->queue, pod);
     for (uint32_t i = 0; i < usage->amounts.n; i++) {
         const struct mst_amount *a = &usage->amounts.v[i];
         if (a->resource < MST_RES_FIXED || a->amount > cards / MST_CARD)
@@ -83,10 +82,14 @@ int64_t mst_job_pod_cards(const struct mst_engine *engine, uint32_t pod)
     return cards;
 }
 
+int64_t mst_job_pod_cards(const struct mst_engine *engine, uint32_t pod)
+{
+    return with_partitions_as_parts(&engine->cluster, pod, mst_queue_pod_cards(engine->queue, pod));
+}
+
 int64_t mst_job_pod_gpus(const struct mst_engine *engine, uint32_t pod)
 {
-    const int64_t cards = mst_job_pod_cards(engine, pod);
-    return cards ? cards - mst_queue_pod_ports(engine->queue, pod) : 0;
+    return with_partitions_as_parts(&engine->cluster, pod, mst_queue_pod_gpus(engine->queue, pod));
 }
 
 static void add_partitions(const struct mst_engine *engine, struct mst_job_sum *sum,

@@ -9,6 +9,8 @@
  */
 #include "api/gpu_names.h"
 #include "cluster/tree.h"
+#include "dra/counts.h"
+#include "dra/gpus.h"
 #include "packing/accelerators.h"
 #include "queue/queue_backlog.h"
 #include "queue/queue_internal.h"
@@ -60,20 +62,66 @@ int64_t mst_queue_pod_cards(const struct mst_queue *queue, uint32_t pod)
     return cards;
 }
 
-int64_t mst_queue_pod_ports(const struct mst_queue *queue, uint32_t pod)
+static bool requests_named_gpus(const struct mst_cluster *c, uint32_t pod)
+{
+    MST_EACH_ITEM (a, mst_cluster_usage(c, c->pods.v[pod].usage)->amounts)
+        if (a->resource >= MST_RES_FIXED && a->amount > 0 &&
+            mst_is_named_gpu(mst_sym_str(c->syms, a->name)))
+            return true;
+    return false;
+}
+
+/* Adds up the pod's extended resources that count as GPUs, or those that do not. */
+static int64_t requested_as(const struct mst_queue *queue, uint32_t pod, bool gpus, bool has_gpus)
 {
     struct mst_cluster *c = queue->o.cluster;
-    const struct mst_usage *usage = mst_cluster_usage(c, c->pods.v[pod].usage);
-    int64_t ports = 0;
-    bool has_gpus = false;
-    MST_EACH_ITEM (a, usage->amounts)
-        if (a->resource >= MST_RES_FIXED && mst_is_named_gpu(mst_sym_str(c->syms, a->name)))
-            has_gpus |= a->amount > 0;
-    MST_EACH_ITEM (a, usage->amounts)
+    int64_t cards = 0;
+    MST_EACH_ITEM (a, mst_cluster_usage(c, c->pods.v[pod].usage)->amounts)
         if (a->resource >= MST_RES_FIXED &&
-            !mst_counts_as_gpu(mst_sym_str(c->syms, a->name), a->amount, has_gpus))
-            ports += requested_cards(c, a, wanted_by(queue, pod));
-    return ports;
+            mst_counts_as_gpu(mst_sym_str(c->syms, a->name), a->amount, has_gpus) == gpus)
+            cards += requested_cards(c, a, wanted_by(queue, pod));
+    return cards;
+}
+
+int64_t mst_queue_pod_ports(const struct mst_queue *queue, uint32_t pod)
+{
+    return requested_as(queue, pod, false, requests_named_gpus(queue->o.cluster, pod));
+}
+
+/* NVIDIA's devices count as they do for team queues. Claims of GPUs set `*has_gpus`. */
+static int64_t claimed_gpus(const struct mst_cluster *c, uint32_t pod, mst_sym_list wanted,
+                            bool *has_gpus)
+{
+    MST_AUTO(mst_takes_memo) memo = { .declared_only = true };
+    struct mst_takes takes = { 0 };
+    const struct mst_accelerator nvidia = { .name =
+                                                mst_sym_find(c->syms, MST_STR(MST_GPU_DRIVER)) };
+    const struct mst_device_rule rule = { .gpus = true };
+    const int64_t parts = mst_devices_charged(c->devices, &rule, pod, false);
+    int64_t cards = 0;
+    if (parts && (!wanted.n || mst_accelerator_counts(c->syms, wanted, nvidia)))
+        cards = (parts * MST_CARD + MST_GPU - 1) / MST_GPU;
+    mst_devices_pod_takes(c->devices, pod, &memo, &takes);
+    *has_gpus |= parts || mst_devices_pod_uses(c->devices, pod, nvidia.name);
+    for (uint32_t i = 0; i < takes.n; i++)
+        *has_gpus |= mst_is_named_gpu(mst_sym_str(c->syms, takes.v[i].kind));
+    for (const struct mst_take *take = takes.v; take < takes.v + takes.n; take++) {
+        const struct mst_accelerator driver = { .name = take->kind };
+        if (driver.name != nvidia.name && mst_accelerator_counts(c->syms, wanted, driver) &&
+            mst_counts_as_gpu(mst_sym_str(c->syms, driver.name), take->count, *has_gpus))
+            cards += (int64_t)take->count * take->share;
+    }
+    return takes.n || *has_gpus ? cards : MST_CARD; /* Only an allocation would tell the size. */
+}
+
+int64_t mst_queue_pod_gpus(const struct mst_queue *queue, uint32_t pod)
+{
+    const struct mst_cluster *c = queue->o.cluster;
+    bool has_gpus = requests_named_gpus(c, pod);
+    const int64_t claimed = mst_devices_pod_declares_claims(c->devices, pod)
+                                ? claimed_gpus(c, pod, wanted_by(queue, pod), &has_gpus)
+                                : 0;
+    return claimed + requested_as(queue, pod, true, has_gpus);
 }
 
 static struct mst_head_start head_start_of(const struct mst_queue *queue, uint32_t pod)

@@ -5,6 +5,7 @@
 
 #include "cluster/tree.h"
 #include "dra/cards.h"
+#include "effects/job_log.h"
 #include "engine/engine.h"
 #include "metrics/metrics.h"
 #include "queue/queue_backlog.h"
@@ -107,9 +108,7 @@ static void add_pod(struct mst_job_metrics *m, struct mst_engine *engine, uint32
     uint64_t index;
     (void)label_of(m, mst_share_leaf_name(engine, mst_pod_ref(pod)), &index);
     const bool guaranteed = mst_share_is_guaranteed(engine, job);
-    const struct mst_queue *queue = mst_engine_queue(engine);
-    const int64_t cards = mst_queue_pod_cards(queue, pod) - mst_queue_pod_ports(queue, pod);
-    all[index].cards += (double)cards / MST_CARD;
+    all[index].cards += (double)mst_job_pod_gpus(engine, pod) / MST_CARD;
     if (created_s > 0)
         all[index].longest_s[guaranteed] =
             MST_MAX(all[index].longest_s[guaranteed], now_s - created_s);
