@@ -224,6 +224,8 @@ void mst_report_summary_print(struct mst_reporting *r, struct mst_buf *out)
     mst_buf_printf(out, "attempts: %u", run->attempt_count);
     if (run->bind_failed_count)
         mst_buf_printf(out, ", failed bindings: %u", run->bind_failed_count);
+    if (run->server.evicted_pods)
+        mst_buf_printf(out, ", evicted pods: %u", run->server.evicted_pods);
     mst_buf_text(out, "\nvirtual time: ");
     mst_report_span(mst_run_elapsed(run), out);
     mst_buf_printf(out, ", %s\n", end_text(run, n.pending > 0));
