@@ -48,7 +48,8 @@ struct mst_job_row {
     bool cards_unknown;               /* Then its claims have no size either. */
     struct mst_ref entity;            /* what starts next; its row may be MST_ROW_NONE */
     struct mst_prospect prospect;
-    struct mst_str note; /* on what occasion the job starts, or why it has no time */
+    struct mst_str sentence; /* the long form of a cause that a trial has found */
+    struct mst_str note;     /* on what occasion the job starts, or why it has no time */
     struct mst_risk risk;
     struct mst_str evicted; /* as in struct mst_situation */
 };
@@ -77,6 +78,9 @@ void mst_job_list_keep_if(struct mst_job_list *list,
                           const void *ctx);
 void mst_job_list_sort(struct mst_job_list *list);
 
+/* Returns the `job` of the pod's row. `pod_row` may be MST_ROW_NONE. */
+struct mst_str mst_job_row_name(const struct mst_run *run, const struct mst_pod *pod,
+                                uint32_t pod_row, struct mst_arena *arena);
 /* Takes an entry of a row's `pods`. */
 const struct mst_pod *mst_job_list_pod(const struct mst_job_list *list, uint32_t index);
 /* Returns what blocks the job apart from placement, or NULL. */
@@ -105,6 +109,8 @@ void mst_job_list_keep_labelled(struct mst_job_list *list, mst_label_query query
 
 /* Takes places and starts from a forecast. Attempts the diagnosis to find the causes. */
 void mst_job_list_forecast(struct mst_job_list *list, struct mst_starts *starts);
+/* The last step of that: sorts the list, and finds the causes that are missing. */
+void mst_job_list_add_causes(struct mst_job_list *list);
 /* Takes them from the Events of the jobs, for an input that lacks the rest of the cluster. */
 void mst_job_list_read_events(struct mst_job_list *list);
 /* Makes the places of a sorted list unique in each line, although they differ in age. */
