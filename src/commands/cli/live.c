@@ -77,19 +77,41 @@ static void on_done(void *ctx, const struct mst_err *err)
 
 /* ---- where it is ---- */
 
-int mst_live_connect(struct mst_live *live, const struct mst_args *args, const struct mst_log *log)
+/* `list` holds the default paths that the result borrows. */
+static struct mst_connection_options connection_options(const struct mst_args *args,
+                                                        struct mst_buf *list)
 {
-    MST_AUTO(mst_buf) list = { 0 };
     const char *flag = mst_args_text(args, "kubeconfig", NULL);
-    const bool by_list = !flag && mst_connection_default_list(&list);
-    struct mst_err err;
-    const struct mst_connection_options connection = {
+    const bool by_list = !flag && mst_connection_default_list(list);
+    return (struct mst_connection_options){
         .kubeconfig = flag,
-        .kubeconfig_list = by_list ? list.p : NULL, /* with neither: in a pod */
+        .kubeconfig_list = by_list ? list->p : NULL, /* with neither: in a pod */
         .context = mst_args_text(args, "context", NULL),
         .console = mst_login_console(args),
     };
-    if (connection.context && !by_list && !(flag && *flag)) {
+}
+
+static mst_rc new_client(struct mst_live *live, const struct mst_log *log, struct mst_client **out,
+                         struct mst_err *err)
+{
+    struct mst_client_options client = {
+        .loop = live->loop,
+        .connection = &live->connection,
+        .log = log,
+        .user_agent = "muster/cli",
+        .liveness_tick_ms = live->watches ? LIVENESS_TICK_MS : 0,
+    };
+    mst_login_attach(&client);
+    return mst_client_new(&client, out, err);
+}
+
+int mst_live_connect(struct mst_live *live, const struct mst_args *args, const struct mst_log *log)
+{
+    MST_AUTO(mst_buf) list = { 0 };
+    struct mst_err err;
+    const struct mst_connection_options connection = connection_options(args, &list);
+    const bool has_file = connection.kubeconfig && *connection.kubeconfig;
+    if (connection.context && !connection.kubeconfig_list && !has_file) {
         mst_usage_error(args->command, "flag --context: there is no kubeconfig to find \"%s\" in",
                         connection.context);
         return MST_EXIT_BAD_INPUT;
@@ -100,18 +122,39 @@ int mst_live_connect(struct mst_live *live, const struct mst_args *args, const s
     }
     live->loop = event_base_new();
     mst_assert(live->loop);
-    struct mst_client_options client = {
-        .loop = live->loop,
-        .connection = &live->connection,
-        .log = log,
-        .user_agent = "muster/cli",
-        .liveness_tick_ms = live->watches ? LIVENESS_TICK_MS : 0,
-    };
-    mst_login_attach(&client);
-    if (mst_client_new(&client, &live->client, &err) == MST_OK)
+    if (new_client(live, log, &live->client, &err) == MST_OK)
         return MST_EXIT_OK;
     mst_print_error("muster %s: %s\n", args->command->name, err.text);
     return MST_EXIT_BAD_INPUT;
+}
+
+/* A change of the current context must not lead a running command to another cluster. */
+static bool renews(const struct mst_connection *fresh, const struct mst_connection *old)
+{
+    return mst_str_eq(fresh->server, old->server) &&
+           (!mst_str_eq(fresh->token, old->token) || !mst_str_eq(fresh->cert_pem, old->cert_pem) ||
+            !mst_str_eq(fresh->token_file, old->token_file));
+}
+
+void mst_live_renew_credentials(struct mst_live *live, const struct mst_args *args)
+{
+    MST_AUTO(mst_buf) list = { 0 };
+    const struct mst_connection_options options = connection_options(args, &list);
+    struct mst_connection old = live->connection;
+    struct mst_client *client;
+    struct mst_err err; /* The file may be half written, and the old credentials get their own. */
+    mst_snapshot_free(live->snapshot);
+    live->snapshot = NULL;
+    if (mst_connection_load(&options, &live->connection, &err))
+        return;
+    if (!renews(&live->connection, &old) || new_client(live, NULL, &client, &err)) {
+        mst_connection_done(&live->connection);
+        live->connection = old;
+        return;
+    }
+    mst_client_free(live->client);
+    live->client = client;
+    mst_connection_done(&old);
 }
 
 /* ---- reading ---- */

@@ -68,6 +68,11 @@ void mst_live_list(struct mst_live *live, const struct mst_args *args,
                    void (*done)(void *ctx, const struct mst_err *err), void *ctx);
 /* Only the first step of mst_live_read, which then skips it: the loop and the client. */
 int mst_live_connect(struct mst_live *live, const struct mst_args *args, const struct mst_log *log);
+/*
+ * Replaces the client if the kubeconfig has another token or certificate for the same server by
+ * now. No watch may be open. Frees the snapshot.
+ */
+void mst_live_renew_credentials(struct mst_live *live, const struct mst_args *args);
 /* Runs the loop until a callback breaks it. A terminal shows the progress meanwhile. */
 void mst_live_wait(struct mst_live *live);
 void mst_live_done(struct mst_live *live);
