@@ -42,23 +42,27 @@ function bar(className, from, to) {
   return element;
 }
 
-/** Alternates between the largest and the longest-waiting job that is left. Trees stay together. @param {Gang[]} gangs */
+/** Alternates between the largest and the longest-waiting job that is left. @param {Gang[]} gangs */
 function byImportance(gangs) {
-  const trees = groupBy(gangs.filter(({ spans }) => spans.length), ({ rootId }) => rootId);
-  const byWait = [...trees.values()].sort(([a], [b]) => (b.wait ?? 0) - (a.wait ?? 0));
-  const bySize = byWait.toSorted(([a], [b]) => b.size - a.size);
-  return [...new Set(bySize.flatMap((tree, i) => (byWait[i][0].wait ? [tree, byWait[i]] : [tree])))].flat();
+  const byWait = gangs.filter(({ spans }) => spans.length).sort((a, b) => (b.wait ?? 0) - (a.wait ?? 0));
+  const bySize = byWait.toSorted((a, b) => (b.size ?? 0) - (a.size ?? 0));
+  return [...new Set(bySize.flatMap((job, i) => (byWait[i].wait ? [job, byWait[i]] : [job])))];
 }
 
 /** @param {Gang[]} gangs @param {number} limit @param {number} end */
 function renderTimeline(gangs, limit, end) {
-  byId("timeline").replaceChildren(...byImportance(gangs).slice(0, limit).map((gang) => {
+  const jobs = byImportance(gangs);
+  byId("more-lanes").hidden = jobs.length <= limit;
+  byId("timeline-count").textContent = jobs.length > limit
+    ? `The ${formatNumber(limit)} largest and longest-waiting of ${formatNumber(jobs.length)} jobs`
+    : "Largest and longest-waiting jobs first";
+  byId("timeline").replaceChildren(...jobs.slice(0, limit).map((gang) => {
     const bars = gang.spans.map(({ from, to, running }) => {
       const phase = running ? "running" : "waiting";
       const title = `${phase} from ${formatDuration(from)} to ${formatDuration(to)}`;
       return Object.assign(bar(phase, from / end, to / end), { title });
     });
-    const lane = el("div", "lane", el("span", "", gang.label), el("div", "track", ...bars));
+    const lane = el("div", "lane", Object.assign(shortened(gang.label), { title: gang.id }), el("div", "track", ...bars));
     lane.dataset.gang = gang.id;
     return lane;
   }));

@@ -6,7 +6,7 @@ const JOBS_NAMED = 6;
 /** Entries without a value are left out. @param {[string, Node | string | number | undefined][]} entries */
 function factList(entries) {
   return el("dl", "", ...entries.flatMap(([term, value]) => (value === undefined ? [] :
-    [el("dt", "", term), el("dd", "", typeof value === "number" ? String(value) : value)])));
+    [keyed(term, el("dt", "", term)), keyed(term, el("dd", "", typeof value === "number" ? String(value) : value))])));
 }
 
 /** A collapsed part that stays open across updates. @param {string} id @param {string} title @param {Node} body */
@@ -22,7 +22,7 @@ function remedyItem(fix) {
   const commands = fix.stopsOthers ? "" : fix.commands?.join("\n");
   const blocks = [commands, fix.manifest].flatMap((text) => (text ? [el("pre", "", text)] : []));
   const notes = (fix.editNotes ?? []).map((note) => el("p", "dim", note));
-  return el("li", "", fix.text, fix.tried === false ? el("span", "dim", " (not simulated)") : "", ...notes, ...blocks);
+  return keyed(fix.kind, el("li", "", fix.text, fix.tried === false ? el("span", "dim", " (not simulated)") : "", ...notes, ...blocks));
 }
 
 /** The other jobs on the marked nodes, those on the most nodes first. @param {View} view @param {Set<string>} wanted */
@@ -56,7 +56,7 @@ function nearestParts(view) {
 
 /** A scheduler's report on placement would only repeat the cause, so the full explanation has it. @param {Cause} cause */
 function causeBlock({ layer, text, reported, forecast }) {
-  const block = el("div", "cause", el("div", "reason", text));
+  const block = keyed("cause", el("div", "cause", el("div", "reason", text)));
   const isQuoted = reported && text.includes(reported.replace(/^.*? reports: /, ""));
   if (reported && !isQuoted && layer !== "placement") block.append(el("div", "reported", reported));
   if (forecast) block.append(el("div", "forecast", el("b", "", "Forecast"), " ", forecast));
@@ -69,13 +69,13 @@ function explanationParts(view, gang, { text, cause, rules, data }) {
   const root = view.gangs.find(({ id }) => id === gang.rootId);
   /** @type {Node[]} */
   const parts = [el("h3", "", cause.failure ? "What has failed"
-    : gang.depth ? `Why its tree, ${root?.label}, waits` : cause.deliberate ? "Why it does not run" : "Why it waits"),
+    : gang.depth ? `Why its job, ${root?.label}, waits` : cause.deliberate ? "Why it does not run" : "Why it waits"),
     causeBlock(cause)];
-  if (rules.length) parts.push(el("h3", "", "Rules that apply"), el("ul", "rules", ...rules.map((rule) => el("li", "", rule))));
+  if (rules.length) parts.push(el("h3", "", "Rules that apply"), keyed("rules", el("ul", "rules", ...rules.map((rule) => el("li", "", rule)))));
   parts.push(...nearestParts(view));
   const evidence = data.facts?.evidence ?? [];
-  if (evidence.length) parts.push(el("h3", "", "Evidence"), el("ul", "", ...evidence.map((line) => el("li", "", line))));
-  if (data.advice) parts.push(el("h3", "", fixes.length ? "First" : "What would help"), el("p", "advice", data.advice));
+  if (evidence.length) parts.push(el("h3", "", "Evidence"), keyed("evidence", el("ul", "", ...evidence.map((line) => el("li", "", line)))));
+  if (data.advice) parts.push(el("h3", "", fixes.length ? "First" : "What would help"), keyed("advice", el("p", "advice", data.advice)));
   if (fixes.length) {
     parts.push(el("h3", "", fixes.length > 1 ? "What would help (any one)" : "What would help"),
       el("ol", "", ...fixes.map(remedyItem)));
@@ -89,24 +89,27 @@ function gangFacts(view, gang) {
   const nodes = [...nodesAt(gang, view)].sort(compareNames);
   const others = nodes.length > NODES_NAMED ? ` and ${nodes.length - NODES_NAMED} more` : "";
   const start = model.end ? gang.spans.find(({ running }) => running) : undefined;
-  const place = view.gangs.find(({ id }) => id === gang.rootId)?.place;
+  const { group, pods, waitingPods = 0 } = gang;
   return factList([
     ["Namespace", gang.namespace],
+    ["Team", gang.team],
+    ["User", gang.user === gang.namespace ? undefined : gang.user],
     [hasTimeline(model) ? "State at the end" : "State", stateLabel(gang)],
-    ["Health", gang.health && [gang.health, gang.healthMessage].filter(Boolean).join(": ")],
-    ["Pods", gang.members ? `${gang.bound} of ${gang.members} bound` : undefined],
-    ["minCount", gang.minCount],
-    ["minGroupCount", gang.minGroupCount],
+    ["Health", healthOf(gang) && [group?.health, group?.healthMessage].filter(Boolean).join(": ")],
+    ["Pods", pods ? `${pods - waitingPods} of ${pods} bound` : undefined],
+    ["Part of", gang.depth ? undefined : group?.parent],
+    ["minCount", group?.minCount],
+    ["minGroupCount", group?.minGroupCount],
     ["Priority", gang.priority],
-    ["Place", place && placeText(place)],
-    ["Notes", gang.notes],
+    ["Place", placeText(gang)],
+    ["Notes", group?.notes],
     ["Started at", start && formatDuration(start.from)],
     ["Wait", gang.wait ? formatDuration(gang.wait) : undefined],
-    ["Ran", formatRunTime(gang, "ranSeconds")],
-    ["Left", formatRunTime(gang, "secondsLeft")],
-    ["Risk", riskOf(gang)?.text],
-    ["Evicted", gang.listed?.evicted],
-    ["Estimated start", formatStart(gang, model)],
+    ["Ran", formatRunTime(gang.ranSeconds)],
+    ["Left", formatRunTime(gang.secondsLeft)],
+    ["Risk", gang.risk?.text],
+    ["Evicted", gang.evicted],
+    ["Estimated start", formatStart(gang)],
     ["Domains", gang.domains && el("div", "", ...gang.domains.map((level) => el("div", "", domainsText(level))))],
     ["Models", gang.models?.join(", ")],
     ["Nodes", nodes.length ? el("div", "", el("p", "", nodes.slice(0, NODES_NAMED).join(", ") + others), mapButton()) : undefined],
@@ -128,9 +131,11 @@ function renderDetail(view) {
   const parts = [el("div", "toolbar", el("h2", "", gang.label), close), gangFacts(view, gang)];
   if (typeof explanation !== "string") parts.push(...explanationParts(view, gang, explanation));
   else if (explanation) parts.push(el("h3", "", "Why it waits"), el("p", "dim", explanation));
-  if (gang.message) parts.push(disclosure("message", "Status message", el("p", "", gang.message)));
-  if (gang.label !== gang.name && gang.kind.endsWith("PodGroup")) parts.push(disclosure("group", gang.kind, el("p", "", gang.name)));
-  const annotations = Object.entries(view.model.annotations[gang.id] ?? {});
+  else if (gang.cause) parts.push(el("p", "cause", gang.cause));
+  const { group } = gang;
+  if (group?.message) parts.push(disclosure("message", "Status message", el("p", "", group.message)));
+  if (group && group.name !== gang.label) parts.push(disclosure("group", group.kind, el("p", "", group.name)));
+  const annotations = Object.entries(view.model.annotations[group?.id ?? ""] ?? {});
   if (annotations.length) parts.push(disclosure("annotations", "Annotations", factList(annotations)));
   update(byId("detail"), parts);
 }

@@ -26,16 +26,66 @@ function control(id) {
   return /** @type {HTMLInputElement | HTMLSelectElement} */ (byId(id));
 }
 
+/** Changes only the middle that differs, so that a selection in the rest stays. @param {Text} old @param {string} text */
+function patchText(old, text) {
+  const most = Math.min(old.length, text.length);
+  let [head, tail] = [0, 0];
+  while (head < most && old.data[head] === text[head]) head++;
+  while (tail < most - head && old.data.at(-1 - tail) === text.at(-1 - tail)) tail++;
+  old.replaceData(head, old.length - head - tail, text.slice(head, text.length - tail));
+}
+
+/** @param {HTMLElement} old @param {HTMLElement} fresh */
+function patchElement(old, fresh) {
+  for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name)) old.removeAttribute(name);
+  for (const { name, value } of fresh.attributes) {
+    if (old.getAttribute(name) === value) continue;
+    if (name === "style") old.style.cssText = value; // The Content-Security-Policy forbids the attribute.
+    else old.setAttribute(name, value);
+  }
+  update(old, [...fresh.childNodes]);
+}
+
+/** Nodes with the same key stand for the same thing. @param {Node} node */
+function keyOfNode(node) {
+  if (!(node instanceof HTMLElement)) return node.nodeName;
+  return [node.nodeName, node.id, node.dataset.key ?? node.dataset.gang].join(" ");
+}
+
 /**
- * Leaves equal content alone, so that an update keeps focus and selected text.
+ * Changes the content in place, so that an update keeps focus, selected text and scrolling.
  * @param {HTMLElement} parent
  * @param {Node[]} children
  */
 function update(parent, children) {
-  const old = parent.childNodes;
-  if (old.length !== children.length || children.some((child, i) => !child.isEqualNode(old[i]))) {
-    parent.replaceChildren(...children);
+  const spare = groupBy([...parent.childNodes].reverse(), keyOfNode);
+  const nodes = children.map((child) => {
+    const old = spare.get(keyOfNode(child))?.pop();
+    if (!old || old.isEqualNode(child)) return old ?? child;
+    if (old instanceof HTMLElement) patchElement(old, /** @type {HTMLElement} */ (child));
+    else patchText(/** @type {Text} */ (old), child.textContent ?? "");
+    return old;
+  });
+  for (const unused of [...spare.values()].flat()) unused.remove();
+  let next = parent.firstChild;
+  for (const node of nodes) {
+    if (node === next) next = next.nextSibling;
+    else parent.insertBefore(node, next);
   }
+}
+
+/** Lets an update find the element again when others appear before it. @template {HTMLElement} E @param {string} key @param {E} element */
+function keyed(key, element) {
+  element.dataset.key = key;
+  return element;
+}
+
+const NAME_TAIL = 10;
+
+/** A name that loses its middle where it does not fit, since long names differ at their ends. @param {string} name */
+function shortened(name) {
+  const parts = name.length > NAME_TAIL + 2 ? [el("span", "", name.slice(0, -NAME_TAIL)), el("span", "", name.slice(-NAME_TAIL))] : [name];
+  return Object.assign(el("span", "short", ...parts), { title: name });
 }
 
 /**
@@ -69,8 +119,10 @@ function groupBy(items, keyOf) {
 }
 
 const NOTHING = "\u2013";
+const GPUS = "GPUs";
 const compareNames = new Intl.Collator("en", { numeric: true }).compare;
 const formatNumber = new Intl.NumberFormat("en", { maximumFractionDigits: 1 }).format;
+const formatParts = new Intl.NumberFormat("en", { maximumFractionDigits: 3 }).format;
 
 /** @typedef {string | number | undefined} SortKey */
 
@@ -108,6 +160,7 @@ function isBytes(resource) {
 
 /** @param {string} resource @param {number} amount */
 function formatAmount(resource, amount) {
+  if (unitName(resource) === GPUS) return formatParts(amount);
   return isBytes(resource) ? `${formatNumber(amount / 2 ** 30)} GiB` : formatNumber(resource === "cpu" ? amount / 1000 : amount);
 }
 
@@ -118,5 +171,5 @@ function formatUse(resource, used, capacity) {
 
 /** For headings. @param {string} resource */
 function unitName(resource) {
-  return /\/gpu$|^gpu\./.test(resource) ? "GPUs" : resource === "cpu" ? "CPUs" : resource;
+  return /\/gpu$|^gpu\./.test(resource) ? GPUS : resource === "cpu" ? "CPUs" : resource;
 }

@@ -1,4 +1,4 @@
-// The table of jobs, its filters and its order.
+// The table of jobs, and its order.
 
 /**
  * @typedef {object} Column
@@ -11,95 +11,58 @@
  * @typedef {{column: string, descending: boolean}} Order An unknown column stands for the default order.
  */
 
-/** What a job without pods is called, by the layer that holds it. @type {Map<string | undefined, string>} */
-const EMPTY_BECAUSE = new Map([["suspended", "Suspended"], ["queue", "Queued"], ["quota", "Over quota"], ["creation", "Not created"]]);
+/** Waiting for nodes is no fault. @param {Gang} gang */
+function stateLabel({ state }) {
+  return state && el("span", { Running: "good", Failing: "bad" }[state] ?? "dim", state);
+}
 
-/** What a job is called by its failure, other than "Failing". @type {Map<string, string>} */
-const FAILURES = new Map([["failed-job", "Failed"], ["failed-pods", "Restarting"], ["device", "At risk"]]);
-
-/** Waiting for nodes is no fault, so the page does not use Kubernetes' word for it. @param {Gang} gang */
-function stateName({ state, cause }) {
-  if (cause?.failure) return FAILURES.get(cause.failure) ?? "Failing";
-  if (cause?.layer === "start") return "Not started";
-  if (state === "Empty") return EMPTY_BECAUSE.get(cause?.layer) ?? state;
-  return state === "Unschedulable" ? "Waiting" : state;
+/** The scheduler's verdict on a gang, unless that is only that it runs. @param {Gang} gang */
+function healthOf({ group }) {
+  return group?.health === "Running" ? undefined : group?.health;
 }
 
 /** @param {Gang} gang */
-function stateLabel(gang) {
-  const state = stateName(gang);
-  const good = ["Running", "Scheduled"].includes(state);
-  const neutral = ["Ended", "Ending", "Empty", "Gated", "Partial", "Pending", "Queued", "Suspended", "Terminating", "Waiting"]
-    .includes(state);
-  return el("span", good ? "good" : neutral ? "dim" : "bad", state);
+function formatStart({ startsInSeconds }) {
+  return startsInSeconds === undefined ? undefined : formatFromNow(1000 * startsInSeconds);
 }
 
-/** @param {Gang} gang @param {Model} model */
-function formatStart(gang, model) {
-  return gang.startsAt === undefined ? undefined : formatFromNow(gang.startsAt - model.now);
-}
-
-/** A time of `muster jobs`, for a row with bound pods. @param {Gang} gang @param {"ranSeconds" | "secondsLeft"} key */
-function runSeconds({ bound, listed }, key) {
-  return bound ? listed?.[key] : undefined;
-}
-
-/** @param {Gang} gang @param {"ranSeconds" | "secondsLeft"} key */
-function formatRunTime(gang, key) {
-  const seconds = runSeconds(gang, key);
+/** @param {number | undefined} seconds */
+function formatRunTime(seconds) {
   return seconds === undefined ? undefined : formatWait(1000 * seconds);
 }
 
-/** The risk of the row's job, for a root with bound pods. @param {Gang} gang */
-function riskOf({ bound, depth, listed }) {
-  return bound && !depth ? listed?.risk : undefined;
-}
-
 /** @param {Gang} gang */
-function riskCell(gang) {
-  const risk = riskOf(gang);
+function riskCell({ risk }) {
   if (!risk?.summary) return undefined;
   return Object.assign(el("div", risk.expectedEviction ? "bad" : "dim", risk.summary), { title: risk.text });
 }
 
-/** The trees in which a gang matches the search and the namespace. @param {Gang[]} gangs */
-function filterGangs(gangs) {
-  const namespace = control("namespace").value;
-  const words = control("search").value.toLowerCase().split(/\s+/).filter(Boolean);
-  /** @param {Gang} gang */
-  const matches = (gang) => {
-    const text = [`${gang.namespace}/${gang.name}`, gang.label, stateName(gang), gang.health, gang.listed?.team, gang.listed?.user,
-      isPending(gang) ? `pending ${gang.cause?.summary ?? ""} ${gang.cause?.text ?? gang.message ?? ""}` : "",
-      gang.cause?.reported, riskOf(gang)?.summary].join(" ").toLowerCase();
-    return (!namespace || gang.namespace === namespace) && words.every((word) =>
-      text.includes(word) || gang.nodes?.includes(word) || gang.tracks.some(({ phases }) => phases.some(({ nodes }) => nodes.includes(word))));
-  };
-  const roots = new Set(gangs.filter(matches).map(({ rootId }) => rootId));
-  return gangs.filter(({ rootId }) => roots.has(rootId));
-}
-
 /** @param {Gang} gang */
 function nameButton({ depth, label }) {
-  const button = el("button", depth ? "child" : "", label);
-  if (depth) button.style.marginLeft = `${depth - 1}em`;
+  const button = el("button", depth ? "child" : "", shortened(label));
+  if (depth) button.style.paddingLeft = `${depth - 1}em`;
   return button;
+}
+
+/** The cause as a whole sentence. @param {Gang} gang */
+function reasonOf({ sentence, hold, cause }) {
+  return sentence ?? hold?.text ?? cause;
 }
 
 /** The cell has the short cause, and its tooltip the whole sentence. @param {Gang} gang */
 function causeCell(gang) {
-  const text = gang.cause?.text ?? (isPending(gang) || isUnhealthy(gang) || gang.state === "Restarting" ? gang.message : undefined);
-  if (!text) return riskCell(gang);
-  return Object.assign(el("div", "reason", gang.cause?.summary || text), { title: text });
-}
-
-/** @param {Place} place */
-function placeText({ position, waitingJobs, queue }) {
-  return `${position} of ${waitingJobs} in ${queue ? `queue ${queue}` : "line"}`;
+  const text = gang.cause ?? (gang.state === "Ended" ? gang.hold?.summary : undefined);
+  return text ? Object.assign(el("div", "reason", text), { title: reasonOf(gang) }) : riskCell(gang);
 }
 
 /** @param {Gang} gang */
-function placeCell({ place }) {
-  return place && Object.assign(el("span", "", `${place.position}/${place.waitingJobs}`), { title: placeText(place) });
+function placeText({ position, waitingJobs, team }) {
+  return position && `${position} of ${waitingJobs} in ${team ? `queue ${team}` : "line"}`;
+}
+
+/** @param {Gang} gang */
+function placeCell(gang) {
+  return gang.position ? Object.assign(el("span", "", `${gang.position}/${gang.waitingJobs}`), { title: placeText(gang) }) : undefined;
 }
 
 /** @param {Domains} domains */
@@ -123,14 +86,14 @@ function modelsCell({ models = [] }) {
 function columnsOf(model) {
   const { name: resource } = chosenResource(model);
   const duration = (/** @type {number | undefined} */ ms) => (ms === undefined ? undefined : formatDuration(ms));
+  const runTime = (/** @type {number | undefined} */ seconds) => formatRunTime(hasTimeline(model) ? undefined : seconds);
   return [
     { title: "Job", className: "name", cell: nameButton, key: ({ label }) => label },
-    { title: "Namespace", className: "namespace wide", cell: ({ namespace }) => namespace },
-    { title: "User", className: "user wide", cell: ({ listed, namespace }) => (listed?.user === namespace ? undefined : listed?.user) },
+    { title: "Namespace", className: "namespace wide", cell: ({ namespace }) => shortened(namespace) },
+    { title: "User", className: "user wide", cell: ({ user, namespace }) => (user && user !== namespace ? shortened(user) : undefined) },
     { title: hasTimeline(model) ? "State at the end" : "State", className: "", cell: stateLabel },
-    { title: "Health", className: "wide",
-      cell: ({ health, state }) => (health === "Running" || health === state ? undefined : health) },
-    { title: "Bound", className: "number wide", cell: ({ bound, members }) => (members ? `${bound}/${members}` : undefined) },
+    { title: "Health", className: "wide", cell: healthOf },
+    { title: "Bound", className: "number wide", cell: ({ pods, waitingPods = 0 }) => (pods ? `${pods - waitingPods}/${pods}` : undefined) },
     { title: unitName(resource), id: "Request", className: "number wide", key: (gang) => requestOf(gang, resource) || undefined,
       cell: (gang) => (requestOf(gang, resource) ? formatAmount(resource, requestOf(gang, resource)) : undefined) },
     { title: "Domains", className: "number wide", cell: domainsCell },
@@ -138,12 +101,11 @@ function columnsOf(model) {
     { title: "Priority", className: "number wide", cell: ({ priority }) => priority?.toString(), key: ({ priority }) => priority },
     { title: "Arrived", className: "number wide", key: ({ spans }) => spans[0]?.from,
       cell: ({ spans }) => duration(hasTimeline(model) ? spans[0]?.from : undefined) },
-    { title: "Ran", className: "number wide run-time", cell: (gang) => formatRunTime(gang, "ranSeconds"), key: (gang) => runSeconds(gang, "ranSeconds") },
-    { title: "Left", className: "number wide run-time", cell: (gang) => formatRunTime(gang, "secondsLeft"), key: (gang) => runSeconds(gang, "secondsLeft") },
-    { title: "Wait", className: hasTimeline(model) ? "number" : "number wide", key: ({ wait }) => wait,
-      cell: ({ wait }) => duration(wait || hasTimeline(model) ? wait : undefined) },
-    { title: "Place", className: "number wide", cell: placeCell, key: ({ place }) => place && `${place.queue ?? ""} ${place.position}` },
-    { title: "Est. start", className: "number", cell: (gang) => formatStart(gang, model), key: ({ startsAt }) => startsAt },
+    { title: "Ran", className: "number wide run-time", cell: ({ ranSeconds }) => runTime(ranSeconds), key: ({ ranSeconds }) => ranSeconds },
+    { title: "Left", className: "number wide run-time", cell: ({ secondsLeft }) => runTime(secondsLeft), key: ({ secondsLeft }) => secondsLeft },
+    { title: "Wait", className: hasTimeline(model) ? "number" : "number wide", key: ({ wait }) => wait, cell: ({ wait }) => duration(wait) },
+    { title: "Place", className: "number wide", cell: placeCell, key: ({ position, team = "" }) => position && `${team} ${position}` },
+    { title: "Est. start", className: "number", cell: formatStart, key: ({ startsInSeconds }) => startsInSeconds },
     { title: "Cause", className: "why", cell: causeCell },
   ];
 }
@@ -185,16 +147,14 @@ function headingButtons() {
 
 /** The headings are one tab stop; the arrow keys move between them. @param {Column[]} columns @param {Order} order */
 function renderHeadings(columns, order) {
-  const focused = headingButtons().find((button) => button === document.activeElement);
   const sorted = columns.find((column) => columnId(column) === order.column);
   update(byId("columns"), columns.map((column) => {
     const button = Object.assign(el("button", "", column.title),
       { value: columnId(column), tabIndex: column === (sorted ?? columns[0]) ? 0 : -1 });
-    const heading = el("th", column.className, button);
+    const heading = keyed(columnId(column), el("th", column.className, button));
     if (column === sorted) heading.setAttribute("aria-sort", order.descending ? "descending" : "ascending");
     return heading;
   }));
-  headingButtons().find(({ value }) => value === focused?.value)?.focus({ preventScroll: true });
 }
 
 /** @param {KeyboardEvent} event */
@@ -247,19 +207,21 @@ function revealRow() {
 
 /** @param {View} view @param {Gang[]} matching @param {number} limit @param {Order} order */
 function renderRows({ model, gangs }, matching, limit, order) {
-  const focused = gangIdAt(document.activeElement);
-  const shown = sortGangs(model, matching, order).slice(0, limit);
+  const focused = gangIdAt(byId("rows").querySelector(":focus"));
+  const sorted = sortGangs(model, matching, order);
+  const jobs = rootsOf(sorted);
+  const shown = jobs.length > limit ? sorted.slice(0, sorted.indexOf(jobs[limit])) : sorted;
   const columns = columnsOf(model).filter(({ cell }, i) => !i || matching.some(cell));
   keepTableHeight(matching.length < gangs.length);
   renderHeadings(columns, order);
-  byId("rows").replaceChildren(...shown.map((gang) => {
+  update(byId("rows"), shown.map((gang) => {
     const row = el("tr", "", ...columns.map(({ className, cell }) => el("td", className, cell(gang) ?? NOTHING)));
     row.dataset.gang = gang.id;
     return row;
   }));
   rowButton(focused)?.focus({ preventScroll: true });
   byId("more").hidden = shown.length === matching.length;
-  let count = `Showing ${formatNumber(shown.length)} of ${formatNumber(matching.length)}`;
+  let count = `Showing ${formatNumber(Math.min(limit, jobs.length))} of ${formatNumber(jobs.length)}`;
   if (!matching.length) count = gangs.length ? "No job matches." : "No jobs.";
   update(byId("count"), [new Text(count)]);
 }

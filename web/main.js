@@ -19,15 +19,21 @@ const SLIDER_STEPS = 1000;
 /** @type {View} */
 let view;
 let rowLimit = PAGE_ROWS;
-const fragment = new URLSearchParams(location.hash.slice(1));
-let selectedId = fragment.get("gang") ?? "";
+let selectedId = "";
 /** @type {Order} */
-let rowOrder = { column: fragment.get("sort") ?? "", descending: fragment.get("order") === "descending" };
+let rowOrder;
+
+function readAddress() {
+  const fragment = new URLSearchParams(location.hash.slice(1));
+  selectedId = fragment.get("job") ?? "";
+  rowOrder = { column: fragment.get("sort") ?? "", descending: fragment.get("order") === "descending" };
+}
 
 /** The address keeps the selection and the order, so that they survive a reload. */
 function saveAddress() {
-  const state = { gang: selectedId, sort: rowOrder.column, order: rowOrder.descending ? "descending" : "" };
-  history.replaceState(null, "", `#${new URLSearchParams(Object.entries(state).filter(([, value]) => value))}`);
+  const state = { job: selectedId, sort: rowOrder.column, order: rowOrder.descending ? "descending" : "" };
+  const fragment = new URLSearchParams(Object.entries(state).filter(([, value]) => value));
+  history.replaceState(null, "", `#${String(fragment).replaceAll("%2F", "/")}`);
 }
 
 /** @param {string} path @param {Record<string, string>} parameters @returns {Promise<unknown>} */
@@ -46,19 +52,14 @@ function messageOf(error) {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** @param {Gang} gang @returns {Promise<Explanation | string>} */
-async function explain({ kind, namespace, name, rootId }) {
-  const { explanations, explanationsMax } = view.model;
-  if (!explanations) return /** @type {Explanation} */ (await request("explain", { kind, namespace, name }));
-  const ids = [rootId, gangId(kind, { namespace, name })];
-  return explanations.find(({ data }) => ids.includes(gangId(data.kind, data))) ??
-    (explanations.length === explanationsMax
-      ? `A report explains the first ${explanationsMax} pending jobs; muster simulate --explain covers all.`
-      : "The scheduler did not attempt it. See its status message and its pods' schedulerName.");
+/** @param {Gang} job @returns {Promise<Explanation | string>} */
+async function explain({ subject = {}, explanation }) {
+  if (view.model.mode !== "simulation") return /** @type {Explanation} */ (await request("explain", subject));
+  return explanation ?? "A report explains only the first of many waiting jobs; muster simulate --explain covers all.";
 }
 
 function renderGangs() {
-  const matching = filterGangs(view.gangs);
+  const matching = filterGangs(view);
   renderRows(view, matching, rowLimit, rowOrder);
   renderCauses(view.model, matching);
   renderPlan(view, matching);
@@ -84,7 +85,7 @@ function setTime(time) {
   view.time = time;
   if (hasTimeline(view.model)) {
     const spans = rootsOf(view.gangs).flatMap((gang) =>
-      gang.spans.filter(({ from, to }) => from <= time && (time < to || (to === end && gang.members))));
+      gang.spans.filter(({ from, to }) => from <= time && (time < to || (to === end && gang.pods))));
     const running = spans.filter((span) => span.running).length;
     const moment = time === end ? "the end" : formatDuration(time);
     const text = `${formatDuration(time)}: ${formatNumber(running)} running, ${formatNumber(spans.length - running)} waiting`;
@@ -100,19 +101,29 @@ function setTime(time) {
 
 /** A time at which the map shows the gang's nodes, or the state that keeps it pending. @param {Gang} gang */
 function timeFor(gang) {
-  if (isPending(gang)) return view.model.end;
+  if (isPending(gang) || gang.depth) return view.model.end;
   return nodesAt(gang, view).size ? view.time : gang.spans.find(({ running }) => running)?.from ?? view.time;
+}
+
+/** @param {boolean} absent whether the selected job is */
+function showAbsence(absent) {
+  const text = view.model.mode === "simulation" ? `This report has no ${selectedId}.`
+    : `${selectedId} is gone: it has ended or was deleted, or it never existed.`;
+  byId("gone").hidden = !absent;
+  update(byId("gone-text"), [new Text(absent ? text : "")]);
 }
 
 async function renderSelection() {
   const gang = view.gangs.find(({ id }) => id === selectedId);
-  const pending = gang && (isPending(gang) || gang.cause);
+  const job = view.gangs.find(({ id }) => id === gang?.rootId);
+  const pending = job?.subject;
+  showAbsence(Boolean(selectedId) && !gang);
   view.selected = gang;
   view.explanation = pending ? view.explanation || "Explaining\u2026" : "";
   markSelected(gang);
   setTime(gang ? timeFor(gang) : view.time);
-  if (!pending) return;
-  const answer = await explain(gang).catch(messageOf);
+  if (!gang || !pending) return;
+  const answer = await explain(job).catch(messageOf);
   if (view.selected?.id !== gang.id || !view.explanation) return;
   view.explanation = answer;
   paintMap(view);
@@ -151,14 +162,12 @@ function show(model) {
   // Where no job is left waiting, the timeline says more than the table.
   if (hasTimeline(model) && !view.gangs.some(isPending)) byId("main").append(byId("gangs"), byId("side"));
   byId("nodes-title").textContent = model.mode === "cluster" ? "Nodes" : "Nodes, simulated";
-  const notes = model.notes + (model.causesOmitted
-    ? `To save time, the cause was omitted for ${model.causesOmitted} of the pending jobs. ${
-      model.explanations ? "muster simulate --explain covers all." : "Select one for its cause and remedies."}`
-    : "");
-  byId("notes").hidden = !notes;
-  update(byId("notes-text"), [new Text(notes)]);
+  byId("notes").hidden = !model.notes;
+  update(byId("notes-text"), [new Text(model.notes)]);
+  byId("later").hidden = !model.later;
+  update(byId("later"), [new Text(model.later)]);
   byId("clock").hidden = byId("history").hidden = byId("sizes").hidden = !hasTimeline(model);
-  byId("colour-menu").hidden = !model.jobList;
+  byId("colour-menu").hidden = model.mode === "simulation";
   byId("main").hidden = false;
   const namespaces = [...new Set(view.gangs.map(({ namespace }) => namespace))].sort(compareNames);
   setOptions("namespace", ["", ...namespaces], "", "All namespaces");
@@ -225,6 +234,13 @@ function onKey(event) {
   }
 }
 
+function onAddressChange() {
+  readAddress();
+  if (!view) return;
+  renderGangs();
+  select(selectedId);
+}
+
 function listen() {
   const menus = { level: regroup, resource: renderAmounts, namespace: filterChanged, "plan-span": renderGangs };
   for (const [id, render] of Object.entries(menus)) {
@@ -251,10 +267,13 @@ function listen() {
   byId("map").addEventListener("click", onMapPointer);
   byId("expand").addEventListener("click", toggleTableHeight);
   byId("detail").addEventListener("click", ({ target }) => target instanceof Element && target.matches(".to-map") && showMarks());
-  byId("more").addEventListener("click", () => {
-    rowLimit += PAGE_ROWS;
-    renderGangs();
-  });
+  for (const id of ["more", "more-lanes"]) {
+    byId(id).addEventListener("click", () => {
+      rowLimit += PAGE_ROWS;
+      renderGangs();
+    });
+  }
+  window.addEventListener("hashchange", onAddressChange);
   document.addEventListener("keydown", onKey);
   document.addEventListener("click", ({ target }) => {
     const id = gangIdAt(target);
@@ -283,8 +302,8 @@ async function pollForever() {
       if (!version || !document.hidden) {
         const poll = /** @type {Poll} */ (await request("state", { version }));
         if (poll.model) {
-          forecast = poll.model.covered ? poll.forecast ?? forecast : poll.model;
-          if (poll.model.covered && forecast) addForecast(poll.model, forecast);
+          forecast = poll.model.lacksForecast ? poll.forecast ?? forecast : poll.model;
+          if (poll.model.lacksForecast && forecast) addForecast(poll.model, forecast);
           show(poll.model);
         }
         version = poll.version;
@@ -299,6 +318,7 @@ async function pollForever() {
   }
 }
 
+readAddress();
 listen();
 const embedded = byId("model").textContent;
 if (embedded) show(JSON.parse(embedded));

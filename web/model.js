@@ -1,20 +1,19 @@
-// The model that src/commands/inspect/web_model.c writes, and what is derived from it. Times are milliseconds.
+// The model that src/commands/inspect/web_model.c writes, and the rows of the table. Times are milliseconds.
+// Jobs, states, GPUs, waits and evictions are taken as they come, so that the page agrees with the commands.
 
 /**
  * @typedef {[at: number, used: number, capacity: number][]} Series
  * @typedef {{name: string, total: Series, byNode: Series[]}} Resource
  * @typedef {{key: string, required: boolean, values: string[], byNode: number[]}} Level
- * @typedef {{at: number, minCount: number, members: number, nodes: string[]}} Phase
+ * @typedef {{at: number, running: boolean, members: number, nodes: string[]}} Phase
  * @typedef {{namespace: string, name: string, parent?: string}} Named
- * @typedef {Record<string, number>} Amounts by resource
+ * @typedef {Record<string, number>} Amounts by resource. A namespace also has "GPUs", as `muster jobs` counts them.
  * @typedef {{key: string, count: number, unlabelledNodes: number}} Domains
  * @typedef {{domains?: Domains[], models?: string[]}} Extent
- * @typedef {Named & Extent & {priority: number, requests: Amounts, phases: Phase[]}} Track `requests` are of its most pods.
- * @typedef {{layer: string, text: string, summary: string, deliberate: boolean, stored: boolean, forecast?: string,
+ * @typedef {{layer: string, text: string, summary: string, deliberate: boolean, forecast?: string,
  *   reported?: string, failure?: string}} Cause
  *   `text` is the cause of `muster explain`, and `summary` that of `muster jobs`. `reported` quotes the cluster, and
- *   `forecast` is what muster would do; `deliberate`: it is suspended or has failed;
- *   `stored`: an API server has its pending pods.
+ *   `forecast` is what muster would do; `deliberate`: it is suspended or has failed.
  *
  * @typedef {Named & Extent & {
  *   state: string, members: number, bound: number, message?: string, minCount?: number,
@@ -39,8 +38,6 @@
  *   resources: Record<string, QueueAmounts>,
  * }} Queue
  * @typedef {{error?: string, capacity: Amounts, queues: Queue[]}} Queues `muster top queues -o json`
- * @typedef {{queue?: string, position: number, waitingJobs: number}} Place
- * @typedef {Named & Place & {kind: string}} Waiting
  * @typedef {{namespace: string, job: string, gpus?: number, expectedStart?: string, startsInSeconds?: number,
  *   after?: string[]}} Start
  * @typedef {{basis: "none" | "declared" | "finishedJobs" | "ages", finishedJobs: number, items: Start[]}} Forecast
@@ -50,18 +47,28 @@
  *   An item of its plan. `nodes` has an entry for each pod. Running pods have no start.
  *
  * @typedef {{
- *   namespace: string, name: string, job: string, team?: string, user: string, state: string, grouped: boolean,
- *   priority: number, pods: number, waitingPods: number, gpus: number, gpusInUse: number, nodes: string[],
- *   ranSeconds?: number, secondsLeft?: number, evicted?: string,
+ *   namespace: string, job: string, team?: string, user: string, state: string, priority: number, pods: number,
+ *   waitingPods: number, gpus: number, gpusInUse: number, nodes: string[], ranSeconds?: number, secondsLeft?: number,
+ *   waitedSeconds?: number, position?: number, waitingJobs?: number, cause?: string, startsInSeconds?: number, evicted?: string,
  *   risk?: {text: string, summary?: string, expectedEviction?: {inSeconds: number}},
  * }} Job A row of `muster jobs -o json`.
+ * @typedef {Partial<Job> & Extent & {
+ *   namespace: string, job: string, sentence?: string, hold?: Cause, groups?: string[], podNames?: string[], requests?: Amounts,
+ *   subject?: Record<string, string>, explanation?: Explanation, size?: number, waited?: number, phases?: Phase[],
+ * }} Details `groups` are the ids of its pods' groups, and `subject` is what to explain. The keys from `explanation` on
+ *   are those of a simulation, where `waited` is the WAITED of its text.
  *
  * @typedef {object} Model
- * @property {{items: Job[]}} [jobList] absent in a simulation
- * @property {{items: Booking[], stopsInSeconds?: number}} [plan] likewise
+ * @property {{items: Job[]}} jobList
+ * @property {Details[]} jobs of those, and of the jobs that have ended in a simulation
+ * @property {number} gpus in the cluster
+ * @property {number} gpusInUse by the jobs
+ * @property {boolean} lacksForecast The plan is that of an earlier model.
+ * @property {{items: Booking[], stopsInSeconds?: number}} [plan] absent in a simulation
  * @property {"cluster" | "files" | "simulation"} mode
  * @property {string[]} sources
  * @property {string} notes
+ * @property {string} later a sentence about jobs that have not arrived, or empty
  * @property {number} now Unix time of the state
  * @property {number} end length of the simulation
  * @property {number} [evictedPods] during it
@@ -69,26 +76,17 @@
  *   notes?: string}[]} nodes at the end; `notes` are those of `muster top nodes`
  * @property {Level[]} levels
  * @property {Resource[]} resources
- * @property {{groups: Status[], compositeGroups: Status[], pending: number, teamQueues?: Queues, waiting?: Waiting[],
+ * @property {{groups: Status[], compositeGroups: Status[], pending: number, teamQueues?: Queues,
  *   forecast?: Forecast}} status
- * @property {Record<string, Record<string, string>>} annotations by gang id
- * @property {Record<string, string>} jobs "job/NAME" by gang id
- * @property {Record<string, Place>} places by gang id, from the forecast
- * @property {Record<string, Cause>} causes by gang id
- * @property {Record<string, boolean>} [covered] Without a forecast of its own: by gang id, the jobs that wait as in the last one.
- * @property {number} [causesOmitted] the number of pending jobs without one
- * @property {(Status & {kind: string, label: string, requests?: Amounts})[]} ungrouped equal pending pods, and held jobs
+ * @property {Record<string, Record<string, string>>} annotations by the id of a group
+ * @property {Record<string, string>} labels likewise: "job/NAME+PART" for a generated group
  * @property {{name: string, used: Amounts, pending: Amounts}[]} namespaces
- * @property {Track[]} tracks
- * @property {Explanation[]} [explanations]
- * @property {number} [explanationsMax]
  *
  * @typedef {{from: number, to: number, running: boolean}} Span
- * @typedef {Status & {
- *   id: string, kind: string, label: string, rootId: string, depth: number, tracks: Track[], spans: Span[],
- *   size: number, wait?: number, cause?: Cause, requests?: Amounts, listed?: Job, place?: Place, equalPods?: string[],
- *   startsAt?: number,
- * }} Gang A row of the table: a group, a tree, or an entry of `ungrouped`. `tracks` are those of all PodGroups in it.
+ * @typedef {Status & {id: string, kind: string, label: string}} Group
+ * @typedef {Details & {
+ *   id: string, label: string, rootId: string, depth: number, spans: Span[], group?: Group, wait?: number,
+ * }} Gang A row of the table: a job, or below it one of its several groups. Only a job has a state.
  *
  * @typedef {object} View
  * @property {Model} model
@@ -99,10 +97,12 @@
  */
 
 const COMPOSITE = "CompositePodGroup";
+/** Those of `muster jobs`, and that of a job which a simulation has ended. */
+const STATES = ["Failing", "Partial", "Waiting", "Suspended", "Starting", "Running", "Ending", "Ended"];
 
-/** @param {string} kind @param {Named} object */
-function gangId(kind, object) {
-  return `${kind}/${object.namespace}/${object.name}`;
+/** "job/vision/train", as the commands take it. @param {{namespace: string, job: string}} named */
+function jobId({ namespace, job }) {
+  return job.replace("/", `/${namespace}/`);
 }
 
 /** Moves a plan to a later present. @param {NonNullable<Model["plan"]>} plan @param {number} passed in seconds */
@@ -115,39 +115,20 @@ function planAfter({ items, stopsInSeconds }, passed) {
   };
 }
 
-/** Adds what the last forecast says about the jobs that still wait or run. @param {Model} model @param {Model} earlier */
+/** Adds the plan of the last forecast. @param {Model} model @param {Model} earlier */
 function addForecast(model, earlier) {
-  const passed = (model.now - earlier.now) / 1000;
-  for (const id of Object.keys(model.covered ?? {})) {
-    if (id in earlier.places) model.places[id] = earlier.places[id];
-    if (id in earlier.causes) model.causes[id] = earlier.causes[id];
-    else model.causesOmitted = (model.causesOmitted ?? 0) + 1;
-  }
-  for (const key of /** @type {const} */ (["groups", "compositeGroups"])) {
-    const starts = new Map(earlier.status[key].map((group) => [gangId(key, group), group.expectedStart]));
-    for (const group of model.status[key]) group.expectedStart = starts.get(gangId(key, group));
-  }
-  const risks = new Map(earlier.jobList?.items.map(({ namespace, job, risk }) => [`${namespace}/${job}`, risk]));
-  for (const job of model.jobList?.items ?? []) {
-    if ((job.ranSeconds ?? -1) >= passed) job.risk = risks.get(`${job.namespace}/${job.job}`);
-  }
   model.status.forecast = earlier.status.forecast;
-  model.plan = earlier.plan && planAfter(earlier.plan, passed);
+  model.plan = earlier.plan && planAfter(earlier.plan, (model.now - earlier.now) / 1000);
 }
 
 /** @param {Gang} gang */
-function isGroup({ kind }) {
-  return kind === "PodGroup" || kind === COMPOSITE;
+function isWaiting({ state }) {
+  return state === "Waiting";
 }
 
-/** @param {Gang} gang */
+/** Whether some of it awaits nodes or pods. @param {Gang} gang */
 function isPending(gang) {
-  return gang.bound < gang.members || gang.cause?.deliberate === false;
-}
-
-/** A job whose pods all have nodes may fail to start or to run, but it does not wait. @param {Gang} gang */
-function isWaiting(gang) {
-  return gang.bound < gang.members || (isPending(gang) && gang.cause?.layer !== "start" && !gang.cause?.failure);
+  return isWaiting(gang) || gang.state === "Partial" || Boolean(gang.waitingPods);
 }
 
 /** @param {Model} model */
@@ -167,18 +148,13 @@ function amountOf(amounts, resource) {
 
 /** @param {Gang} gang @param {string} resource */
 function requestOf(gang, resource) {
-  if (gang.listed && !gang.listed.grouped && gang.bound && unitName(resource) === "GPUs") return gang.listed.gpus;
-  return gang.tracks.reduce((sum, { requests }) => sum + amountOf(requests, resource), amountOf(gang.requests, resource));
-}
-
-/** @param {Gang} gang */
-function isUnhealthy(gang) {
-  return gang.health === "Broken" || gang.health === "NotReady";
+  return unitName(resource) === GPUS ? gang.gpus ?? 0 : amountOf(gang.requests, resource);
 }
 
 /** A job that has failed for good needs no attention any more. @param {Gang} gang */
-function isInTrouble(gang) {
-  return isUnhealthy(gang) || gang.listed?.state === "Failing" || Boolean(gang.cause?.failure && !gang.cause.deliberate);
+function isInTrouble({ state, group, hold }) {
+  if (state === "Ended") return false;
+  return state === "Failing" || group?.health === "Broken" || group?.health === "NotReady" || Boolean(hold?.failure);
 }
 
 /** @param {Series | undefined} series @param {number} time */
@@ -189,167 +165,95 @@ function useAt(series, time) {
 
 /** Without a history these are the nodes in fact, not those of a simulated pass. @param {Gang | undefined} gang @param {View} view */
 function nodesAt(gang, { model, time }) {
-  if (model.mode !== "simulation" && gang?.nodes) return new Set(gang.nodes);
-  return new Set(gang?.tracks.flatMap(({ phases }) => phases.findLast(({ at }) => at <= time)?.nodes ?? []));
+  if (gang?.phases) return new Set(gang.phases.findLast(({ at }) => at <= time)?.nodes);
+  return new Set(time === model.end ? gang?.nodes : []);
 }
 
-/** A PodGroup waits while pods are pending and fewer than minCount are bound. @param {Phase} phase */
-function isRunning(phase) {
-  return phase.nodes.length >= Math.min(phase.minCount, phase.members);
-}
-
-/** A tree runs while any of its PodGroups does. @param {Track[]} tracks @param {number} end */
-function spansOf(tracks, end) {
-  const changes = tracks.flatMap((track) => track.phases.map((phase) => ({ track, phase })));
-  changes.sort((a, b) => a.phase.at - b.phase.at);
-  const present = new Set();
-  const started = new Set();
+/** Joins the phases in which a job keeps running or waiting. @param {Phase[]} phases @param {number} end */
+function spansOf(phases, end) {
   /** @type {Span[]} */
   const spans = [];
-  changes.forEach(({ track, phase }, i) => {
-    present[phase.members ? "add" : "delete"](track);
-    started[phase.members && isRunning(phase) ? "add" : "delete"](track);
-    const next = changes[i + 1]?.phase.at;
-    if (!present.size || next === phase.at) return;
-    const span = { from: phase.at, to: next ?? end, running: started.size > 0 };
+  phases.forEach(({ at, members, running }, i) => {
+    if (!members) return;
+    const to = phases[i + 1]?.at ?? end;
     const last = spans.at(-1);
-    if (last?.to === span.from && last.running === span.running) last.to = span.to;
-    else spans.push(span);
+    if (last?.to === at && last.running === running) last.to = to;
+    else spans.push({ from: at, to, running });
   });
   return spans;
 }
 
-/** Fills in what follows from the gang's tracks. @param {Gang} gang @param {Model} model */
-function completeGang(gang, model) {
-  gang.spans = spansOf(gang.tracks, model.end);
-  gang.size = gang.tracks.reduce((sum, { phases }) => sum + phases.reduce((most, p) => Math.max(most, p.members), 0), 0);
-  gang.priority ??= gang.tracks[0]?.priority;
-  if (!gang.state) { // deleted, or not backed by a PodGroup object
-    for (const phase of gang.tracks.flatMap(({ phases }) => phases.slice(-1))) {
-      gang.members += phase.members;
-      gang.bound += phase.nodes.length;
-    }
-    gang.state = !isPending(gang) ? "Scheduled" : gang.bound ? "Partial" : "Pending";
+/** @param {Model} model @returns {Group[]} */
+function groupsOf({ status, labels }) {
+  return Object.entries({ [COMPOSITE]: status.compositeGroups, PodGroup: status.groups }).flatMap(([kind, groups]) =>
+    groups.map((group) => {
+      const id = `${kind}/${group.namespace}/${group.name}`;
+      return { ...group, id, kind, label: labels[id] ?? group.name };
+    }));
+}
+
+/** @param {Model} model @param {Details} job @param {Group | undefined} group the one that stands for it @returns {Gang} */
+function jobRow(model, job, group) {
+  const id = jobId(job);
+  const { domains, models } = group ?? job;
+  // As in `muster simulate`, a group that its user has named needs no kind.
+  const label = job.job.replace(/^(composite)?podgroup\//, "");
+  const waitsFor = job.state === "Waiting" && job.waitedSeconds !== undefined ? 1000 * job.waitedSeconds : undefined;
+  // A written job has only just been created.
+  const wait = hasTimeline(model) ? job.waited : model.mode === "cluster" ? waitsFor : waitsFor || undefined;
+  return { ...job, id, rootId: id, label, depth: 0, group, domains, models, wait, spans: spansOf(job.phases ?? [], model.end) };
+}
+
+/** The rows of the groups and of those below them. @param {Gang} job @param {Group[]} groups @param {Map<string, Group[]>} children */
+function partRows({ namespace, job, id: rootId }, groups, children) {
+  /** @type {Gang[]} */
+  const rows = [];
+  const stack = groups.map((group) => ({ group, depth: 1 })).reverse();
+  for (let top = stack.pop(); top; top = stack.pop()) {
+    const { group, depth } = top;
+    const { id, label, nodes, domains, models, members, bound } = group;
+    rows.push({ namespace, job, id, rootId, label, depth, group, nodes, domains, models, pods: members, waitingPods: members - bound, spans: [] });
+    for (const child of children.get(id)?.toReversed() ?? []) stack.push({ group: child, depth: depth + 1 });
   }
-  if (!gang.members && gang.spans.length && !gang.cause) {
-    gang.state = "Ended";
-    if (gang.tracks.length === 1) ({ domains: gang.domains, models: gang.models } = gang.tracks[0]);
-    gang.message = gang.health = gang.healthMessage = undefined;
+  return rows;
+}
+
+/** @param {Group} group */
+function parentId({ namespace, parent }) {
+  return `${COMPOSITE}/${namespace}/${parent}`;
+}
+
+/**
+ * The highest groups that have only the pods of one job. Other jobs may share the tree above them.
+ * @param {Group[]} own its pods' groups @param {Map<string, Group>} groups @param {Map<string, Group[]>} children
+ */
+function topsOf(own, groups, children) {
+  const tops = new Set(own);
+  for (const group of tops) { // The loop also reaches the parents that it adds.
+    const parent = groups.get(parentId(group));
+    const siblings = children.get(parentId(group)) ?? [];
+    if (!parent || !siblings.includes(group) || siblings.some((each) => each.members && !tops.has(each))) continue;
+    for (const each of siblings) tops.delete(each);
+    tops.add(parent);
   }
-  const hasWaited = model.mode !== "files" || gang.cause?.stored;
-  if (model.mode === "simulation" && gang.spans.length) {
-    gang.wait = gang.spans.reduce((sum, span) => sum + (span.running ? 0 : span.to - span.from), 0);
-  } else if (gang.members && !gang.bound && gang.ageSeconds !== undefined && hasWaited) {
-    gang.wait = gang.ageSeconds * 1000;
-  }
+  return [...tops];
 }
 
-/** Adds the running pods without a group: to the row of their job, or as a row of their own. @param {Gang[]} gangs @param {Model} model */
-function addRunningPods(gangs, model) {
-  const rows = groupBy(gangs, ({ namespace, label }) => `${namespace}/${label.split("+")[0]}`);
-  for (const job of model.jobList?.items ?? []) {
-    const own = rows.get(`${job.namespace}/${job.job}`) ?? [];
-    const running = job.pods - job.waitingPods;
-    for (const gang of own) gang.listed = job;
-    if (job.grouped || (own.length && (!running || own.some(({ bound }) => bound)))) continue;
-    if (own.length) {
-      Object.assign(own[0], { state: job.state, bound: running, members: own[0].members + running, nodes: job.nodes });
-      continue;
-    }
-    if (job.waitingPods) continue; // The row of equal pods stands for this one.
-    const id = `Running/${job.namespace}/${job.job}`;
-    gangs.push({
-      id, rootId: id, kind: "Running", namespace: job.namespace, name: job.name, label: job.job, state: job.state, listed: job,
-      members: running, bound: running, priority: job.priority, nodes: job.nodes, depth: 0, tracks: [], spans: [], size: 0,
-    });
-  }
-}
-
-/** A group that the user named lacks its job's name, but the plan has both. @param {Gang[]} gangs @param {Model} model */
-function listNamedGroups(gangs, { plan, jobList }) {
-  const jobs = new Map(jobList?.items.map((job) => [`${job.namespace}/${job.job}`, job]));
-  const byGroup = new Map(plan?.items.map(({ namespace, group = "", job }) => [`${namespace}/${group}`, jobs.get(`${namespace}/${job}`)]));
-  for (const gang of gangs.filter(isGroup)) gang.listed ??= byGroup.get(`${gang.namespace}/${gang.name}`);
-}
-
-/** A finished job may leave its generated group behind. @param {Gang} gang */
-function isLeftOver({ label, name, listed, members, cause }) {
-  return label !== name && !listed && !members && !cause;
-}
-
-/** A simulation has no forecast, so its places are those in the teams' lines at its end. @param {Model} model */
-function placesOf({ mode, places, status }) {
-  if (mode !== "simulation") return places;
-  return Object.fromEntries((status.waiting ?? []).map((job) => [gangId(job.kind, job), job]));
-}
-
-/** Joins status and tracks. @param {Model} model */
-function collectGangs(model) {
-  /** @type {Map<string, Gang>} */
-  const gangs = new Map();
-  const places = placesOf(model);
-  /** @param {string} kind @param {Named} object */
-  const add = (kind, object) => {
-    const id = gangId(kind, object);
-    const gang = gangs.get(id) ?? {
-      state: "", members: 0, bound: 0, label: model.jobs[id] ?? object.name, ...object, id, kind, cause: model.causes[id],
-      place: places[id], rootId: id, depth: 0, tracks: [], spans: [], size: 0,
-    };
-    gangs.set(id, gang);
-    return gang;
-  };
-  for (const status of model.status.compositeGroups) add(COMPOSITE, status);
-  for (const status of model.status.groups) add("PodGroup", status);
-  for (const status of model.ungrouped) add(status.kind, status);
-  for (const track of model.tracks) {
-    let gang = add("PodGroup", { namespace: track.namespace, name: track.name, parent: track.parent });
-    while (gang.tracks.at(-1) !== track) { // ends at the root, or once around a cycle
-      gang.tracks.push(track);
-      if (gang.parent) gang = add(COMPOSITE, { namespace: gang.namespace, name: gang.parent });
-    }
-  }
-  return [...gangs.values()];
-}
-
-/** @param {Model} model @param {Gang} gang */
-function expectedStartOf({ status, covered }, gang) {
-  if (covered && !covered[gang.rootId]) return undefined; // The forecast may know an earlier job of this name.
-  const item = status.forecast?.items.find(({ namespace, job }) => namespace === gang.namespace && job === gang.label);
-  const start = gang.expectedStart ?? item?.expectedStart;
-  return start ? Date.parse(start) : undefined;
-}
-
-/** The order of waiting jobs in `muster jobs`. Jobs with neither a start nor a place are equal. @param {Gang} a @param {Gang} b */
-function compareTurns(a, b) {
-  const order = compareKeys(a.startsAt, b.startsAt) || compareKeys(a.place?.position, b.place?.position);
-  return order || (a.place ? compareNames(a.namespace, b.namespace) : 0);
-}
-
-/** Unhealthy and failing trees first, then pending ones by their turn, and otherwise by wait, priority and size. @param {Model} model */
+/** Jobs in trouble come first, then the others by state. Within a state, the order is that of `muster jobs`. @param {Model} model */
 function gangsOf(model) {
-  let gangs = collectGangs(model);
-  for (const gang of gangs) completeGang(gang, model);
-  if (model.jobList) {
-    addRunningPods(gangs, model);
-    listNamedGroups(gangs, model);
-    gangs = gangs.filter((gang) => !isLeftOver(gang));
-  }
-  for (const gang of gangs.filter(isPending)) gang.startsAt = expectedStartOf(model, gang);
-  /** @param {Gang} gang */
-  const rank = (gang) => (isInTrouble(gang) ? 0 : isPending(gang) ? 1 : gang.cause ? 2 : gang.members ? 3 : 4);
-  gangs.sort((a, b) => rank(a) - rank(b) || compareTurns(a, b) || (b.wait ?? 0) - (a.wait ?? 0) ||
-    (b.priority ?? 0) - (a.priority ?? 0) || b.members - a.members || compareNames(a.label, b.label));
-  const children = groupBy(gangs, ({ namespace, parent }) =>
-    (parent ? gangId(COMPOSITE, { namespace, name: parent }) : ""));
-  /** @type {Set<Gang>} */
-  const ordered = new Set();
-  for (const root of [...children.get("") ?? [], ...gangs]) { // cycles have no root
-    const stack = [{ gang: root, depth: 0 }];
-    for (let top = stack.pop(); top; top = stack.pop()) {
-      if (ordered.has(top.gang)) continue;
-      ordered.add(Object.assign(top.gang, { depth: top.depth, rootId: root.id }));
-      for (const gang of children.get(top.gang.id)?.toReversed() ?? []) stack.push({ gang, depth: top.depth + 1 });
-    }
-  }
-  return [...ordered];
+  const listed = new Map(model.jobList.items.map((job) => [jobId(job), job]));
+  const groups = new Map(groupsOf(model).map((group) => [group.id, group]));
+  // A composite group in a cycle is invalid.
+  const children = groupBy([...groups.values()].filter(({ parent, kind, state }) => parent && (kind !== COMPOSITE || state !== "Invalid")), parentId);
+  const trees = model.jobs.map((details) => {
+    const roots = topsOf((details.groups ?? []).flatMap((id) => groups.get(id) ?? []), groups, children);
+    const only = roots.length === 1 ? roots[0] : undefined;
+    const row = jobRow(model, { ...details, ...listed.get(jobId(details)) }, only);
+    return [row, ...partRows(row, only ? children.get(only.id) ?? [] : roots, children)];
+  });
+  /** @param {Gang} job */
+  const rank = (job) => (isInTrouble(job) ? -1 : STATES.indexOf(job.state ?? ""));
+  /** A report has no starts. @param {Gang} a @param {Gang} b */
+  const byTurn = (a, b) => (hasTimeline(model) ? compareKeys(a.position, b.position) || compareKeys(a.wait, b.wait, true) : 0);
+  return trees.sort(([a], [b]) => rank(a) - rank(b) || byTurn(a, b)).flat();
 }

@@ -137,7 +137,7 @@ function teamOf({ team, namespace }) {
 
 /** The team that uses most of each node's GPUs, by the node's name. @param {Model} model */
 function teamsByNode(model) {
-  const uses = (model.jobList?.items ?? []).flatMap((job) => job.nodes.map((node) => ({ node, job })));
+  const uses = model.jobList.items.flatMap((job) => job.nodes.map((node) => ({ node, job })));
   return new Map([...groupBy(uses, ({ node }) => node)].map(([node, own]) => {
     const sums = [...groupBy(own, ({ job }) => teamOf(job))].map(([team, parts]) =>
       ({ team, gpus: parts.reduce((sum, { job }) => sum + job.gpusInUse / job.nodes.length, 0) }));
@@ -209,8 +209,9 @@ function describeNode({ model, time }, node) {
   const level = chosenLevel(model);
   const domain = level?.values[level.byNode[node]];
   const { name, cordoned, fault, notes } = model.nodes[node];
-  const why = time === model.end && notes ? notes.split("; ") : [fault, cordoned && "cordoned"];
-  const team = teamsByNode(model).get(name);
+  const why = time === model.end && notes ? notes.split("; ") : [fault];
+  if (cordoned && !why.join().includes("cordoned")) why.push("cordoned");
+  const team = time === model.end && teamsByNode(model).get(name);
   return [name + (domain ? ` in ${domain}` : ""), ...why, ...lines, team && `team ${team}`].filter(Boolean).join("\n");
 }
 

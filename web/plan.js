@@ -25,19 +25,10 @@ function isPlanned({ startsInSeconds }) {
   return startsInSeconds !== undefined;
 }
 
-/** The names by which the forecast may know a row of the table. @param {Gang} gang */
-function planNamesOf(gang) {
-  return [gang.label, ...(isGroup(gang) ? [gang.name] : []), ...(gang.equalPods ?? []).map((pod) => `pod/${pod}`)];
-}
-
-/** Of a job's rows, a planned booking prefers one that waits. @param {Gang[]} gangs */
+/** A booking may name a part of its job, as in "jobset/rl+actor". @param {Gang[]} gangs */
 function gangFinder(gangs) {
-  const entries = rootsOf(gangs).flatMap((gang) => planNamesOf(gang).map((name) => ({ gang, key: `${gang.namespace} ${name}` })));
-  const byKey = groupBy(entries, ({ key }) => key);
-  return (/** @type {Booking} */ booking) => {
-    const own = byKey.get(`${booking.namespace} ${booking.group ?? ""}`) ?? byKey.get(`${booking.namespace} ${booking.job}`) ?? [];
-    return (own.find(({ gang }) => isPending(gang) === isPlanned(booking)) ?? own.at(0))?.gang;
-  };
+  const jobs = new Map(gangs.map((gang) => [gang.id, gang]));
+  return (/** @type {Booking} */ booking) => jobs.get(jobId(booking)) ?? jobs.get(jobId(booking).split("+")[0]);
 }
 
 /** By default, the plan shows three quarters of the coming starts, or without any, of the ends. @param {Booking[]} bookings */
@@ -71,26 +62,28 @@ function blockBar(frame, block) {
   element.classList.toggle("faded", !frame.matches(booking));
   element.title = [`${booking.job} in ${booking.namespace}, ${amountText(frame, amount)} here`,
     isPlanned(booking) ? `starts ${formatFromNow(from)}` : "runs", endText(block)].join("\n");
-  element.textContent = booking.job.slice(booking.job.indexOf("/") + 1);
+  element.classList.add("short");
+  element.append(...shortened(booking.job.slice(booking.job.indexOf("/") + 1)).childNodes);
   const gang = frame.gangOf(booking);
   if (gang) element.dataset.gang = gang.id;
   return element;
 }
 
-/** Why a node's free capacity may not be for everyone, or the empty string. @param {Model["nodes"][number]} node */
-function idleReason({ fault, cordoned, kept }) {
-  if (fault) return "unhealthy";
-  return cordoned ? "cordoned" : kept ?? "";
+/** Why a node's free capacity may not be for everyone, the gravest first. @param {Model["nodes"][number]} node */
+function idleReasons({ fault, cordoned, kept, lost }) {
+  const reasons = [fault && "unhealthy", cordoned && "cordoned", !fault && !cordoned && kept, lost && `lost ${lost} ${lost > 1 ? GPUS : "GPU"}`];
+  return reasons.flatMap((reason) => (reason ? [reason] : []));
 }
 
 /** A gap leads to the job that ends it. @param {PlanFrame} frame @param {number} node @param {Gap} gap */
 function gapBar(frame, node, { low, high, to, next }) {
   const facts = frame.model.nodes[node];
-  const reason = idleReason(facts);
+  const reasons = idleReasons(facts);
+  const reason = reasons.join(", ");
   const idle = next ? `idle for ${formatWait(to)}, until ${next.job} starts` : "idle, with no job planned";
   const element = bar("gap", 0, Math.min(to / frame.end, 1));
-  element.dataset.reason = reason;
-  element.title = [`${amountText(frame, high - low)} ${idle}`, ...facts.notes?.split("; ") ?? []].join("\n");
+  element.dataset.reason = reasons.at(0)?.split(" ")[0] ?? "";
+  element.title = [`${amountText(frame, high - low)} ${idle}`, ...reason ? [reason] : [], ...facts.notes?.split("; ") ?? []].join("\n");
   element.textContent = next ? `${formatWait(to)} ${reason || "idle"}, until ${next.job} starts` : reason;
   const gang = next && frame.gangOf(next);
   if (gang) element.dataset.gang = gang.id;
@@ -99,10 +92,10 @@ function gapBar(frame, node, { low, high, to, next }) {
 
 /** The label of a merged row opens that row. @param {Model} model @param {PlanRow} row */
 function rowLabel(model, { name, nodes }) {
-  if (nodes.length === 1) return Object.assign(el("span", "", name), { title: name });
+  if (nodes.length === 1) return shortened(name);
   const reserved = nodes.filter((node) => model.nodes[node].kept === "reserved").length;
   const size = `${formatNumber(nodes.length)} nodes${reserved ? `, ${formatNumber(reserved)} reserved` : ""}`;
-  const button = el("button", "", `${name}\n`, el("span", "dim", size));
+  const button = el("button", "", shortened(name), " ", el("span", "dim", size));
   return Object.assign(button, { name, title: `Open ${name}`, value: nodes.map((node) => model.nodes[node].name).join(" ") });
 }
 
@@ -123,11 +116,14 @@ function planLane(frame, row) {
     if (size < LABEL_PIXELS) element.textContent = "";
   };
   track.style.height = `${pixels}px`;
-  if (row.nodes.length === 1) {
+  if (row.nodes.length === 1 && !height) { // The node has lost all.
+    const element = track.appendChild(gapBar(frame, row.nodes[0], { low: 0, high: 0, to: Infinity }));
+    element.style.lineHeight = `${pixels}px`;
+  } else if (row.nodes.length === 1) {
     for (const gap of gaps) add(gap, () => gapBar(frame, row.nodes[0], gap));
   }
   for (const block of blocks.filter(({ from }) => from < end)) add(block, () => blockBar(frame, block));
-  return el("div", row.nodes.length > 1 ? "lane merged" : "lane", rowLabel(model, row), track);
+  return keyed(row.name, el("div", row.nodes.length > 1 ? "lane merged" : "lane", rowLabel(model, row), track));
 }
 
 /** Says what the times rest on, and which jobs are not drawn. @param {Model} model @param {number} end */
@@ -142,14 +138,6 @@ function planTerms({ status: { forecast }, plan }, end) {
   if (untimed) sentences.push(`${formatNumber(untimed)} ${untimed > 1 ? "jobs have" : "job has"} no expected start.`);
   if (plan?.stopsInSeconds !== undefined) sentences.push(`Starts after ${formatWait(1000 * plan.stopsInSeconds)} are missing.`);
   return sentences.join(" ");
-}
-
-/** @param {HTMLElement[]} lanes */
-function showLanes(lanes) {
-  const box = byId("plan-lanes");
-  const focused = box.querySelector("button:focus")?.getAttribute("name");
-  update(box, lanes.length ? lanes : [el("p", "dim", "No node matches.")]);
-  [...box.querySelectorAll("button")].find(({ name }) => name === focused)?.focus({ preventScroll: true });
 }
 
 /** @param {View} view @param {Gang[]} matching those that the search leaves */
@@ -167,16 +155,16 @@ function renderPlan({ model, gangs }, matching) {
   const opened = openedRows.at(-1);
   const search = control("search").value;
   const rows = planRows(model, [...model.nodes.keys()].filter((node) => {
-    const { name } = model.nodes[node];
+    const { name, lost } = model.nodes[node];
     if (opened && !opened.nodes.has(name)) return false;
     if (name === search || uses[node].some(({ booking }) => matches(booking))) return true;
-    return !filtered && useAt(resource.byNode[node], 0).capacity > 0;
+    return !filtered && (useAt(resource.byNode[node], 0).capacity > 0 || Boolean(lost));
   }));
   const pixels = rows.length <= FEW_ROWS ? ROW_PIXELS.few : ROW_PIXELS.many;
   const end = chooseSpan(bookings);
   const frame = { model, resource, uses, end, pixels, gangOf, matches };
   const lanes = rows.flatMap((row) => [...(row.heading ? [el("b", "caption", row.heading)] : []), planLane(frame, row)]);
-  showLanes(lanes);
+  update(byId("plan-lanes"), lanes.length ? lanes : [el("p", "dim", "No node matches.")]);
   update(byId("plan-axis"), [el("span", "dim", unitName(resource.name)), timeAxis(end, "now")]);
   update(byId("plan-terms"), [new Text(planTerms(model, end))]);
   byId("plan-title").textContent = opened ? `Plan of ${opened.name}` : "Plan";

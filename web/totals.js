@@ -1,4 +1,4 @@
-// Totals: the summary, waiting jobs by cause, namespaces, and waits by job size. A tree counts once.
+// Totals: the summary, waiting jobs by cause, namespaces, and waits by job size. Each job counts once.
 
 /** @param {Gang[]} gangs */
 function rootsOf(gangs) {
@@ -7,7 +7,7 @@ function rootsOf(gangs) {
 
 /** Median, 95th percentile and maximum. A job that never started counts with its wait so far. @param {Gang[]} gangs */
 function waitsOf(gangs) {
-  const waits = gangs.filter(({ spans }) => spans.length).map(({ wait }) => wait ?? 0).sort((a, b) => a - b);
+  const waits = gangs.flatMap(({ wait }) => wait ?? []).sort((a, b) => a - b);
   return [0.5, 0.95, 1].map((share) => (waits.length ? formatDuration(waits[Math.ceil(share * waits.length) - 1]) : NOTHING));
 }
 
@@ -34,9 +34,10 @@ function wholeFreeNodes(model) {
 /** With a timeline, the summary is of the whole run. @param {View} view */
 function renderSummary({ model, gangs }) {
   const { name, total } = chosenResource(model);
-  const { used, capacity } = useAt(total, model.end);
+  const { used, capacity } = unitName(name) === GPUS ? { used: model.gpusInUse, capacity: model.gpus } : useAt(total, model.end);
   const roots = rootsOf(gangs);
   const waiting = formatNumber(roots.filter(isWaiting).length);
+  const partial = roots.filter(({ state }) => state === "Partial").length;
   const [median, , longest] = waitsOf(roots);
   const entries = hasTimeline(model) ? [
     [`${unitName(name)}, mean use`, `${meanPercent(total, model.end)}%`],
@@ -53,13 +54,14 @@ function renderSummary({ model, gangs }) {
     ["Jobs", formatNumber(roots.length)],
     ["Jobs in trouble", formatNumber(roots.filter(isInTrouble).length)],
     ["Waiting jobs", waiting],
+    ...(partial ? [["Partial jobs", formatNumber(partial)]] : []),
     ["Waiting pods", formatNumber(model.status.pending)],
   ];
   update(byId("summary"), [["Nodes", formatNumber(model.nodes.length)], ...entries]
-    .map(([term, value]) => el("div", "", el("dt", "", term), el("dd", "", value))));
+    .map(([term, value]) => keyed(term, el("div", "", el("dt", "", term), el("dd", "", value)))));
 }
 
-/** @param {string} name @param {string[]} numbers */
+/** @param {string | Node} name @param {string[]} numbers */
 function numberRow(name, numbers) {
   return el("tr", "", el("td", "", name), ...numbers.map((number) => el("td", "number", number)));
 }
@@ -67,7 +69,7 @@ function numberRow(name, numbers) {
 /** With queues, the box stays when it is empty, since nothing else stands beside the map. @param {Model} model @param {Gang[]} gangs */
 function renderCauses(model, gangs) {
   const waiting = rootsOf(gangs).filter(isWaiting);
-  const causes = [...groupBy(waiting, ({ cause, state }) => cause?.summary ?? state)].sort(([, a], [, b]) => b.length - a.length);
+  const causes = [...groupBy(waiting, ({ cause }) => cause ?? NOTHING)].sort(([, a], [, b]) => b.length - a.length);
   byId("blockers").hidden = !causes.length && !hasQueues(model);
   const rows = causes.map(([cause, { length }]) => numberRow(cause, [formatNumber(length)]));
   update(byId("causes"), rows.length ? rows : [el("tr", "", el("td", "dim", "None"))]);
@@ -77,23 +79,24 @@ function renderCauses(model, gangs) {
 function renderTeams({ model, gangs }) {
   const { name: resource } = chosenResource(model);
   const unit = unitName(resource);
+  const counted = unit === GPUS ? GPUS : resource;
   const jobs = groupBy(rootsOf(gangs), ({ namespace }) => namespace);
   const amounts = new Map(model.namespaces.map((team) => [team.name, team]));
   /** @param {string} name */
   const idle = (name) => Number(!hasTimeline(model) &&
-    !amountOf(amounts.get(name)?.used, resource) && !amountOf(amounts.get(name)?.pending, resource));
+    !amountOf(amounts.get(name)?.used, counted) && !amountOf(amounts.get(name)?.pending, counted));
   const names = [...new Set([...jobs.keys(), ...amounts.keys()])].sort((a, b) => idle(a) - idle(b) || compareNames(a, b));
-  const titles = hasTimeline(model) ? ["Jobs", "Median wait", "Longest wait"] : [`${unit} in use`, "Pending jobs", `Pending ${unit}`];
+  const titles = hasTimeline(model) ? ["Jobs", "Median wait", "Longest wait"] : [`${unit} in use`, "Waiting jobs", `Awaited ${unit}`];
   // The table of teams has the same amounts, but not the waits of a simulation.
   byId("totals").hidden = !names.length || (hasQueues(model) && !hasTimeline(model));
   update(byId("team-columns"), [el("th", "", "Name"), ...titles.map((title) => el("th", "number", title))]);
   update(byId("teams"), names.map((name) => {
     const own = jobs.get(name) ?? [];
     const [median, , longest] = waitsOf(own);
-    return numberRow(name, hasTimeline(model) ? [formatNumber(own.length), median, longest] : [
-      formatAmount(resource, amountOf(amounts.get(name)?.used, resource)),
+    return numberRow(shortened(name), hasTimeline(model) ? [formatNumber(own.length), median, longest] : [
+      formatAmount(resource, amountOf(amounts.get(name)?.used, counted)),
       formatNumber(own.filter(isWaiting).length),
-      formatAmount(resource, amountOf(amounts.get(name)?.pending, resource)),
+      formatAmount(resource, amountOf(amounts.get(name)?.pending, counted)),
     ]);
   }));
 }
@@ -101,7 +104,7 @@ function renderTeams({ model, gangs }) {
 /** Sizes are rounded up to a power of two. @param {Gang[]} gangs */
 function renderWaits(gangs) {
   const roots = rootsOf(gangs).filter(({ spans }) => spans.length);
-  const classes = [...groupBy(roots, ({ size }) => 2 ** Math.ceil(Math.log2(size)))].sort(([a], [b]) => a - b);
+  const classes = [...groupBy(roots, ({ size = 1 }) => 2 ** Math.ceil(Math.log2(size)))].sort(([a], [b]) => a - b);
   update(byId("waits"), classes.map(([size, members]) => {
     const neverStarted = members.filter(({ spans }) => !spans.some(({ running }) => running));
     return numberRow(size <= 2 ? String(size) : `${size / 2 + 1}\u2013${size}`,

@@ -303,7 +303,8 @@ def check_web_jobs(model, rows, explain):
 
     require(facts(model["jobList"]["items"]) == facts(rows), "the web view's list", model["jobList"], rows)
     for row in rows:
-        panels = [explain(entry["kind"], entry["name"]) for entry in model["ungrouped"] if entry["label"] == row["job"]]
+        panels = [explain(job["subject"]["kind"], job["subject"]["name"]) for job in model["jobs"]
+                  if job["job"] == row["job"] and "subject" in job and not job["groups"]]
         require(not panels or next_start(panels) == row.get("expectedStart"), "the web view's start", row, panels)
 
 

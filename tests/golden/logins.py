@@ -8,6 +8,7 @@ import subprocess
 import threading
 import time
 import urllib.request
+from collections.abc import Callable
 from pathlib import Path
 
 from terminal import PATIENCE_S, Terminal
@@ -232,6 +233,31 @@ class Commands(Login):
             with browser.open(url, timeout=PATIENCE_S) as answer:
                 self.assertIn("model", json.load(answer))
         self.interrupt(terminal)
+
+    def test_ui_takes_a_new_token_from_the_kubeconfig(self) -> None:
+        def write(token: str, host: str = "127.0.0.1") -> None:
+            Path("next").write_text(json.dumps(config | {"users": [{"name": "c", "user": {"token": token}}]})
+                                    .replace("127.0.0.1", host))
+            Path("next").replace("kubeconfig")
+
+        def poll(until: Callable[[dict], object]) -> dict:
+            end = time.monotonic() + PATIENCE_S
+            while not until(state := json.load(browser.open(url, timeout=PATIENCE_S))):
+                self.assertLess(time.monotonic(), end, state["problem"])
+                time.sleep(0.1)
+            return state
+
+        self.plugin("")
+        config = json.loads(Path("kubeconfig").read_text())
+        write("secret")
+        url = self.start(f"{MUSTER} ui --refresh 1s").expect(r"http://\S+\s").strip().replace("/?", "/state?")
+        browser = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        self.server.token = "renewed"
+        age = poll(lambda state: "401 Unauthorized" in state["problem"])["age"]
+        write("renewed", host="localhost")  # To muster, that is another cluster.
+        self.assertIn("401 Unauthorized", poll(lambda state: state["age"] > age + 3000)["problem"])
+        write("renewed")
+        poll(lambda state: not state["problem"])
 
     def test_completion_never_logs_in(self) -> None:
         self.plugin(ASK, "Always")

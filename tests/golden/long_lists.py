@@ -93,7 +93,7 @@ class LongListTest(unittest.TestCase):
                                       check=False)
             self.assertEqual((done.returncode, done.stderr), (1, b"muster: standard output cannot be written\n"))
 
-    def test_ui_counts_omitted_causes_and_explains_a_selected_job(self):
+    def test_ui_omits_late_causes_and_explains_a_selected_job(self):
         self.cluster(2, 1100)
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         with subprocess.Popen([MUSTER, "ui", "-f", self.file], stdout=subprocess.PIPE, text=True) as server:
@@ -103,7 +103,7 @@ class LongListTest(unittest.TestCase):
                 answer = json.load(opener.open(f"{base}explain?{token}&kind=Pod&namespace=default&name=p1099"))
             finally:
                 server.terminate()
-        self.assertEqual((len(model["causes"]), model["causesOmitted"]), (1000, 100))
+        self.assertEqual(["sentence" in job for job in model["jobs"]], [True] * 1000 + [False] * 100)
         self.assertEqual(answer["data"]["fixes"], self.entries("pod/p1099")[0]["fixes"])
 
 

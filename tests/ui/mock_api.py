@@ -27,6 +27,9 @@ class Handler(BaseHTTPRequestHandler):
         api = self.server
         url = urlsplit(self.path)
         query = dict(parse_qsl(url.query))
+        if url.path == "/version":
+            api.thawed.wait()
+            return self.answer(200, {})
         if url.path == "/apis":  # Without discovery, every API is asked for.
             return self.answer(404, {"kind": "Status", "code": 404})
         version, plural = url.path.split("/", 2)[2].rsplit("/", 1)
@@ -83,6 +86,8 @@ class MockApi(ThreadingHTTPServer):
     def __init__(self):
         super().__init__(("127.0.0.1", 0), Handler)
         self.changed = threading.Condition()
+        self.thawed = threading.Event()  # Without it, probes get no answer.
+        self.thawed.set()
         self.kinds = dict(CORE)
         self.groups = {"storage.k8s.io/v1", "scheduling.k8s.io/v1"}
         self.objects, self.compacted, self.refusals = {}, {}, {}

@@ -107,7 +107,7 @@ test("the plan of a cluster with a reservation", async (t) => {
   });
 });
 
-test("in the plan, groups and equal pods lead to their rows", async (t) => {
+test("in the plan, groups and standalone pods lead to their rows", async (t) => {
   const spec = { activeDeadlineSeconds: 2 * HOUR };
   const pods = gang("p", 3, { spec: { ...spec, schedulingGroup: undefined } }).slice(1);
   const [group, member] = gang("named", 1, { spec: { ...spec, nodeName: "a" } });
@@ -119,15 +119,15 @@ test("in the plan, groups and equal pods lead to their rows", async (t) => {
     await bar.click();
     titles.push(...await texts(page, "#detail h2"));
   }
-  assert.deepEqual(titles, ["named", "pod/p-1 and 1 equal pod", "pod/p-0", "pod/p-1 and 1 equal pod"]);
-  assert.equal(await count(page, "#rows tr:has-text('named') .run-time:text-matches('^[0-9]')"), 2);
+  assert.deepEqual(titles, ["job/owner", "pod/p-1", "pod/p-0", "pod/p-2"]);
+  assert.equal(await count(page, "#rows tr:has-text('job/owner') .run-time:text-matches('^[0-9]')"), 2);
 });
 
 test("the plan merges 2,000 nodes by rack, and a merged row opens", async (t) => {
   const page = await open(t, (await serve(t, "-f", manifest(timedJob("all", 2000, 4, 2)),
     "--nodes", `2000:${GPU}=4,label:example.com/rack=rack/20`)).url, DESKTOP);
   const bars = await barsOf(page);
-  assert.equal(bars[0].row, "rack-0 \u2013 rack-9\n200 nodes");
+  assert.equal(bars[0].row, "rack-0 \u2013 rack-9 200 nodes");
   assert.deepEqual(bars.map(({ from, to, top, bottom }) => [from, to.toFixed(2), top, bottom]), Array(10).fill([0, "0.67", 0, 1]));
   await page.locator("#plan-lanes button").first().click();
   await page.locator("#plan-lanes button").last().press("Enter");

@@ -82,6 +82,13 @@ export function report(...args) {
   return pathToFileURL(path).href;
 }
 
+/** The objects that `muster simulate ARGS` ends with, as a cluster would store them. */
+export function storedAfter(...args) {
+  const { status, stdout, stderr } = muster("simulate", ...args, "-o", "json");
+  assert.ok(status === 0 || status === 3, stderr);
+  return JSON.parse(stdout.replaceAll("simulate.muster/", "past/")).items;
+}
+
 export function start(t, program, args) {
   const child = spawn(program, args);
   const closed = once(child, "close");
@@ -118,6 +125,12 @@ export async function open(t, url, options = {}) {
   assert.deepEqual(faults, []);
   await page.locator("#summary, #verdict").waitFor();
   return page;
+}
+
+export async function rowsOf(page, head, body) {
+  const titles = await texts(page, `${head} th`);
+  const rows = await page.locator(`${body} tr`).evaluateAll((all) => all.map((row) => [...row.cells].map((cell) => cell.textContent)));
+  return rows.map((row) => Object.fromEntries(row.map((cell, i) => [titles[i], cell])));
 }
 
 export const see = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();

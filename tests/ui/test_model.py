@@ -53,8 +53,48 @@ class ModelTest(unittest.TestCase):
             return json.dumps({"apiVersion": "v1", "kind": "Pod", "spec": {"containers": [container]},
                                "metadata": {"name": name, "annotations": {"simulate.muster/arrive-at": arrival}}})
         model = model_of("-f", "-", "--nodes", "1:cpu=1", text=pod("a", "1m") + pod("b", "3m"))
-        self.assertEqual([(row["members"], row["ageSeconds"]) for row in model["ungrouped"]],
-                         [(2, model["end"] // 1000 - 60)])
+        self.assertEqual({job["job"]: job["waited"] for job in model["jobs"]},
+                         {"pod/a": model["end"] - 60000, "pod/b": model["end"] - 180000})
+
+    def test_every_reason_of_eviction_counts(self):
+        moves = ["--nodes", "2:nvidia.com/gpu=8", "--config", EXAMPLES / "consolidation/scheduler.yaml", "--until", "25m"]
+        for args in [EXAMPLES / "broken-gang"], [EXAMPLES / "consolidation/jobs.yaml", *moves]:
+            self.assertEqual(model_of("-f", *args)["evictedPods"], 1)
+            self.assertIn(", evicted pods: 1\n", muster("simulate", "-f", *args))
+
+    def test_claimed_gpus_add_up_alike(self):
+        for name, running, waiting in ("dra-gpu-nic", [1, 1, 1], 1), ("dra-mig", [0.25, 0.5], 1):
+            with self.subTest(name):
+                dump = muster("simulate", "-f", EXAMPLES / name, "-o", "json")
+
+                def ask(*words, dump=dump):
+                    return json.loads(muster(*words, "-f", "-", "-o", "json", text=dump))
+                self.assertEqual([job["gpus"] for job in ask("jobs")["items"]], [*running, waiting])
+                self.assertEqual([job["gpus"] for job in ask("history")["jobs"]], running)
+                self.assertEqual(ask("top", "users")["users"][0]["gpusInUse"], sum(running))
+                model = model_of("-f", EXAMPLES / name)
+                self.assertEqual((model["gpusInUse"], model["namespaces"][0]["used"]["GPUs"]), (sum(running),) * 2)
+                log = subprocess.run([MUSTER, "simulate", "-f", EXAMPLES / name, "-v", "2"], capture_output=True,
+                                     text=True, check=False).stderr
+                self.assertEqual([float(gpus) for gpus in re.findall(r'"Job started".* gpus=(\S+)', log)], running)
+
+    def test_jobs_counts_later_arrivals(self):
+        done = subprocess.run([MUSTER, "jobs", "-f", EXAMPLES / "shared-cluster", "--nodes", "1:cpu=1"],
+                              capture_output=True, text=True, check=True)
+        self.assertIn("7 more jobs arrive later", done.stderr)
+
+    def test_the_first_jobs_of_each_line_get_their_causes(self):
+        def pod(namespace, i):
+            container = {"name": "main", "image": "app", "resources": {"requests": {"cpu": "2"}}}
+            return {"apiVersion": "v1", "kind": "Pod", "spec": {"containers": [container]},
+                    "metadata": {"name": f"p{i:04}", "namespace": namespace}}
+        teams = [{"name": name, "namespaces": [name]} for name in "az"]
+        queues = {"apiVersion": "v1", "kind": "ConfigMap", "data": {"queues.yaml": json.dumps(teams)},
+                  "metadata": {"name": "muster-queues", "namespace": "kube-system"}}
+        objects = [queues, *(pod("a", i) for i in range(1010)), pod("z", 0), pod("z", 1)]
+        items = model_of("-f", "-", "--nodes", "1:cpu=1", text="\n".join(map(json.dumps, objects)))["jobList"]["items"]
+        omitted = [(job["namespace"], job["position"]) for job in items if job["cause"] == "many jobs start earlier"]
+        self.assertEqual(omitted, [("a", place) for place in range(999, 1011)])
 
     def test_the_server_agrees_with_explain(self):
         args = ["-f", EXAMPLES / "rack-gang"]

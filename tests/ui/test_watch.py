@@ -7,6 +7,7 @@ import tempfile
 import time
 import unittest
 import urllib.request
+from urllib.parse import urlencode
 
 from mock_api import MockApi
 
@@ -94,11 +95,22 @@ class WatchTest(unittest.TestCase):
         cpu = next(r for r in model["resources"] if r["name"] == "cpu")
         self.assertEqual((model["mode"], model["status"]["pending"], cpu["total"]), ("cluster", 5, [[0, 0, 24000]]))
         self.assertEqual([(team["used"]["cpu"], team["pending"]["cpu"]) for team in model["namespaces"]], [(0, 40000)])
-        causes = {row["members"]: model["causes"][f"Pod/default/{row['name']}"] for row in model["ungrouped"]}
-        self.assertEqual({pods: cause["reported"] for pods, cause in causes.items()},
-                         {3: "other reports: no licence", 2: "other reports: no licence"})
-        self.assertEqual(causes[3]["text"], "pending: it fits, but its scheduler other has refused it: no licence")
-        self.assertIn("cpu", causes[2]["text"])
+        causes = [self.get(f"explain?{urlencode(job['subject'])}")["cause"] for job in model["jobs"]]
+        self.assertEqual([cause["reported"] for cause in causes], ["other reports: no licence"] * 5)
+        self.assertEqual(causes[0]["text"], "pending: it fits, but its scheduler other has refused it: no licence")
+        self.assertEqual([job["sentence"] for job in model["jobs"]], [cause["text"] for cause in causes])
+        self.assertIn("cpu", causes[4]["text"])
+
+    def test_the_data_of_a_frozen_server_ages(self):
+        self.serve()
+        self.api.thawed.clear()
+        self.addCleanup(self.api.thawed.set)
+        frozen = self.until(lambda state: state["listing"] > 1000)
+        later = self.until(lambda state: state["listing"] > 3000)
+        self.assertEqual(later["version"], frozen["version"])
+        self.assertGreaterEqual(later["age"], later["listing"])
+        self.api.thawed.set()
+        self.until(lambda state: state["version"] != frozen["version"])
 
     def test_an_api_that_is_installed_later_is_found(self):
         self.api.installing["scheduling.k8s.io/v1beta1/podgroups"] = [{

@@ -6,8 +6,11 @@ import { request } from "node:http";
 import { join } from "node:path";
 import { test } from "node:test";
 import {
-  colours, count, directory, gang, inSight, job, manifest, muster, node, open, pick, report, screenshot, see, serve, sortBy, start, texts,
+  colours, count, directory, gang, inSight, job, manifest, muster, node, open, pick, report, rowsOf, screenshot, see, serve, sortBy,
+  start, texts,
 } from "./support.js";
+import "./figures.test.js";
+import "./finding.test.js";
 import "./first_screen.test.js";
 import "./plan.test.js";
 import "./refresh.test.js";
@@ -22,7 +25,7 @@ test("a click on a pending gang shows the remedies of muster explain", async (t)
   assert.ok(fixes.length);
   for (const url of [report(...RACKS), (await serve(t, ...RACKS)).url]) {
     const page = await open(t, url);
-    await pick(page, "train");
+    await pick(page, "job/train");
     for (const text of fixes.flatMap((fix) => [fix.text, ...fix.commands ?? []])) await see(page, "#detail li", text);
     await page.reload();
     await see(page, "#detail li", fixes[0].text);
@@ -35,7 +38,7 @@ test("a gang that does not start shows its evidence as text", async (t) => {
   pod.status = { phase: "Pending", containerStatuses: [{ name: "c", state: { waiting: { reason: "ErrImagePull", message: MARKUP } } }] };
   const event = { apiVersion: "v1", kind: "Event", type: "Warning", message: "<img src=y>", involvedObject: { kind: "Node", name: "a" } };
   const page = await open(t, (await serve(t, "-f", manifest(node("a"), group, pod, event))).url);
-  await see(page, "#rows tr", "Not started");
+  await see(page, "#rows tr", "Failing");
   await pick(page, "stuck");
   await see(page, "#detail .cause", "ErrImagePull: </script>");
   await see(page, "#detail li", "Node a reports <img src=y>");
@@ -65,13 +68,13 @@ test("nodes are grouped by topology, and a gang highlights its own", async (t) =
   const page = await open(t, report(...RACKS));
   assert.deepEqual(await texts(page, "#map b"), ["east", "west"]);
   assert.equal(await count(page, ".domain"), 4);
-  await pick(page, "tune");
+  await pick(page, "job/tune");
   assert.equal(await count(page, "#map .member.use4"), 2);
   assert.equal(await count(page, ".domain:has(.member)"), 1);
   await page.selectOption("#level", "example.com/block");
   assert.equal(await count(page, ".domain"), 2);
   await page.locator("#map .member").first().click();
-  assert.deepEqual(await texts(page, "#rows button"), ["tune"]);
+  assert.deepEqual(await texts(page, "#rows button"), ["job/tune"]);
 });
 
 test("a job shows its domains and mixed models, also after it has ended", async (t) => {
@@ -97,9 +100,20 @@ test("a job shows its domains and mixed models, also after it has ended", async 
   }
 });
 
-test("a tree lists its children and highlights all their nodes", async (t) => {
+test("jobs that share a tree name it, and the search finds them by it", async (t) => {
   const page = await open(t, report("-f", "examples/prefill-decode",
     "--nodes", "16:nvidia.com/gpu=8,label:example.com/rack=rack/4,label:example.com/block=block/8"));
+  await page.locator("#rows button").first().click();
+  await page.fill("#search", `compositepodgroup/${await page.locator("#detail dd[data-key='Part of']").textContent()}`);
+  assert.deepEqual([await count(page, "#rows tr"), await count(page, "#rows .child")], [2, 0]);
+});
+
+test("a tree lists its children and highlights all their nodes", async (t) => {
+  const parts = [gang("prefill", 2), gang("decode", 3)];
+  for (const [{ spec }] of parts) Object.assign(spec, { parentCompositePodGroupName: "llm", workloadRef: { workloadName: "llm", templateName: "part" } });
+  const tree = { apiVersion: "scheduling.k8s.io/v1alpha3", kind: "CompositePodGroup", metadata: { name: "llm" },
+    spec: { workloadRef: { workloadName: "llm", templateName: "llm" }, schedulingPolicy: { gang: { minGroupCount: 2 } } } };
+  const page = await open(t, report("-f", manifest([..."abcde"].map(node), tree, ...parts)));
   const sizes = [];
   for (const button of await page.locator("#rows button").all()) {
     await button.click();
@@ -109,10 +123,10 @@ test("a tree lists its children and highlights all their nodes", async (t) => {
   assert.equal(await count(page, "#rows .child"), 2);
   assert.ok(sizes[1] > 0 && sizes[2] > 0);
   assert.equal(sizes[0], sizes[1] + sizes[2]);
-  const tree = await texts(page, "#rows button");
+  const names = await texts(page, "#rows button");
   for (const direction of ["ascending", "descending"]) {
     await sortBy(page, "GPUs");
-    assert.deepEqual(await texts(page, "#rows button"), tree, direction);
+    assert.deepEqual(await texts(page, "#rows button"), names, direction);
   }
 });
 
@@ -170,8 +184,7 @@ test("the table of teams shows the tree, who borrows, and an invalid document", 
     [["running", "50%"], ["borrowed", "25%"]]);
   await see(page, "#rows tr:has-text('late')", "limit");
   await page.click("#rows tr:has-text('late')");
-  const late = JSON.parse(muster("jobs", "-A", "-f", path, "-o", "json").stdout).items.find(({ name }) => name === "late");
-  await see(page, "#detail dl", `${late.position} of ${late.waitingJobs} in queue speech`);
+  await see(page, "#detail dl", "1 of 1 in queue speech");
   await see(await open(t, report("-f", path)), "#rows tr:has-text('late') [title='1 of 1 in queue speech']", "1/1");
   manifest(...objects, queues({ name: "a", "<img src=x onerror=alert(1)>": 1 }));
   await see(page, "#queues-problem", 'unknown field "<img');
@@ -193,12 +206,6 @@ function busyNodes() {
   nodes[8].status.conditions = [{ type: "Ready", status: "Unknown" }];
   nodes[16].spec = { unschedulable: true };
   return nodes;
-}
-
-async function rowsOf(page, head, body) {
-  const titles = await texts(page, `${head} th`);
-  const rows = await page.locator(`${body} tr`).evaluateAll((all) => all.map((row) => [...row.cells].map((cell) => cell.textContent)));
-  return rows.map((row) => Object.fromEntries(row.map((cell, i) => [titles[i], cell])));
 }
 
 test("a busy cluster at 1440 by 900", async (t) => {
@@ -250,8 +257,8 @@ test("a busy cluster at 1440 by 900", async (t) => {
     assert.equal(await inSight(page, "#rows .reason"), await count(page, "#rows .reason"));
     assert.deepEqual(await page.locator("#rows .reason").evaluateAll((all) => all.filter((e) => e.scrollHeight > e.clientHeight)), []);
   });
-  await t.test("equal pods without a group share a row", () => {
-    assert.deepEqual([row("pod/x-0 and 1 equal pod").Bound, row("pod/x-0 and 1 equal pod").GPUs, row("pod/z-0").GPUs], ["0/2", "32", "12"]);
+  await t.test("each pod without a group is a job", () => {
+    assert.deepEqual([row("pod/x-0").Bound, row("pod/y-0").GPUs, row("pod/z-0").GPUs], ["0/1", "16", "12"]);
     assert.equal(row("pod/z-0").Wait, "\u2013");
     assert.equal(row("pod/z-0").Cause, "pod larger than any node");
   });
@@ -265,8 +272,8 @@ test("a busy cluster at 1440 by 900", async (t) => {
   });
   await t.test("namespaces have totals", async () => {
     assert.deepEqual((await rowsOf(page, "#team-columns", "#teams")).slice(0, 2), [
-      { Name: "speech", "GPUs in use": "512", "Pending jobs": "0", "Pending GPUs": "0" },
-      { Name: "vision", "GPUs in use": "0", "Pending jobs": "5", "Pending GPUs": String(64 + 18 + 32 + 12) }]);
+      { Name: "speech", "GPUs in use": "512", "Waiting jobs": "0", "Awaited GPUs": "0" },
+      { Name: "vision", "GPUs in use": "0", "Waiting jobs": "6", "Awaited GPUs": String(64 + 18 + 32 + 12) }]);
   });
   await t.test("a pending job marks its nearest rack and names the jobs there", async () => {
     await pick(page, "job/train");
@@ -389,7 +396,7 @@ test("running pods without a group are jobs, a finished Job is none, and nodes c
   const path = manifest(items, lone("x", "red", "a"), lone("y", "red", "b"), lone("z", "blue", "c"));
   const page = await open(t, (await serve(t, "-f", path)).url);
   assert.deepEqual((await rowsOf(page, "#columns", "#rows")).map(({ Job, State, GPUs }) => [Job, State, GPUs]),
-    ["x", "y", "z"].map((name) => [`pod/${name}-0`, "Running", "8"]));
+    ["z", "x", "y"].map((name) => [`pod/${name}-0`, "Running", "8"]));
   await see(page, "#summary div", "Jobs3");
   assert.equal(await page.inputValue("#colour"), "use");
   const free = (await colours(page, "#map i"))[3];
@@ -441,7 +448,7 @@ test("the map fills its panel, and many namespaces hide nothing", async (t) => {
     assert.equal(await inSight(page, "#teams tr:first-child td:first-child"), 1);
     assert.equal(await page.locator("#teams td").first().evaluate((td) => {
       const range = document.createRange();
-      range.selectNodeContents(td);
+      range.selectNodeContents(td.firstChild);
       return `${td.textContent}, ${range.getClientRects().length} line`;
     }), "default, 1 line");
     const parts = page.locator("#rows tr:has-text('big') .why div");
@@ -502,7 +509,7 @@ test("markup in an annotation and a message stays text", async (t) => {
   const input = ["-f", manifest(node("a"), objects), "--config", "tests/ui/one-profile.yaml"];
   for (const url of [report(...input), (await serve(t, ...input)).url]) {
     const page = await open(t, url);
-    await pick(page, "odd");
+    await pick(page, "pod/odd-0");
     assert.deepEqual(await texts(page, "#message p, #annotations dd"), [MARKUP, MARKUP]);
     assert.equal(await count(page, "script, img"), 2);
   }
@@ -515,15 +522,15 @@ test("the keyboard reaches search, gangs and the explanation", async (t) => {
   };
   await press("/", "ArrowDown", "End", "Enter");
   await see(page, "#detail h2", "tune");
-  await press("/", ..."pend", "Tab", "Tab", "Tab", "Enter");
-  assert.deepEqual(await texts(page, "#rows button"), ["train"]);
+  await press("/", ..."pending", "Tab", "Tab", "Tab", "Enter");
+  assert.deepEqual(await texts(page, "#rows button"), ["job/train"]);
   await press("Tab", "Tab");
   assert.deepEqual(await texts(page, ":focus"), ["Show on the map"]);
   await press("Tab", "Enter");
   await see(page, "#full pre", "example.com/rack");
   await press("Escape");
   assert.equal(await count(page, "#detail h2"), 0);
-  assert.deepEqual(await texts(page, ":focus"), ["train"]);
+  assert.deepEqual(await texts(page, ":focus"), ["job/train"]);
 });
 
 /** WCAG's relative luminance of "rgb(r, g, b)". */
@@ -534,7 +541,7 @@ function luminance(colour) {
 
 test("light and dark both have a text contrast of 4.5", async (t) => {
   const page = await open(t, report(...SHARED));
-  for (const [colorScheme, name] of [["light", "pretrain"], ["dark", "finetune-large"]]) {
+  for (const [colorScheme, name] of [["light", "job/pretrain"], ["dark", "job/finetune-large"]]) {
     await page.emulateMedia({ colorScheme });
     await pick(page, name);
     const card = luminance(await page.locator("#gangs").evaluate((e) => getComputedStyle(e).backgroundColor));
@@ -551,7 +558,7 @@ test("light and dark both have a text contrast of 4.5", async (t) => {
 test("a phone needs no sideways scrolling and shows the selected gang", async (t) => {
   const page = await open(t, report(...SHARED), { viewport: { width: 360, height: 740 } });
   await screenshot(page, "phone");
-  await pick(page, "pretrain");
+  await pick(page, "job/pretrain");
   await screenshot(page, "phone-selected", false);
   const overflow = await page.locator("html, .scroll, #detail").evaluateAll((all) => all.map((e) => e.scrollWidth - e.clientWidth));
   assert.deepEqual(overflow, [0, 0, 0, 0, 0, 0]);

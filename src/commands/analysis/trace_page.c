@@ -45,8 +45,14 @@ static void add_section(const struct mst_trace_section *section, struct mst_buf 
         const uint32_t column = i % table->column_count;
         const struct mst_cell *cell = &table->cells.v[i];
         mst_buf_text(out, column ? "" : "<tr>");
-        add_element("td", classes[table->columns[column].right][cell->style == MST_STYLE_DIM],
-                    cell->text, out);
+        const char *style = classes[table->columns[column].right][cell->style == MST_STYLE_DIM];
+        /* A phone has no heading, and shows the title above each value. */
+        mst_buf_printf(out, "<td class=\"%s\" data-title=\"",
+                       mst_str_is(cell->text, " ") ? "blank" : style);
+        add_text(mst_str_of(table->columns[column].title), out);
+        mst_buf_text(out, "\">");
+        add_text(cell->text, out);
+        mst_buf_text(out, "</td>");
         mst_buf_text(out, column + 1 < table->column_count ? "" : "</tr>\n");
     }
     mst_buf_text(out, "</tbody>\n</table>\n</section>\n");

@@ -177,7 +177,8 @@ const struct mst_command mst_command_ui = {
              "\n"
              "Watches the cluster of the kubeconfig, whichever scheduler runs there. With -f,\n"
              "it shows the files after one scheduling pass, and reloads them when they change.\n"
-             "muster simulate -o html writes the same view to a file, with a timeline.\n"
+             "Jobs that arrive later are only counted. muster simulate -f FILE -o html runs them,\n"
+             "and writes the same view to a file, with a timeline.\n"
              "\n"
              "Exit code 0: stopped by a signal. 1: the cluster or the port is unavailable.\n"
              "2: bad input.",

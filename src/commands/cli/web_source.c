@@ -43,7 +43,7 @@ static void take_state(struct mst_web_source *s, struct mst_web_state *state, in
         mst_vec_push(&s->retired, s->state);
     s->state = state;
     s->version++;
-    s->loaded_ns = now_ns;
+    s->loaded_ns = s->load_began_ns;
     if (state->forecast)
         return;
     mst_vec_push(&s->retired, s->forecast);
@@ -141,6 +141,13 @@ static void watch_listed(struct mst_web_source *s)
         s->mirror = mst_mirror_new(s->live.loop, s->live.client, s->live.snapshot);
 }
 
+static void report_loss(struct mst_web_source *s, struct mst_str why)
+{
+    s->problem.n = 0;
+    mst_buf_printf(&s->problem, "Lost the connection to the cluster: %.*s", MST_ARG(why));
+    s->due_ns = mst_mono_now() + s->refresh_ns;
+}
+
 static void on_listed(void *ctx, const struct mst_err *err)
 {
     struct mst_web_source *s = ctx;
@@ -150,9 +157,22 @@ static void on_listed(void *ctx, const struct mst_err *err)
         load(s);
         return;
     }
-    s->problem.n = 0;
-    mst_buf_printf(&s->problem, "Lost the connection to the cluster: %s", err->text);
-    s->due_ns = mst_mono_now() + s->refresh_ns;
+    report_loss(s, mst_str_of(err->text));
+}
+
+static void on_probed(void *ctx, const struct mst_reply *reply)
+{
+    struct mst_web_source *s = ctx;
+    s->listing = false;
+    if (reply->net != MST_NET_OK) {
+        report_loss(s, reply->problem);
+        return;
+    }
+    if (!mst_mirror_is_current(s->mirror)) /* The next refresh lists the cluster. */
+        return;
+    mst_snapshot_free(s->live.snapshot);
+    s->live.snapshot = mst_mirror_snapshot(s->mirror);
+    load(s);
 }
 
 static uint64_t hash_files(const struct mst_args *args)
@@ -198,15 +218,17 @@ static void refresh_cluster(struct mst_web_source *s)
             throttled);
         return;
     }
+    s->listing = true;
     if (s->mirror && mst_mirror_is_current(s->mirror)) {
-        mst_snapshot_free(s->live.snapshot);
-        s->live.snapshot = mst_mirror_snapshot(s->mirror);
-        load(s);
+        /* The watches of a frozen server are as silent as those of a quiet cluster. */
+        mst_client_send(s->live.client, &(struct mst_request_spec){ .path = MST_STR(MST_PROBE_PATH),
+                                                                    .done = on_probed,
+                                                                    .ctx = s });
         return;
     }
     mst_mirror_free(s->mirror);
     s->mirror = NULL;
-    s->listing = true;
+    mst_live_renew_credentials(&s->live, s->args);
     mst_live_list(&s->live, s->args, on_listed, s);
 }
 

@@ -5,19 +5,19 @@
 
 #include "cli/snapshot_run.h"
 #include "inspect/next_pods.h"
-#include "inspect/web_explain.h"
-#include "inspect/web_model.h"
+#include "inspect/web_json.h"
 
 void mst_web_state_free(struct mst_web_state *state)
 {
     if (!state)
         return;
+    mst_job_list_done(&state->jobs);
     mst_diagnosis_done(&state->diagnosis);
     if (state->run.engine)
         mst_run_done(&state->run);
     mst_extender_client_free(state->extenders);
     mst_setup_done(&state->setup);
-    mst_map_done(&state->in_line);
+    mst_map_done(&state->carried);
     mst_buf_done(&state->notes);
     mst_buf_done(&state->messages);
     mst_buf_done(&state->model);
@@ -57,35 +57,30 @@ static void describe(struct mst_web_state *state)
 {
     MST_AUTO(mst_history) history = { 0 };
     MST_AUTO(mst_buf) files = { 0 };
-    MST_AUTO(mst_arena) arena = { 0 };
     const int64_t now_s = state->setup.scenario.start_s;
     mst_run_load(&state->run);
     mst_diagnosis_init(&state->diagnosis,
                        &(struct mst_diagnosis_options){
                            .run = &state->run, .now_s = now_s, .forecasts = !state->forecast });
-    const struct mst_cluster *cluster = mst_engine_cluster(state->run.engine);
-    const struct mst_equal_pods equal = mst_equal_pods_of(cluster, &state->setup.scenario, &arena);
-    const uint32_t rows = cluster->pods.n;
     const bool simulated = has_written_pods(&state->diagnosis.facts);
     if (simulated) {
         mst_diagnosis_attempt(&state->diagnosis);
         mst_diagnosis_drop_started(&state->diagnosis);
     }
-    mst_history_sample(&history, cluster, 0);
+    mst_history_sample(&history, &state->run, 0);
     mst_buf_str(&state->messages, mst_buf_span(&state->notes));
     const struct mst_web_model model = {
         .mode = simulated ? MST_WEB_FILES : MST_WEB_CLUSTER,
         .diagnosis = &state->diagnosis,
-        .equal_at_first = equal,
-        .rows_at_first = rows,
         .run = &state->run,
         .history = &history,
         .files = mst_args_all(state->args, "filename", &files),
         .server = state->server,
         .notes = mst_buf_span(&state->messages),
         .now_s = now_s,
-        .forecast_covers = state->forecast ? &state->forecast->in_line : NULL,
-        .ret_in_line = state->forecast ? NULL : &state->in_line,
+        .earlier = state->forecast ? &state->forecast->jobs : NULL,
+        .ret_jobs = &state->jobs,
+        .ret_carried = &state->carried,
     };
     mst_web_model_json(&model, &state->model);
 }
@@ -100,13 +95,12 @@ void mst_web_state_load(struct mst_web_state *state)
 bool mst_web_state_explain(struct mst_web_state *state, struct mst_web_state *forecast,
                            struct mst_web_question q, struct mst_buf *out)
 {
-    MST_AUTO(mst_buf) key = { 0 };
+    MST_AUTO(mst_arena) arena = { 0 };
     struct mst_diagnosis *d = &state->diagnosis;
     struct mst_web_subject subject;
     if (!mst_web_subject_find(d, q.kind, q.ns, q.name, &subject))
         return false;
-    const bool covered =
-        mst_web_line_key(d, subject, &key) && mst_map_has(&forecast->in_line, mst_buf_span(&key));
+    const bool covered = mst_map_has(&state->carried, mst_web_id(q.kind, q.ns, q.name, &arena));
     /* A member of a gang may be younger than the forecast. */
     if (covered && mst_web_subject_find(&forecast->diagnosis, q.kind, q.ns, q.name, &subject))
         d = &forecast->diagnosis;

@@ -7,7 +7,7 @@
 #define MST_WEB_STATE_H
 
 #include "cli/setup.h"
-#include "diagnosis/diagnosis.h"
+#include "inspect/web_explain.h"
 
 struct mst_web_state {
     /* Set before the load. */
@@ -25,7 +25,8 @@ struct mst_web_state {
     struct mst_extender_client *extenders;
     struct mst_run run;
     struct mst_diagnosis diagnosis;
-    struct mst_map in_line; /* by mst_web_line_key, the jobs that its own forecast covers */
+    struct mst_job_list jobs; /* Later states read them, so they do not change after the load. */
+    struct mst_map carried;   /* see mst_web_model.ret_carried */
 };
 
 /* On failure, `loaded` stays false and `messages` may have the reason. */
@@ -33,9 +34,6 @@ void mst_web_state_load(struct mst_web_state *state);
 /* The state comes from mst_calloc. */
 void mst_web_state_free(struct mst_web_state *state);
 
-struct mst_web_question {
-    struct mst_str kind, ns, name;
-};
 /*
  * Writes the explanation, or returns false if `state` has no such pod, group or held job. A job
  * that has waited since `forecast` is explained from there. Both may be the same state.

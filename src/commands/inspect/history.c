@@ -5,7 +5,11 @@
 
 #include "cluster/members.h"
 #include "cluster/split.h"
+#include "config/queue_args.h"
+#include "effects/job_log.h"
+#include "inspect/job_list.h"
 #include "inspect/top.h"
+#include "share/users.h"
 
 /* ---- nodes ---- */
 
@@ -69,132 +73,176 @@ static void sample_nodes(struct mst_history *h, const struct mst_cluster *cluste
     }
 }
 
-/* ---- groups ---- */
+/* ---- jobs ---- */
 
-static void note_topology(struct mst_history *h, const struct mst_cluster *c,
-                          const struct mst_group_row *g)
+static void note_topology(struct mst_history *h, const struct mst_cluster *c)
 {
-    for (uint32_t i = 0; i < g->topology_keys.n; i++)
-        mst_map_set(&h->topology_keys, mst_sym_str(c->syms, g->topology_keys.v[i]), 0);
-}
-
-static struct mst_history_group *group_at(struct mst_history *h, const struct mst_cluster *c,
-                                          uint32_t row)
-{
-    const struct mst_group_row *g = &c->groups.v[row];
-    while (h->group_of_row.n <= row)
-        mst_vec_push(&h->group_of_row, UINT32_MAX);
-    uint64_t index = h->group_of_row.v[row];
-    if (index < h->groups.n && h->groups.v[index].ns == g->ns &&
-        mst_str_eq(h->groups.v[index].name, g->name))
-        return &h->groups.v[index];
-    const struct mst_str key =
-        mst_arena_printf(&h->arena, "%.*s/%.*s", MST_ARG(mst_sym_str(c->syms, g->ns)),
-                         MST_ARG(g->name));
-    if (!mst_map_get(&h->group_ids, key, &index)) {
-        index = h->groups.n;
-        mst_map_set(&h->group_ids, key, index);
-        mst_vec_push(&h->groups, (struct mst_history_group){
-                                     .ns = g->ns, .name = mst_arena_str(&h->arena, g->name) });
+    MST_EACH_ITEM (g, c->groups) {
+        if (!g->live || (!g->composite && g->first_pod == MST_ROW_NONE))
+            continue;
+        MST_EACH_ITEM (key, g->topology_keys)
+            mst_map_set(&h->topology_keys, mst_sym_str(c->syms, *key), 0);
     }
-    h->group_of_row.v[row] = (uint32_t)index;
-    return &h->groups.v[index];
 }
 
-static void sum_requests(struct mst_history_group *group, const struct mst_cluster *c,
-                         const struct mst_top *top, uint32_t row)
+const struct mst_history_job *mst_history_job(const struct mst_history *h, struct mst_str ns,
+                                              struct mst_str job)
 {
-    group->requests.n = 0;
+    MST_AUTO(mst_buf) key = { 0 };
+    uint64_t index;
+    mst_buf_printf(&key, "%.*s/%.*s", MST_ARG(ns), MST_ARG(job));
+    return mst_map_get(&h->job_ids, mst_buf_span(&key), &index) ? &h->jobs.v[index] : NULL;
+}
+
+/* Returns the index of the pod's job, which may be new. */
+static uint32_t enter_pod(struct mst_history *h, const struct mst_run *run, uint32_t row)
+{
+    struct mst_apiserver *server = (struct mst_apiserver *)&run->server; /* only searched */
+    const struct mst_cluster *c = mst_engine_cluster(run->engine);
+    const struct mst_str ns = mst_sym_str(c->syms, c->pods.v[row].ns);
+    const struct mst_served *served =
+        mst_apiserver_find(server, MST_KIND_POD, ns, c->pods.v[row].name);
+    mst_assert(served);
+    const struct mst_pod *pod = &served->object.u.pod;
+    const struct mst_str name = mst_job_row_name(run, pod, row, &h->arena);
+    const struct mst_history_job *known = mst_history_job(h, ns, name);
+    const uint32_t index = known ? (uint32_t)(known - h->jobs.v) : h->jobs.n;
+    if (!known) {
+        const struct mst_queue_args queues = mst_config_queues(run->options.config);
+        const struct mst_str user = mst_sym_str(c->syms, mst_user_of(c->syms, &queues, &pod->meta));
+        mst_map_set(&h->job_ids,
+                    mst_arena_printf(&h->arena, "%.*s/%.*s", MST_ARG(ns), MST_ARG(name)), index);
+        mst_vec_push(&h->jobs, (struct mst_history_job){ .ns = ns, .job = name, .user = user });
+    }
+    while (h->job_of_served.n < server->served.n)
+        mst_vec_push(&h->job_of_served, 0);
+    h->job_of_served.v[served - server->served.v] = index + 1;
+    return index;
+}
+
+static void gather_members(struct mst_history *h, const struct mst_run *run)
+{
+    const struct mst_cluster *c = mst_engine_cluster(run->engine);
+    MST_EACH_ITEM (job, h->jobs)
+        job->rows.n = 0;
+    while (h->pod_of_row.n < c->pods.n)
+        mst_vec_push(&h->pod_of_row, (struct mst_history_pod){ 0 });
+    for (uint32_t row = 0; row < c->pods.n; row++) {
+        const struct mst_pod_row *p = &c->pods.v[row];
+        if (!p->live || p->placeholder || !mst_state_is_present(mst_pod_state_of(c, row)))
+            continue;
+        const uint64_t facts[] = { p->ns, mst_hash(p->name.p, p->name.n),
+                                   mst_hash(p->uid.p, p->uid.n), mst_pod_entity(c, row).row,
+                                   p->group };
+        const uint64_t identity = mst_hash(facts, sizeof(facts)) | 1;
+        if (h->pod_of_row.v[row].identity != identity)
+            h->pod_of_row.v[row] = (struct mst_history_pod){ identity, enter_pod(h, run, row) };
+        mst_vec_push(&h->jobs.v[h->pod_of_row.v[row].job].rows, row);
+    }
+}
+
+static void measure(struct mst_history *h, const struct mst_run *run, const struct mst_top *top,
+                    struct mst_history_job *job)
+{
+    const struct mst_cluster *c = mst_engine_cluster(run->engine);
+    const struct mst_ref entity = mst_pod_entity(c, job->rows.v[0]);
+    job->members_max = job->rows.n;
+    job->team = mst_arena_str(&h->arena, mst_share_leaf_name(run->engine, entity));
+    job->cards = job->requests.n = 0;
+    MST_EACH_ITEM (row, job->rows) {
+        const struct mst_pod_row *p = &c->pods.v[*row];
+        job->priority = p->priority;
+        job->cards += mst_job_pod_gpus(run->engine, *row);
+        job->listed |=
+            job->cards || p->group != MST_ROW_NONE || (!p->runtime.service && !p->per_node);
+    }
     for (uint32_t column = 0; column < top->resources.n; column++) {
         __int128 sum = 0;
-        MST_EACH_TREE_POD (p, c, row)
-            if (mst_state_is_present(mst_pod_state_of(c, p)))
-                sum += mst_top_request(top, c, top->resources.v[column], p);
+        MST_EACH_ITEM (row, job->rows)
+            sum += mst_top_request(top, c, top->resources.v[column], *row);
         const int64_t amount = (int64_t)MST_MIN(sum, (__int128)INT64_MAX);
         if (amount)
-            mst_vec_push(&group->requests,
+            mst_vec_push(&job->requests,
                          (struct mst_history_request){ top->names.v[column], amount });
     }
 }
 
-static struct mst_extent extent_of(struct mst_history *h, const struct mst_cluster *c, uint32_t row)
+static struct mst_extent extent_of(struct mst_history *h, const struct mst_run *run,
+                                   const struct mst_history_job *job)
 {
-    MST_VEC(uint32_t) rows = { 0 };
-    MST_EACH_TREE_POD (p, c, row)
-        if (c->pods.v[p].node != MST_ROW_NONE && mst_member_is_live(c, p) &&
-            mst_levels_concern(h->levels, c, p))
-            mst_vec_push(&rows, c->pods.v[p].node);
-    const struct mst_extent extent = mst_extent_of(h->levels, &c->nodes, rows.v, rows.n, &h->arena);
-    mst_vec_done(&rows);
+    const struct mst_cluster *c = mst_engine_cluster(run->engine);
+    const struct mst_levels *levels = mst_run_levels(run);
+    MST_VEC(uint32_t) nodes = { 0 };
+    if (!levels)
+        return (struct mst_extent){ 0 };
+    MST_EACH_ITEM (row, job->rows)
+        if (c->pods.v[*row].node != MST_ROW_NONE && mst_levels_concern(levels, c, *row))
+            mst_vec_push(&nodes, c->pods.v[*row].node);
+    const struct mst_extent extent = mst_extent_of(levels, &c->nodes, nodes.v, nodes.n, &h->arena);
+    mst_vec_done(&nodes);
     return extent;
 }
 
-static void sample_group(struct mst_history *h, const struct mst_cluster *c,
-                         const struct mst_top *top, uint32_t row)
+static bool has_quorum(const struct mst_cluster *c, uint32_t group)
 {
-    const struct mst_group_row shown = mst_shown_row(c, row), *g = &shown;
-    struct mst_history_group *group = group_at(h, c, row);
-    struct mst_history_phase now = {
-        .at_ms = h->at_ms,
-        .min_count = g->policy == MST_POLICY_GANG ? MST_MAX(g->min_count, (int64_t)1) : 1,
-    };
-    group->sample = h->sample;
-    if (!group->parent.n && g->tree.parent != MST_ROW_NONE)
-        group->parent = mst_arena_str(&h->arena, c->groups.v[g->tree.parent].name);
-    MST_EACH_TREE_POD (p, c, row) {
-        if (!mst_state_is_present(mst_pod_state_of(c, p)))
+    if (group == MST_ROW_NONE)
+        return true;
+    const struct mst_group_row g = mst_shown_row(c, mst_shown_group(c, group));
+    return g.policy != MST_POLICY_GANG ||
+           g.scheduled_count >= MST_MIN(g.min_count, (int64_t)g.member_count);
+}
+
+static void sample_job(struct mst_history *h, const struct mst_run *run, const struct mst_top *top,
+                       struct mst_history_job *job)
+{
+    const struct mst_cluster *c = mst_engine_cluster(run->engine);
+    struct mst_history_phase now = { .at_ms = h->at_ms, .members = job->rows.n };
+    uint32_t bound = 0;
+    MST_EACH_ITEM (row, job->rows) {
+        const struct mst_pod_row *p = &c->pods.v[*row];
+        if (!p->assigned)
             continue;
-        now.members++;
-        now.bound += c->pods.v[p].assigned;
-        if (c->pods.v[p].assigned)
-            now.node_hash = mst_hash_mix(now.node_hash, c->pods.v[p].node_name);
+        bound++;
+        now.running = now.running || has_quorum(c, p->group);
+        now.node_hash = mst_hash_mix(now.node_hash, p->node_name);
     }
     /* Pods of one gang end microseconds apart: only the last state of a millisecond is kept. */
     struct mst_history_phase last = { .at_ms = -1 };
-    if (group->phases.n)
-        last = group->phases.v[group->phases.n - 1];
-    if (last.members == now.members && last.bound == now.bound && last.min_count == now.min_count &&
+    if (job->phases.n)
+        last = job->phases.v[job->phases.n - 1];
+    if (last.members == now.members && last.running == now.running &&
         last.node_hash == now.node_hash)
         return;
-    if (now.members >= group->members_max) {
-        group->members_max = now.members;
-        group->priority = g->priority;
-        sum_requests(group, c, top, row);
-    }
-    if (h->levels && now.bound >= group->bound_max) {
-        group->bound_max = now.bound;
-        group->extent = extent_of(h, c, row);
+    if (now.members >= job->members_max)
+        measure(h, run, top, job);
+    if (bound && bound >= job->bound_max) {
+        job->bound_max = bound;
+        job->extent = extent_of(h, run, job);
     }
     const bool replaces = last.at_ms == now.at_ms;
-    group->phases.n -= replaces;
-    now.nodes.v = replaces && last.bound >= now.bound ? last.nodes.v
-                                                      : MST_NEW_N(&h->arena, mst_sym, now.bound);
-    MST_EACH_TREE_POD (p, c, row)
-        if (c->pods.v[p].assigned && mst_member_is_live(c, p))
-            now.nodes.v[now.nodes.n++] = c->pods.v[p].node_name;
-    mst_vec_push(&group->phases, now);
+    job->phases.n -= replaces;
+    now.nodes.v =
+        replaces && last.nodes.n >= bound ? last.nodes.v : MST_NEW_N(&h->arena, mst_sym, bound);
+    MST_EACH_ITEM (row, job->rows)
+        if (c->pods.v[*row].assigned)
+            now.nodes.v[now.nodes.n++] = c->pods.v[*row].node_name;
+    mst_vec_push(&job->phases, now);
 }
 
-void mst_history_sample(struct mst_history *h, const struct mst_cluster *cluster, int64_t at_ms)
+void mst_history_sample(struct mst_history *h, const struct mst_run *run, int64_t at_ms)
 {
+    const struct mst_cluster *cluster = mst_engine_cluster(run->engine);
     mst_assert(at_ms >= h->at_ms);
     h->at_ms = at_ms;
     h->sample++;
     struct mst_top top = { 0 };
     mst_top_columns(&top, cluster);
     sample_nodes(h, cluster, &top);
-    for (uint32_t row = 0; row < cluster->groups.n; row++) {
-        const struct mst_group_row *g = &cluster->groups.v[row];
-        if (!g->live || (!g->composite && g->first_pod == MST_ROW_NONE))
-            continue;
-        note_topology(h, cluster, g);
-        if (mst_is_shown_pod_group(cluster, row))
-            sample_group(h, cluster, &top, row);
-    }
+    note_topology(h, cluster);
+    gather_members(h, run);
+    MST_EACH_ITEM (job, h->jobs)
+        sample_job(h, run, &top, job);
     mst_top_done(&top);
-    for (uint32_t i = 0; i < h->groups.n; i++)
-        if (h->groups.v[i].sample == h->sample - 1)
-            mst_vec_push(&h->groups.v[i].phases, (struct mst_history_phase){ .at_ms = at_ms });
 }
 
 void mst_history_done(struct mst_history *h)
@@ -206,17 +254,19 @@ void mst_history_done(struct mst_history *h)
         mst_vec_done(&r->by_node);
         mst_vec_done(&r->total.points);
     }
-    for (uint32_t i = 0; i < h->groups.n; i++) {
-        mst_vec_done(&h->groups.v[i].phases);
-        mst_vec_done(&h->groups.v[i].requests);
+    MST_EACH_ITEM (job, h->jobs) {
+        mst_vec_done(&job->phases);
+        mst_vec_done(&job->requests);
+        mst_vec_done(&job->rows);
     }
     mst_vec_done(&h->resources);
-    mst_vec_done(&h->groups);
+    mst_vec_done(&h->jobs);
     mst_vec_done(&h->nodes);
     mst_vec_done(&h->node_of_row);
-    mst_vec_done(&h->group_of_row);
+    mst_vec_done(&h->pod_of_row);
+    mst_vec_done(&h->job_of_served);
     mst_map_done(&h->node_ids);
-    mst_map_done(&h->group_ids);
+    mst_map_done(&h->job_ids);
     mst_map_done(&h->topology_keys);
     mst_arena_done(&h->arena);
 }

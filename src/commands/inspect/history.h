@@ -1,5 +1,5 @@
 /*
- * history.h - resource use of nodes and phases of groups over a run.
+ * history.h - resource use of nodes and phases of jobs over a run.
  *
  * Owns:       the changes between samples. Borrows the cluster's symbols.
  * Invariants: times are milliseconds since the start, and never decrease.
@@ -7,7 +7,7 @@
 #ifndef MST_HISTORY_H
 #define MST_HISTORY_H
 
-#include "cluster/cluster.h"
+#include "sim/run.h"
 #include "view/level_print.h"
 
 /* A value that holds until the next point. */
@@ -26,10 +26,11 @@ struct mst_history_resource {
     MST_VEC(struct mst_history_series) by_node; /* may be shorter than the list of nodes */
 };
 
-/* A group's pod counts until the next phase; no members: finished or deleted. */
+/* A job's pod counts until the next phase; no members: finished or deleted. */
 struct mst_history_phase {
-    int64_t at_ms, min_count;
-    uint32_t members, bound;
+    int64_t at_ms;
+    bool running; /* A standalone pod has a node, or a group has all that it needs or has left. */
+    uint32_t members;
     uint64_t node_hash;
     mst_sym_list nodes; /* one per bound pod */
 };
@@ -39,16 +40,24 @@ struct mst_history_request {
     int64_t amount;
 };
 
-struct mst_history_group {
-    mst_sym ns;
-    struct mst_str name, parent;
-    int32_t priority;
+/* A job as in job_list.h. Services and daemons are among them. */
+struct mst_history_job {
+    struct mst_str ns, job, user, team;
+    bool listed; /* It is a job even while it neither waits nor uses accelerators. */
     uint32_t members_max;
-    MST_VEC(struct mst_history_request) requests; /* of all members, when there were most */
+    /* These three are of the time when it had most members. */
+    int32_t priority;
+    int64_t cards;
+    MST_VEC(struct mst_history_request) requests;
     MST_VEC(struct mst_history_phase) phases;
     uint32_t bound_max;
     struct mst_extent extent; /* It is of the last phase with `bound_max` bound pods. */
-    uint32_t sample;
+    MST_VEC(uint32_t) rows;   /* of its members in the last sample */
+};
+
+struct mst_history_pod {
+    uint64_t identity; /* Rows are reused, and a pod can join a group. */
+    uint32_t job;
 };
 
 /* Zero-initialised is valid and empty. */
@@ -56,18 +65,21 @@ struct mst_history {
     struct mst_arena arena;
     uint32_t sample;
     int64_t at_ms;
-    struct mst_map node_ids, group_ids; /* name, "ns/name" -> index */
+    struct mst_map node_ids, job_ids; /* name, "ns/job" -> index */
     MST_VEC(mst_sym) nodes;
-    MST_VEC(uint32_t) node_of_row, group_of_row; /* hints: rows are reused */
+    MST_VEC(uint32_t) node_of_row; /* hints: rows are reused */
+    MST_VEC(struct mst_history_pod) pod_of_row;
+    MST_VEC(uint32_t) job_of_served; /* index + 1, or 0; may be shorter than `served` */
     MST_VEC(struct mst_history_resource) resources;
-    MST_VEC(struct mst_history_group) groups;
-    struct mst_map topology_keys;    /* that groups require */
-    const struct mst_levels *levels; /* The caller may set it before each sample. */
+    MST_VEC(struct mst_history_job) jobs;
+    struct mst_map topology_keys; /* that groups require */
 };
 
-/* Records what changed since the last call. O(nodes x resources + pods in groups). */
-void mst_history_sample(struct mst_history *history, const struct mst_cluster *cluster,
-                        int64_t at_ms);
+/* Records what changed since the last call. O(nodes x resources + pods + jobs). */
+void mst_history_sample(struct mst_history *history, const struct mst_run *run, int64_t at_ms);
+/* Returns NULL for a job that no sample has seen with a pod. */
+const struct mst_history_job *mst_history_job(const struct mst_history *history, struct mst_str ns,
+                                              struct mst_str job);
 void mst_history_done(struct mst_history *history);
 
 #endif

@@ -52,6 +52,14 @@ void mst_report_span(int64_t ns, struct mst_buf *out)
     mst_duration_print_short((ns + 500000) / 1000000 * 1000000, out);
 }
 
+void mst_report_add_wait(struct mst_table *table, int64_t ns)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    if (ns >= 0)
+        mst_report_span(ns, &text);
+    mst_table_add(table, MST_STYLE_PLAIN, mst_buf_span(&text));
+}
+
 /* The text after `mark`, or all of it. */
 static struct mst_str after(struct mst_str text, const char *mark)
 {
@@ -236,6 +244,25 @@ void mst_report_print(struct mst_run *run, const struct mst_report_options *opti
     mst_report_summary_print(&r, out);
     mst_report_groups_done(&r);
     mst_arena_done(&r.arena);
+}
+
+const int64_t *mst_report_waits(struct mst_run *run, struct mst_arena *arena)
+{
+    struct mst_reporting r = { .run = run, .options = &(struct mst_report_options){ 0 } };
+    int64_t *waits = MST_NEW_N(arena, int64_t, run->server.served.n + 1);
+    r.order = mst_apiserver_order(&run->server, &r.arena);
+    mst_report_groups_collect(&r);
+    for (uint32_t i = 0; i < run->server.served.n; i++) {
+        const struct mst_served *served = &run->server.served.v[i];
+        const bool is_pod = served->object.kind == MST_KIND_POD;
+        waits[i] = is_pod ? mst_report_tree_wait(&r, i) : -1;
+        /* The table of groups leaves out the pods that were deleted. */
+        if (is_pod && waits[i] < 0)
+            waits[i] = mst_report_pod_wait(run, served);
+    }
+    mst_report_groups_done(&r);
+    mst_arena_done(&r.arena);
+    return waits;
 }
 
 /* ---- objects ---- */

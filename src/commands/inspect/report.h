@@ -15,6 +15,11 @@ struct mst_report_options {
 /* Tables and the summary. */
 void mst_report_print(struct mst_run *run, const struct mst_report_options *options,
                       struct mst_buf *out);
+/*
+ * Returns a WAITED of those tables in nanoseconds for each index of `served`: that of the pod's
+ * tree, or else its own. The entry is negative for a pod without any, and for other objects.
+ */
+const int64_t *mst_report_waits(struct mst_run *run, struct mst_arena *arena);
 /* A v1.List of the living objects as the API server would show them, in document order. */
 void mst_report_objects_json(struct mst_run *run, struct mst_buf *out);
 mst_rc mst_report_objects_yaml(struct mst_run *run, struct mst_buf *out, struct mst_err *err)

@@ -41,16 +41,23 @@ static struct mst_group_stat *stat_of(struct mst_reporting *r, struct mst_str ke
     return mst_map_get(&r->group_ids, key, &index) ? &r->groups.v[index] : NULL;
 }
 
+static struct mst_group_stat *stat_of_pod(struct mst_reporting *r, uint32_t served_i)
+{
+    const struct mst_apiserver *server = &r->run->server;
+    const struct mst_pod *pod = &server->served.v[served_i].object.u.pod;
+    const struct mst_str name = mst_gang_listing_group(&r->adapted, served_i, pod);
+    if (!name.n)
+        return NULL;
+    const struct mst_str ns = mst_sym_str(server->syms, pod->meta.namespace_);
+    return stat_of(r,
+                   mst_arena_printf(&r->arena, "PodGroup/%.*s/%.*s", MST_ARG(ns), MST_ARG(name)));
+}
+
 static void assign_pod(struct mst_reporting *r, uint32_t served_i)
 {
     struct mst_apiserver *server = &r->run->server;
     const struct mst_served *pod = &server->served.v[served_i];
-    const struct mst_str name = mst_gang_listing_group(&r->adapted, served_i, &pod->object.u.pod);
-    if (!name.n)
-        return;
-    const struct mst_str ns = mst_sym_str(server->syms, pod->object.u.meta.namespace_);
-    struct mst_group_stat *stat =
-        stat_of(r, mst_arena_printf(&r->arena, "PodGroup/%.*s/%.*s", MST_ARG(ns), MST_ARG(name)));
+    struct mst_group_stat *stat = stat_of_pod(r, served_i);
     if (!stat || (!pod->live && !mst_served_finished(server, pod)))
         return;
     /* A workload replaces a failed pod as it does a deleted one. */
@@ -96,6 +103,9 @@ static void arrange(struct mst_reporting *r)
         parents[i] = parent ? (uint32_t)(parent - r->groups.v) : MST_FOREST_NONE;
     }
     r->group_rows = mst_forest_order(parents, r->groups.n, &r->arena);
+    for (const struct mst_forest_row *row = r->group_rows; row < r->group_rows + r->groups.n; row++)
+        r->groups.v[row->item].root =
+            row->parent == MST_FOREST_NONE ? row->item : r->groups.v[row->parent].root;
 }
 
 static void add_child(struct mst_group_stat *parent, const struct mst_group_stat *child)
@@ -367,10 +377,11 @@ static const char *policy_word(const struct mst_served *group)
 }
 
 /* From when the group and a member were both there until enough members had a node. */
-static void add_waited(struct mst_reporting *r, const struct mst_group_stat *stat,
-                       struct mst_table *table)
+static int64_t wait_of(const struct mst_reporting *r, const struct mst_group_stat *stat)
 {
     const struct mst_served *group = stat->group;
+    if (stat->first_ns == MST_NEVER)
+        return -1;
     int64_t from_ns = MST_MAX(group->arrived_ns, stat->first_ns);
     int64_t to_ns = stat->quorum_ns != MST_NEVER   ? stat->quorum_ns
                     : group->ended_ns != MST_NEVER ? group->ended_ns
@@ -379,10 +390,13 @@ static void add_waited(struct mst_reporting *r, const struct mst_group_stat *sta
         to_ns = stat->bound_ns.v[stat->bound_ns.n - 1]; /* it lost members, and none waits */
     if (stat->bound_ns.n && stat->bound_ns.v[0] < stat->last_ns && stat->last_ns <= to_ns)
         from_ns += stat->last_ns - stat->bound_ns.v[0]; /* It ran until it needed that member. */
-    MST_AUTO(mst_buf) text = { 0 };
-    if (stat->first_ns != MST_NEVER)
-        mst_report_span(MST_MAX(to_ns - from_ns, (int64_t)0), &text);
-    mst_table_add(table, MST_STYLE_PLAIN, mst_buf_span(&text));
+    return MST_MAX(to_ns - from_ns, (int64_t)0);
+}
+
+int64_t mst_report_tree_wait(struct mst_reporting *r, uint32_t pod)
+{
+    const struct mst_group_stat *stat = stat_of_pod(r, pod);
+    return stat ? wait_of(r, &r->groups.v[stat->root]) : -1;
 }
 
 static void add_row(struct mst_reporting *r, const struct mst_forest_row *row,
@@ -403,12 +417,12 @@ static void add_row(struct mst_reporting *r, const struct mst_forest_row *row,
         struct mst_opt_int priority = group->object.u.group.spec.priority;
         mst_table_addf(table, MST_STYLE_PLAIN, "%lld", (long long)priority.value);
         mst_table_addf(table, MST_STYLE_PLAIN, "%u", group->attempts);
-        add_waited(r, stat, table);
+        mst_report_add_wait(table, wait_of(r, stat));
         mst_table_add(table, MST_STYLE_PLAIN,
                       mst_report_words(r, &group->object.u.meta, standing.reason));
     } else {
         add_cause(r, &group->object.u.group, &standing, table);
-        add_waited(r, stat, table);
+        mst_report_add_wait(table, wait_of(r, stat));
     }
 }
 

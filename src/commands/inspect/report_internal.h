@@ -38,6 +38,7 @@ struct mst_reporting {
 struct mst_group_stat {
     const struct mst_served *group; /* an adapted one is in the report's arena */
     struct mst_gang gang;
+    uint32_t root;           /* an index of `groups` */
     uint32_t finished_bound; /* finished members that had a node */
     bool degraded;           /* see mst_gang_is_degraded */
     uint32_t pending_pod;    /* served index of the first member without a node, UINT32_MAX: none */
@@ -69,6 +70,8 @@ struct mst_str mst_report_group_name(struct mst_reporting *r, const struct mst_o
 /* mst_job_words for a text about this object. */
 struct mst_str mst_report_words(struct mst_reporting *r, const struct mst_meta *about,
                                 struct mst_str text);
+/* Returns the pod's WAITED, which is negative if the pod came with a node. */
+int64_t mst_report_pod_wait(const struct mst_run *run, const struct mst_served *pod);
 /* The table of pods and an empty line; nothing when there is no pod. */
 void mst_report_pods_print(struct mst_reporting *r, struct mst_buf *out);
 struct mst_standing mst_report_pod_standing(struct mst_reporting *r, const struct mst_served *pod);
@@ -80,10 +83,15 @@ struct mst_str mst_report_amount(struct mst_arena *arena, struct mst_str name, i
 /* A time span for people, rounded to the millisecond. */
 void mst_report_span(int64_t ns, struct mst_buf *out);
 
+/* Adds such a span as a cell, which is empty if `ns` is negative. */
+void mst_report_add_wait(struct mst_table *table, int64_t ns);
+
 /* Fills r->groups and r->group_ids from the run; r->order must be set. Once per report. */
 void mst_report_groups_collect(struct mst_reporting *r);
 /* The table of groups and an empty line; nothing when there is no group. */
 void mst_report_groups_print(struct mst_reporting *r, struct mst_buf *out);
+/* Returns the WAITED of the root of the pod's group. Without one, the result is negative. */
+int64_t mst_report_tree_wait(struct mst_reporting *r, uint32_t pod);
 void mst_report_groups_done(struct mst_reporting *r);
 /* Enough members have a node, but others wait. */
 bool mst_report_group_partial(const struct mst_group_stat *stat);

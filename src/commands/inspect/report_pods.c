@@ -10,16 +10,12 @@
 enum { EQUAL_ROWS_MAX = 4 };
 
 /* How long the pod waited for its node, or has waited so far. Pods that came with one did not. */
-static void add_waited(struct mst_reporting *r, const struct mst_served *pod,
-                       struct mst_table *table)
+int64_t mst_report_pod_wait(const struct mst_run *run, const struct mst_served *pod)
 {
-    MST_AUTO(mst_buf) text = { 0 };
-    int64_t to_ns = pod->bound_ns != MST_NEVER   ? pod->bound_ns
-                    : pod->ended_ns != MST_NEVER ? pod->ended_ns
-                                                 : r->run->end_ns;
-    if (!pod->came_bound)
-        mst_report_span(MST_MAX(to_ns - pod->arrived_ns, (int64_t)0), &text);
-    mst_table_add(table, MST_STYLE_PLAIN, mst_buf_span(&text));
+    const int64_t to_ns = pod->bound_ns != MST_NEVER   ? pod->bound_ns
+                          : pod->ended_ns != MST_NEVER ? pod->ended_ns
+                                                       : run->end_ns;
+    return pod->came_bound ? -1 : MST_MAX(to_ns - pod->arrived_ns, (int64_t)0);
 }
 
 static struct mst_str group_of(struct mst_reporting *r, const struct mst_served *pod)
@@ -75,7 +71,7 @@ static void add_pod(struct mst_reporting *r, const struct mst_served *pod, uint3
     if (r->options->wide) {
         mst_table_addf(table, MST_STYLE_PLAIN, "%lld", (long long)p->spec.priority.value);
         mst_table_addf(table, MST_STYLE_PLAIN, "%u", pod->attempts);
-        add_waited(r, pod, table);
+        mst_report_add_wait(table, mst_report_pod_wait(r->run, pod));
         mst_table_add(table, MST_STYLE_PLAIN, mst_sym_str(syms, p->status.nominated_node_name));
     }
     mst_table_add(table, MST_STYLE_PLAIN,

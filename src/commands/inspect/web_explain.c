@@ -5,7 +5,7 @@
 
 #include "cluster/split.h"
 #include "cluster/tree.h"
-#include "inspect/web_json.h"
+#include "forecast/membership.h"
 #include "view/explain_print.h"
 #include "view/job_print.h"
 #include "view/job_words.h"
@@ -36,16 +36,59 @@ bool mst_web_subject_find(struct mst_diagnosis *d, struct mst_str kind, struct m
     return false;
 }
 
-bool mst_web_line_key(struct mst_diagnosis *d, struct mst_web_subject subject, struct mst_buf *out)
+/* Returns the root of a group of the job that has a hold, or else a reference without a row. */
+static struct mst_ref held_group(const struct mst_job_list *list, const struct mst_job_row *row)
 {
-    if (subject.hold || !mst_diagnosis_is_pending(d, subject.entity))
+    struct mst_diagnosis *d = list->diagnosis;
+    uint32_t last = MST_ROW_NONE;
+    MST_EACH_ITEM (index, row->pods) {
+        const uint32_t group = mst_web_group_of(list, *index);
+        if (group == MST_ROW_NONE || group == last)
+            continue;
+        const struct mst_ref root = mst_group_ref(d->cluster, mst_group_root(d->cluster, group));
+        if (mst_hold_of_entity(d, root))
+            return root;
+        last = group;
+    }
+    return mst_pod_ref(MST_ROW_NONE);
+}
+
+uint32_t mst_web_group_of(const struct mst_job_list *list, uint32_t index)
+{
+    const struct mst_diagnosis *d = list->diagnosis;
+    const struct mst_object *object = mst_facts_object(&d->facts, index);
+    if (!object) /* The attempt has evicted it. */
+        return MST_ROW_NONE;
+    const struct mst_pod *pod = &object->u.pod;
+    const uint32_t row = mst_cluster_pod(d->cluster, pod->meta.namespace_, pod->meta.name);
+    const uint32_t group = mst_group_in_fact(d->options.run->engine, pod, row);
+    return group == MST_ROW_NONE ? group : mst_shown_group(d->cluster, group);
+}
+
+bool mst_web_subject_of(const struct mst_job_list *list, const struct mst_job_row *row,
+                        struct mst_web_subject *out)
+{
+    *out = (struct mst_web_subject){ .entity = row->entity };
+    if (row->entity.row != MST_ROW_NONE && mst_diagnosis_is_pending(list->diagnosis, row->entity))
+        return true;
+    struct mst_hold *hold = mst_job_row_hold(list, row);
+    if (!hold)
         return false;
-    const struct mst_hold *hold = mst_hold_of_entity(d, subject.entity);
+    out->entity = held_group(list, row);
+    if (out->entity.row == MST_ROW_NONE)
+        out->hold = hold;
+    return true;
+}
+
+struct mst_web_question mst_web_question_of(const struct mst_diagnosis *d,
+                                            struct mst_web_subject subject)
+{
+    if (subject.hold)
+        return (struct mst_web_question){ subject.hold->kind, subject.hold->ns,
+                                          subject.hold->name };
     const struct mst_entity_meta meta = mst_ref_meta(d->cluster, subject.entity);
-    out->n = 0;
-    mst_buf_printf(out, "%s/%s/%.*s/%.*s", mst_entity_kind_name(subject.entity.kind),
-                   mst_sym_str(d->syms, meta.ns).p, MST_ARG(meta.name), MST_ARG(meta.uid));
-    return !hold || hold->layer == MST_LAYER_TEAM_QUEUE;
+    const char *kind = mst_entity_kind_name(mst_shown_kind(d->cluster, subject.entity));
+    return (struct mst_web_question){ mst_str_of(kind), mst_sym_str(d->syms, meta.ns), meta.name };
 }
 
 /* ---- causes ---- */
@@ -56,7 +99,6 @@ struct cause {
     struct mst_str ns, text, summary, reporter, reported, forecast;
     const char *check;
     bool deliberate;
-    bool stored; /* it has stored pods without a node */
 };
 
 static struct cause cause_of_hold(const struct mst_hold *hold)
@@ -83,8 +125,7 @@ static struct cause cause_of(const struct mst_explanation *e, const struct mst_h
                            .reported = s->reported,
                            .forecast = s->forecast.text,
                            .check = hold ? hold->check : NULL,
-                           .deliberate = hold && hold->deliberate,
-                           .stored = s->scheduler.n > 0 };
+                           .deliberate = hold && hold->deliberate };
 }
 
 static void write_cause(const struct mst_diagnosis *d, const struct cause *cause,
@@ -105,24 +146,13 @@ static void write_cause(const struct mst_diagnosis *d, const struct cause *cause
     if (cause->check)
         mst_jw_put_str(w, "failure", mst_str_of(cause->check));
     mst_jw_put_bool(w, "deliberate", cause->deliberate);
-    mst_jw_put_bool(w, "stored", cause->stored);
     mst_jw_object_end(w);
 }
 
-void mst_web_cause_json(struct mst_diagnosis *d, struct mst_web_subject subject,
-                        struct mst_json_writer *w)
+void mst_web_hold_json(const struct mst_diagnosis *d, const struct mst_hold *hold,
+                       struct mst_json_writer *w)
 {
-    MST_AUTO(mst_arena) arena = { 0 };
-    struct mst_explanation e = { 0 };
-    struct cause cause;
-    if (subject.hold) {
-        mst_web_id_key(w, subject.hold->kind, subject.hold->ns, subject.hold->name);
-        cause = cause_of_hold(subject.hold);
-    } else {
-        mst_diagnosis_explain_cause(d, subject.entity, &arena, &e);
-        mst_web_id_key(w, mst_str_of(mst_entity_kind_name(e.kind)), e.ns, e.name);
-        cause = cause_of(&e, mst_hold_of_entity(d, subject.entity));
-    }
+    const struct cause cause = cause_of_hold(hold);
     write_cause(d, &cause, w);
 }
 

@@ -6,7 +6,7 @@
 #define MST_WEB_EXPLAIN_H
 
 #include "codec/json.h"
-#include "diagnosis/diagnosis.h"
+#include "inspect/job_list.h"
 
 /* A pod or the root of a group; or, if `hold` is set, a job that none of them stands for. */
 struct mst_web_subject {
@@ -14,18 +14,24 @@ struct mst_web_subject {
     struct mst_hold *hold;
 };
 
+/* The object of a subject, as the page names it in a request. */
+struct mst_web_question {
+    struct mst_str kind, ns, name;
+};
+
 /* By the kind of its object. A group stands for its tree. False if there is none. */
 bool mst_web_subject_find(struct mst_diagnosis *diagnosis, struct mst_str kind, struct mst_str ns,
                           struct mst_str name, struct mst_web_subject *out);
-/*
- * Returns whether the subject waits only for nodes or its team queue, so that a forecast decides
- * its cause. `out` is then set to a key by which later states recognise it.
- */
-bool mst_web_line_key(struct mst_diagnosis *diagnosis, struct mst_web_subject subject,
-                      struct mst_buf *out);
-/* Adds the row's id and its Cause to the open object. At most one trial. */
-void mst_web_cause_json(struct mst_diagnosis *diagnosis, struct mst_web_subject subject,
-                        struct mst_json_writer *w);
+/* After mst_diagnosis_attempt. False if nothing of the job waits or is blocked. */
+bool mst_web_subject_of(const struct mst_job_list *list, const struct mst_job_row *row,
+                        struct mst_web_subject *out);
+struct mst_web_question mst_web_question_of(const struct mst_diagnosis *diagnosis,
+                                            struct mst_web_subject subject);
+/* Takes an entry of a row's `pods`. Returns the group that users see, or MST_ROW_NONE. */
+uint32_t mst_web_group_of(const struct mst_job_list *list, uint32_t index);
+/* Writes a Cause. */
+void mst_web_hold_json(const struct mst_diagnosis *diagnosis, const struct mst_hold *hold,
+                       struct mst_json_writer *w);
 /* With the remedies, and the text and JSON of `muster explain`. */
 void mst_web_explanation_json(struct mst_diagnosis *diagnosis, struct mst_web_subject subject,
                               struct mst_json_writer *w);

@@ -6,20 +6,24 @@
 
 #include "inspect/web_model.h"
 
-/* Writes the key by which the page knows a row: "PodGroup/ns/name". */
-static inline void mst_web_id_key(struct mst_json_writer *w, struct mst_str kind, struct mst_str ns,
-                                  struct mst_str name)
+/* Returns the key by which the page knows an object: "PodGroup/ns/name". */
+static inline struct mst_str mst_web_id(struct mst_str kind, struct mst_str ns, struct mst_str name,
+                                        struct mst_arena *arena)
 {
-    MST_AUTO(mst_buf) id = { 0 };
-    mst_buf_printf(&id, "%.*s/%.*s/%.*s", MST_ARG(kind), MST_ARG(ns), MST_ARG(name));
-    mst_jw_key_str(w, mst_buf_span(&id));
+    return mst_arena_printf(arena, "%.*s/%.*s/%.*s", MST_ARG(kind), MST_ARG(ns), MST_ARG(name));
 }
 
+/* Writes an amount in units of MST_CARD as `muster jobs` does. */
+void mst_web_put_cards(struct mst_json_writer *w, const char *key, int64_t cards);
+
+/* web_jobs.c: the keys "namespaces", "jobList" and "jobs". Attempts the diagnosis. */
+void mst_web_jobs_json(const struct mst_web_model *model, struct mst_diagnosis *diagnosis,
+                       struct mst_json_writer *w);
+
 /*
- * web_pending.c: the keys "namespaces", "ungrouped", "places" and "causes", and a report's
- * explanations. Attempts the diagnosis, unless that was done.
+ * web_prospects.c: gives the rows their places, causes, starts and risks, and sorts them. Then
+ * attempts the diagnosis.
  */
-void mst_web_pending_json(const struct mst_web_model *model, struct mst_diagnosis *diagnosis,
-                          struct mst_json_writer *w);
+void mst_web_add_prospects(const struct mst_web_model *model, struct mst_job_list *list);
 
 #endif

@@ -4,8 +4,9 @@
 #include "inspect/web_model.h"
 
 #include "api/redact.h"
+#include "dra/cards.h"
+#include "dra/gpus.h"
 #include "inspect/forecast_plan.h"
-#include "inspect/job_list.h"
 #include "inspect/report_internal.h"
 #include "inspect/status.h"
 #include "inspect/web_json.h"
@@ -108,6 +109,17 @@ static void marks_json(const struct mst_idle_node *node, struct mst_str notes,
         mst_jw_put_int(w, "lost", node->lost);
 }
 
+/* Writes the cluster's accelerators in the units of `muster jobs`. */
+static void capacity_json(const struct mst_idle *idle, struct mst_json_writer *w)
+{
+    int64_t milli = 0;
+    MST_EACH_ITEM (kind, idle->accelerators) {
+        const int64_t part = mst_gpu_of_resource(kind->name);
+        milli += part ? kind->total_milli * part / MST_GPU : kind->total_milli;
+    }
+    mst_web_put_cards(w, "gpus", (int64_t)((__int128)milli * MST_CARD / MST_GPU));
+}
+
 static void nodes_json(const struct mst_web_model *m, struct mst_json_writer *w)
 {
     struct mst_apiserver *server = &m->run->server;
@@ -122,6 +134,7 @@ static void nodes_json(const struct mst_web_model *m, struct mst_json_writer *w)
                        mst_holdings_shown(mst_engine_cluster(m->run->engine),
                                           mst_holdings_of(m->run->engine, &arena)),
                        &arena);
+    capacity_json(&idle, w);
     mst_jw_put_array(w, "nodes");
     for (uint32_t i = 0; i < h->nodes.n; i++) {
         const struct mst_str name = mst_sym_str(server->syms, h->nodes.v[i]);
@@ -150,48 +163,6 @@ static void nodes_json(const struct mst_web_model *m, struct mst_json_writer *w)
 
 /* ---- groups ---- */
 
-static void phase_json(const struct mst_syms *syms, const struct mst_history_phase *phase,
-                       struct mst_json_writer *w)
-{
-    mst_jw_object_begin(w);
-    mst_jw_put_int(w, "at", phase->at_ms);
-    mst_jw_put_int(w, "minCount", phase->min_count);
-    mst_jw_put_int(w, "members", phase->members);
-    mst_jw_put_array(w, "nodes");
-    for (uint32_t i = 0; i < phase->nodes.n; i++)
-        mst_jw_str(w, mst_sym_str(syms, phase->nodes.v[i]));
-    mst_jw_array_end(w);
-    mst_jw_object_end(w);
-}
-
-static void tracks_json(const struct mst_web_model *m, struct mst_json_writer *w)
-{
-    const struct mst_syms *syms = m->run->server.syms;
-    mst_jw_put_array(w, "tracks");
-    for (uint32_t i = 0; i < m->history->groups.n; i++) {
-        const struct mst_history_group *group = &m->history->groups.v[i];
-        mst_jw_object_begin(w);
-        mst_jw_put_str(w, "namespace", mst_sym_str(syms, group->ns));
-        mst_jw_put_str(w, "name", group->name);
-        if (group->parent.n)
-            mst_jw_put_str(w, "parent", group->parent);
-        mst_jw_put_int(w, "priority", group->priority);
-        mst_extent_json(&group->extent, syms, w);
-        mst_jw_put_object(w, "requests");
-        for (uint32_t k = 0; k < group->requests.n; k++) {
-            mst_jw_key_str(w, group->requests.v[k].resource);
-            mst_jw_int(w, group->requests.v[k].amount);
-        }
-        mst_jw_object_end(w);
-        mst_jw_put_array(w, "phases");
-        for (uint32_t k = 0; k < group->phases.n; k++)
-            phase_json(syms, &group->phases.v[k], w);
-        mst_jw_array_end(w);
-        mst_jw_object_end(w);
-    }
-    mst_jw_array_end(w);
-}
-
 static void annotations_json(struct mst_status_list *list, const struct mst_object *object,
                              struct mst_json_writer *w)
 {
@@ -209,29 +180,17 @@ static void annotations_json(struct mst_status_list *list, const struct mst_obje
     mst_jw_object_end(w);
 }
 
-static void label_json(const struct mst_web_model *m, bool composite, struct mst_str ns,
-                       struct mst_str name, struct mst_json_writer *w)
+static void labels_json(struct mst_status_list *list, struct mst_json_writer *w)
 {
-    const struct mst_str label = mst_job_group_label(m->run->server.scenario, composite, ns, name);
-    if (!label.n)
-        return;
-    mst_web_id_key(w, mst_str_of(composite ? "CompositePodGroup" : "PodGroup"), ns, name);
-    mst_jw_str(w, label);
-}
-
-/* Of the groups that exist, and of those that did. A repeated key has the same value. */
-static void labels_json(const struct mst_web_model *m, const struct mst_status_list *list,
-                        struct mst_json_writer *w)
-{
-    mst_jw_put_object(w, "jobs");
-    for (uint32_t i = 0; i < list->groups.n; i++)
-        label_json(m, list->groups.v[i].composite, list->groups.v[i].ns, list->groups.v[i].name, w);
-    for (uint32_t i = 0; i < m->history->groups.n; i++) {
-        const struct mst_history_group *group = &m->history->groups.v[i];
-        const struct mst_str ns = mst_sym_str(list->syms, group->ns);
-        label_json(m, false, ns, group->name, w);
-        if (group->parent.n)
-            label_json(m, true, ns, group->parent, w);
+    mst_jw_put_object(w, "labels");
+    MST_EACH_ITEM (group, list->groups) {
+        const struct mst_str kind = mst_str_of(group->composite ? "CompositePodGroup" : "PodGroup");
+        const struct mst_str label =
+            mst_job_group_label(list->scenario, group->composite, group->ns, group->name);
+        if (!label.n)
+            continue;
+        mst_jw_key_str(w, mst_web_id(kind, group->ns, group->name, &list->arena));
+        mst_jw_str(w, label);
     }
     mst_jw_object_end(w);
 }
@@ -249,19 +208,17 @@ static void status_json(const struct mst_web_model *m, struct mst_diagnosis *dia
     for (uint32_t i = 0; i < list.groups.n; i++)
         annotations_json(&list, list.groups.v[i].object, w);
     mst_jw_object_end(w);
-    labels_json(m, &list, w);
+    labels_json(&list, w);
     mst_status_done(&list);
 }
 
-/* The page takes causes and starts from `causes` and `status`. */
-static void job_list_json(struct mst_diagnosis *diagnosis, struct mst_json_writer *w)
+/* `muster jobs` has no row for a workload that has failed, or that muster cannot expand. */
+static void note_unlisted(const struct mst_diagnosis *d, struct mst_buf *out)
 {
-    struct mst_job_list list;
-    mst_job_list_init(&list, diagnosis);
-    mst_job_list_add_risks(&list);
-    mst_jw_key(w, "jobList");
-    mst_job_list_json(&list, w);
-    mst_job_list_done(&list);
+    MST_EACH_ITEM (hold, d->holds)
+        if (!hold->dormant && (hold->unsupported || mst_hold_is_failure(hold)))
+            mst_buf_printf(out, "%.*s %.*s/%.*s: %.*s\n", MST_ARG(hold->kind), MST_ARG(hold->ns),
+                           MST_ARG(hold->name), MST_ARG(hold->cause));
 }
 
 /* The rest of the model reads the forecast that is made here. */
@@ -280,6 +237,7 @@ void mst_web_model_json(const struct mst_web_model *m, struct mst_buf *out)
     static const char *const modes[] = { "cluster", "files", "simulation" };
     struct mst_json_writer w = { .out = out };
     MST_AUTO(mst_buf) notes = { 0 };
+    MST_AUTO(mst_buf) later = { 0 };
     struct mst_diagnosis simulated = { 0 };
     struct mst_diagnosis *diagnosis = m->diagnosis ? m->diagnosis : &simulated;
     if (!m->diagnosis)
@@ -296,20 +254,22 @@ void mst_web_model_json(const struct mst_web_model *m, struct mst_buf *out)
     mst_buf_str(&notes, m->notes);
     mst_workload_notes_beside(diagnosis, &(struct mst_workload_filter){ .scope.all = true },
                               &notes);
+    note_unlisted(diagnosis, &notes);
+    if (m->mode != MST_WEB_SIMULATION)
+        mst_note_later_jobs(m->run->server.scenario, &(struct mst_ns_scope){ .all = true }, &later);
+    mst_jw_put_str(&w, "later", mst_buf_span(&later));
+    mst_jw_put_bool(&w, "lacksForecast", m->earlier != NULL);
     mst_jw_put_str(&w, "notes", mst_buf_span(&notes));
     mst_jw_put_int(&w, "now", m->now_s * 1000);
     mst_jw_put_int(&w, "end", m->history->at_ms);
     if (m->mode == MST_WEB_SIMULATION)
-        mst_jw_put_int(&w, "evictedPods", m->evicted_pods);
+        mst_jw_put_int(&w, "evictedPods", m->run->server.evicted_pods);
     nodes_json(m, &w);
     resources_json(m->history, &w);
-    if (m->diagnosis && m->history->nodes.n && !m->forecast_covers)
+    if (m->diagnosis && m->history->nodes.n && !m->earlier)
         plan_json(m, &w);
     status_json(m, diagnosis, &w);
-    if (m->mode != MST_WEB_SIMULATION)
-        job_list_json(diagnosis, &w);
-    tracks_json(m, &w);
-    mst_web_pending_json(m, diagnosis, &w);
+    mst_web_jobs_json(m, diagnosis, &w);
     mst_jw_object_end(&w);
     mst_diagnosis_done(&simulated);
 }

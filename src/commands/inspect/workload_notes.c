@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "codec/encoding.h"
+#include "manifest/job_names.h"
 #include "manifest/workloads.h"
 #include "view/status_line.h"
 
@@ -137,4 +138,71 @@ uint32_t mst_workload_notes_beside(const struct mst_diagnosis *d,
                                    const struct mst_workload_filter *filter, struct mst_buf *out)
 {
     return note_all(d, filter, false, out);
+}
+
+/* ---- jobs that arrive later ---- */
+
+struct arrivals {
+    const struct mst_scenario *scenario;
+    const struct mst_ns_scope *scope;
+    struct mst_map later; /* from "ns/job" to whether nothing of it is there at the start */
+    struct mst_arena arena;
+};
+
+/* `own` names the job if the object has no owner. */
+static void add_arrival(struct arrivals *a, const struct mst_meta *meta, struct mst_str own,
+                        int64_t arrive_ns)
+{
+    const struct mst_str ns = mst_sym_str(a->scenario->syms, meta->namespace_);
+    const struct mst_str owner = mst_job_of_pod(a->scenario, meta);
+    const struct mst_str job = owner.n ? owner : own;
+    if (arrive_ns == MST_NEVER || !mst_scope_has(a->scope, ns))
+        return;
+    const struct mst_str key = mst_arena_printf(&a->arena, "%.*s/%.*s", MST_ARG(ns), MST_ARG(job));
+    if (!arrive_ns || !mst_map_has(&a->later, key))
+        mst_map_set(&a->later, key, arrive_ns > 0);
+}
+
+static bool has_arrivals(const struct mst_scenario *scenario)
+{
+    MST_EACH_ITEM (doc, scenario->workloads)
+        if (doc->arrive_ns)
+            return true;
+    MST_EACH_ITEM (doc, scenario->docs)
+        if (doc->arrive_ns)
+            return true;
+    return false;
+}
+
+void mst_note_later_jobs(const struct mst_scenario *scenario, const struct mst_ns_scope *scope,
+                         struct mst_buf *out)
+{
+    struct arrivals a = { .scenario = scenario, .scope = scope };
+    if (!has_arrivals(scenario))
+        return;
+    MST_EACH_ITEM (doc, scenario->workloads) {
+        const struct mst_owner self = { .api_version = mst_str_of(doc->plan.kind->api_version),
+                                        .kind = mst_str_of(doc->plan.kind->name),
+                                        .name = doc->plan.head.meta.name };
+        add_arrival(&a, &doc->plan.head.meta, mst_owner_argument(&self, &a.arena), doc->arrive_ns);
+    }
+    MST_EACH_ITEM (doc, scenario->docs) {
+        if (doc->object.kind != MST_KIND_POD || doc->generated)
+            continue;
+        const struct mst_pod *pod = &doc->object.u.pod;
+        const struct mst_str group = pod->spec.group_name;
+        add_arrival(&a, &pod->meta,
+                    group.n ? mst_arena_printf(&a.arena, "podgroup/%.*s", MST_ARG(group))
+                            : pod->meta.name,
+                    doc->arrive_ns);
+    }
+    uint32_t count = 0;
+    const struct mst_map_entry *entry;
+    for (uint32_t at = 0; mst_map_next(&a.later, &at, &entry);)
+        count += (uint32_t)entry->value;
+    if (count)
+        mst_buf_printf(out, "%u more %s later (arrive-at); muster simulate runs the timeline.\n",
+                       count, count == 1 ? "job arrives" : "jobs arrive");
+    mst_map_done(&a.later);
+    mst_arena_done(&a.arena);
 }
