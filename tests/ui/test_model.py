@@ -57,7 +57,8 @@ class ModelTest(unittest.TestCase):
                          {"pod/a": model["end"] - 60000, "pod/b": model["end"] - 180000})
 
     def test_every_reason_of_eviction_counts(self):
-        moves = ["--nodes", "2:nvidia.com/gpu=8", "--config", EXAMPLES / "consolidation/scheduler.yaml", "--until", "25m"]
+        moves = ["--nodes", "2:nvidia.com/gpu=8", "--until", "25m",
+                 "--config", EXAMPLES / "consolidation/scheduler.yaml"]
         for args in [EXAMPLES / "broken-gang"], [EXAMPLES / "consolidation/jobs.yaml", *moves]:
             self.assertEqual(model_of("-f", *args)["evictedPods"], 1)
             self.assertIn(", evicted pods: 1\n", muster("simulate", "-f", *args))
