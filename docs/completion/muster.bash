@@ -554,6 +554,10 @@ _muster() {
         COMPREPLY=()
         return
         ;;
+    preflight:--config)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
     preflight:--filename | preflight:-f)
         COMPREPLY=($(compgen -f -- "$cur"))
         return
@@ -923,7 +927,7 @@ _muster() {
     ui) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --help" ;;
     simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --timing --record --replay --trace --size-for --compare --reruns --all-jobs --movable --move-cost --checkpoint-interval --trace-column --trace-format --help" ;;
     forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --publish --watch -w --interval --secure-port --bind-address --output -o --help" ;;
-    preflight) words="--to --scheduler-name --identity --filename -f --kubeconfig --context --output -o --help" ;;
+    preflight) words="--to --scheduler-name --identity --config --filename -f --kubeconfig --context --output -o --help" ;;
     config) words="--config --profile --feature-gates --output -o check show --help" ;;
     doctor) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --all-remedies --output -o --help" ;;
     status) words="--namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --watch -w --interval --output -o --help" ;;

@@ -82,9 +82,10 @@ class Evicted(Case):
         for items in self.cluster("train-b-1-x7k2p"), self.cluster(mode="NonIndexed"), self.cluster(minute=0):
             says(ask(items, "explain"), "has lost its pods", never=["evicted at"])
 
-    def test_the_event_names_the_preemptor(self):
-        for taker, text in (job("a/asr", 2, at=9), 'job a/asr"'), (pod("a/p", at=9, on="n0"), 'pod a/p on node n0"'):
-            says(Run(nodes(2), job("b/old", 2), taker, teams=[team("a", 16), team("b")]).text, f"for {text}")
+    def test_the_event_names_a_preemptor_of_its_namespace(self):
+        gang, single = job("a/asr", 2, at=9, rank="high"), pod("a/p", at=9, on="n0", rank="high")
+        for taker, text in (gang, 'job a/asr"'), (single, 'pod a/p on node n0"'):
+            says(Run(nodes(2), job("a/old", 2), taker, teams=[team("a", 16)]).text, f"by {text}")
 
 
 class Holds(Case):
