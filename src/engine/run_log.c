@@ -13,18 +13,13 @@
 /* The pods of a job that ends mostly leave within this time, and then need no line of their own. */
 #define LOSS_WAIT_NS (60 * MST_NS_PER_S)
 
-static double gpu_seconds_at(const struct run *run, int64_t at_ns)
-{
-    const double passed_s = (double)(at_ns - run->counted_ns) / MST_NS_PER_S;
-    return run->gpu_seconds + passed_s * (double)run->held_cards / MST_CARD;
-}
-
 void mst_run_count(struct mst_engine *engine, struct run *run, int64_t change)
 {
     if (!change)
         return;
     mst_runs_log_losses(engine, engine->now_ns);
-    run->gpu_seconds = gpu_seconds_at(run, engine->now_ns);
+    mst_run_enter_use(engine, run, engine->now_ns);
+    run->gpu_seconds = mst_run_gpu_seconds(run, engine->now_ns);
     run->counted_ns = engine->now_ns;
     run->held_cards += change;
     mst_assert(run->held_cards >= 0);
@@ -78,7 +73,8 @@ static void add_time(struct line *line, const char *key, int64_t at_ns)
 static void add_use(struct line *line, const struct run *run, int64_t at_ns)
 {
     add(line, MST_KINT("ranSeconds", (at_ns - run->started_ns + MST_NS_PER_S / 2) / MST_NS_PER_S));
-    add(line, MST_KINT("gpuSeconds", (int64_t)MST_MIN(gpu_seconds_at(run, at_ns) + 0.5, 1e18)));
+    add(line,
+        MST_KINT("gpuSeconds", (int64_t)MST_MIN(mst_run_gpu_seconds(run, at_ns) + 0.5, 1e18)));
     if (!run->ended_ns)
         add(line, MST_KNUMBER("heldGPUs", mst_cards_text(run->held_cards, &line->texts)));
     if (run->found_ns)

@@ -64,7 +64,7 @@ static bool is_selected(const struct version *version, selector s)
     if (!version || version->deleted)
         return false;
     if (s == QUEUES || s == QUEUE_USAGE)
-        return (strcmp(version->object->name, "muster-queues") == 0) == (s == QUEUES);
+        return !strcmp(version->object->name, s == QUEUES ? "muster-queues" : "muster-queue-usage");
     return s == ALL || s == (phase_is(version->value, "Succeeded") ? SUCCEEDED
                              : phase_is(version->value, "Failed")  ? FAILED
                                                                    : UNFINISHED);

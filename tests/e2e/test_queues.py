@@ -48,7 +48,7 @@ def team_queues(env: Env) -> Iterator[None]:
         for one in env.schedulers:
             one.stop()
         env.plane.kubectl("delete", "-f", os.path.join(env.root, "deploy", "components", "queues", "rbac.yaml"))
-        for name in ("muster-queues", "muster-queue-usage"):
+        for name in ("muster-queues", "muster-queue-usage", "muster-accounts"):
             env.api.delete(f"{CONFIG_MAPS}/{name}")
         env.deploy("second-scheduler")
 

@@ -13,6 +13,10 @@ rules:
   resources: [configmaps]
   resourceNames: [muster-queue-usage]
   verbs: [get, list, watch, create, patch]
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [muster-accounts]
+  verbs: [get, create, patch]
 ---
 # For the static pod, the subject of both bindings is the User system:kube-scheduler.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -6,6 +6,7 @@
  */
 #include <math.h>
 
+#include "accounts/entries.h"
 #include "api/api.h"
 #include "api/names.h"
 #include "dra/gpus.h"
@@ -37,10 +38,9 @@ static double number_of(const struct mst_log_entry *entry, const char *key, doub
 
 static mst_part_end end_of(struct mst_str reason)
 {
-    if (!reason.n || mst_str_is(reason, "Finished"))
+    if (!mst_run_end_is_early(reason))
         return MST_END_FINISHED;
-    return mst_trace_word_in(reason, "failed|deleted|nodelost") ? MST_END_INTERRUPTED
-                                                                : MST_END_EVICTED;
+    return mst_run_end_is_eviction(reason) ? MST_END_EVICTED : MST_END_INTERRUPTED;
 }
 
 /* Reads "RESOURCE=COUNT". Pods that differ in their partitions are replayed on whole GPUs. */

@@ -12,6 +12,7 @@
 #include "config/gang_options.h"
 #include "config/queue_args.h"
 #include "context/stats.h"
+#include "daemon/accounts_requests.h"
 #include "daemon/calls.h"
 #include "daemon/collector.h"
 #include "daemon/crash.h"
@@ -44,6 +45,7 @@ struct mst_scheduler {
     struct mst_effects effects;
     struct mst_feeds *feeds;
     struct mst_writer *writer;
+    struct mst_accounts_requests *accounts; /* NULL without team queues, and in a dry run */
     struct mst_shadow *shadow;
     struct mst_pod_amounts *amounts; /* NULL: not kept */
     struct mst_calls *calls;         /* NULL: no extenders */
@@ -83,7 +85,8 @@ static void wake(struct mst_scheduler *s)
 static uint32_t pending(const struct mst_scheduler *s)
 {
     return (s->writer ? mst_writer_pending(s->writer) : 0) +
-           (s->calls ? mst_calls_pending(s->calls) : 0);
+           (s->calls ? mst_calls_pending(s->calls) : 0) +
+           mst_accounts_requests_pending(s->accounts);
 }
 
 /* Without what only tells people. */
@@ -226,6 +229,7 @@ static void on_turn(evutil_socket_t fd, short what, void *ctx)
     while (any && mst_mono_now() - began_ns < TURN_NS)
         any = step(s);
     serve_adapters(s);
+    mst_accounts_requests_poll(s->accounts);
     if (any) {
         wake(s);
     } else if (s->relisting || (s->draining && pending(s))) {
@@ -420,6 +424,11 @@ static void update_versions(struct mst_scheduler *s)
             s->versions[kind] = s->options.served.version[kind];
 }
 
+static int64_t engine_now(void *ctx)
+{
+    return mst_scheduler_now(ctx);
+}
+
 static void make_writer(struct mst_scheduler *s)
 {
     mst_buf_printf(&s->instance, "%.*s-%s",
@@ -440,6 +449,16 @@ static void make_writer(struct mst_scheduler *s)
         .ctx = s,
     };
     s->writer = mst_writer_new(&options);
+    const struct mst_accounts_requests_options accounts = {
+        .loop = s->options.loop,
+        .client = s->options.client,
+        .engine = s->engine,
+        .writer = s->writer,
+        .ns = s->options.config->leader.ns,
+        .now_ns = engine_now,
+        .ctx = s,
+    };
+    s->accounts = mst_accounts_requests_new(&accounts);
 }
 
 static void make_shadow(struct mst_scheduler *s)
@@ -552,6 +571,7 @@ void mst_scheduler_free(struct mst_scheduler *s)
     if (!s)
         return;
     mst_feeds_free(s->feeds);
+    mst_accounts_requests_free(s->accounts);
     mst_writer_free(s->writer);
     mst_buf_done(&s->instance);
     mst_shadow_free(s->shadow);
@@ -595,6 +615,8 @@ void mst_scheduler_resync(struct mst_scheduler *s)
 
 void mst_scheduler_drain(struct mst_scheduler *s)
 {
+    if (!s->draining)
+        mst_accounts_requests_stop(s->accounts);
     s->draining = true;
     wake_after(s, 0); /* says so from the loop if there is nothing to wait for */
 }

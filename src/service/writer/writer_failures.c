@@ -75,6 +75,13 @@ void mst_failure_log(struct mst_writer *writer, const struct mst_effect *effect,
         lane->omitted++;
 }
 
+void mst_writer_report_failure(struct mst_writer *writer, const struct mst_effect *effect,
+                               struct mst_str problem)
+{
+    mst_failure_log(writer, effect, problem);
+    writer->stats.refused[mst_write_class_of(effect)]++;
+}
+
 bool mst_reply_is_moot(const struct mst_reply *reply)
 {
     return reply->status == 404 ||

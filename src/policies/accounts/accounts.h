@@ -1,0 +1,113 @@
+/*
+ * accounts.h - what the users of each team have used in each of the last months of UTC.
+ *
+ * Owns:       its months, teams and users. Borrows the symbols.
+ * Invariants: no decision reads the accounts. Leaving out a user never changes a team's total.
+ * Not here:   what is counted (entries.h), and how it is stored (accounts_format.h).
+ */
+#ifndef MST_ACCOUNTS_H
+#define MST_ACCOUNTS_H
+
+#include "base/map.h"
+#include "base/mem.h"
+#include "base/sym.h"
+
+enum {
+    MST_ACCOUNTS_MONTHS = 13,
+    MST_ACCOUNT_NAME_MAX = 63,  /* bytes, as in a label; a launcher's annotation may have more */
+    MST_TEAM_USERS_MAX = 10000, /* in memory, after a ranking */
+    MST_INTERRUPTED_JOBS_MAX = 500,
+};
+#define MST_ACCOUNTS_PERIOD_NS (300 * MST_NS_PER_S) /* between two writes */
+/* A longer time without a write is more than a failover. */
+#define MST_ACCOUNTS_SILENCE_NS (3 * MST_ACCOUNTS_PERIOD_NS)
+
+struct mst_account_sums {
+    double gpu_seconds;
+    int64_t jobs;
+    int64_t carried; /* those of the jobs that an earlier month has counted too */
+    int64_t evictions;
+};
+
+struct mst_user_row {
+    struct mst_account_sums sums;
+    mst_sym team, name;
+    uint32_t bytes; /* what the row takes of its month's budget */
+    int64_t month_s;
+};
+
+/* The name MST_SYM_EMPTY stands for the teams that a stored month had no room for. */
+struct mst_team_row {
+    mst_sym name;
+    uint32_t bytes, users_bytes;
+    MST_VEC(struct mst_user_row *) users; /* the largest first, as of the last ranking */
+    struct mst_account_sums others;       /* of the users without a row */
+};
+
+struct mst_month_account {
+    int64_t from_s, until_s;
+    bool changed;          /* since it was read or stored */
+    struct mst_buf closed; /* the stored text, in place of rows, of a month that cannot change */
+    MST_VEC(struct mst_team_row *) teams;
+    struct mst_map by_name; /* teams by their symbol, and users by both symbols */
+};
+
+/* Of the jobs that ran in this time, those that also ended in it are missing. */
+struct mst_accounts_gap {
+    int64_t from_s, until_s;
+};
+
+/* Valid and empty once `syms` is set. */
+struct mst_accounts {
+    struct mst_syms *syms;
+    int64_t since_ns, until_ns;                 /* 0: the accounts have not begun */
+    MST_VEC(struct mst_month_account *) months; /* the oldest first */
+    MST_VEC(struct mst_accounts_gap) gaps;      /* likewise */
+    struct mst_map interrupted;                 /* likewise; see mst_accounts_interrupt */
+    MST_VEC(int64_t) expired;                   /* months that may still be stored */
+    struct mst_user_row **recent;               /* a cache, by the user's symbol */
+    struct mst_buf scratch;
+};
+
+void mst_accounts_done(struct mst_accounts *a);
+
+/* Returns the first second of the month of UTC. */
+int64_t mst_month_start(int64_t unix_s);
+int64_t mst_month_after(int64_t month_s);
+
+/* Field by field. */
+void mst_account_sums_add(struct mst_account_sums *to, const struct mst_account_sums *more);
+/* Returns whether a row with these sums would say nothing. */
+bool mst_account_sums_are_zero(const struct mst_account_sums *sums);
+/* Includes `others`. O(users). */
+struct mst_account_sums mst_team_row_total(const struct mst_team_row *team);
+
+/* Both add what is missing. The user MST_SYM_EMPTY has the team's `others`. */
+struct mst_month_account *mst_accounts_month(struct mst_accounts *a, int64_t unix_s);
+struct mst_account_sums *mst_accounts_row(struct mst_accounts *a, struct mst_month_account *month,
+                                          mst_sym team, mst_sym user);
+
+/* The runs of one job that have ended early, and for which no other has started yet. */
+struct mst_interruptions {
+    uint32_t count;
+    uint32_t month_day; /* when the last month that has counted the job began, in days since 1970 */
+};
+/* Takes a value of the map `interrupted`. */
+static inline struct mst_interruptions mst_interruptions_of(uint64_t value)
+{
+    return (struct mst_interruptions){ (uint32_t)value, (uint32_t)(value >> 32) };
+}
+
+/* The count is 0 for an unknown job. */
+struct mst_interruptions mst_accounts_interruptions(const struct mst_accounts *a, uint32_t job);
+/* Beyond MST_INTERRUPTED_JOBS_MAX, the job that was set first is forgotten. */
+void mst_accounts_interrupt(struct mst_accounts *a, uint32_t job, struct mst_interruptions now);
+
+/* Beyond a dozen gaps, the oldest two become one. */
+void mst_accounts_add_gap(struct mst_accounts *a, struct mst_accounts_gap gap);
+/* Drops what is older than MST_ACCOUNTS_MONTHS months, of which the present one is the last. */
+void mst_accounts_expire(struct mst_accounts *a, int64_t now_ns);
+/* Sorts the teams and users of changed months, and limits the users. O(users * log(users)). */
+void mst_accounts_rank(struct mst_accounts *a);
+
+#endif

@@ -1,0 +1,285 @@
+/*
+ * accounts_format.c - see accounts_format.h.
+ */
+#include "accounts/accounts_format.h"
+
+#include "api/api.h"
+#include "base/time_text.h"
+#include "codec/doc.h"
+
+#define HEAD_KEY "accounts.json"
+#define NUMBER_MAX INT64_C(10000000000000)        /* keeps all sums exact, and in range */
+#define TIME_MAX_S INT64_C(7000000000)            /* keeps nanoseconds in range */
+enum { VERSION = 1, SUMS = 4, INTERRUPTION = 3 }; /* The last two count numbers. */
+
+/* ---- reading ---- */
+
+/* Returns NULL unless the value is a text with a JSON object. */
+static const struct mst_value *parse(const struct mst_value *text, struct mst_arena *arena)
+{
+    const struct mst_value *root;
+    struct mst_err err;
+    if (!text || text->type != MST_STRING ||
+        mst_json_parse(mst_value_str(text), NULL, arena, NULL, &root, &err))
+        return NULL;
+    return root->type == MST_OBJECT ? root : NULL;
+}
+
+static bool read_time(struct mst_str text, int64_t *ret_ns)
+{
+    struct mst_time time;
+    if (!text.n || !mst_time_parse(text, &time) || time.unix_s <= 0 || time.unix_s > TIME_MAX_S)
+        return false;
+    *ret_ns = time.unix_s * MST_NS_PER_S + time.nanos;
+    return true;
+}
+
+/* Returns whether the value is an array of scalars, in groups of this size. */
+static bool has_groups(const struct mst_value *v, uint32_t size)
+{
+    return v && v->type == MST_ARRAY && v->span == v->n + 1 && v->n % size == 0;
+}
+
+static bool read_numbers(const struct mst_value *first, uint32_t count, int64_t max, int64_t *out)
+{
+    for (uint32_t i = 0; i < count; i++)
+        if (!mst_value_int(first + i, &out[i]) || out[i] < 0 || out[i] > max)
+            return false;
+    return true;
+}
+
+static bool read_head(const struct mst_value *head, struct mst_accounts *a)
+{
+    const struct mst_value *gaps = mst_value_get(head, "gaps");
+    const struct mst_value *interrupted = mst_value_get(head, "interrupted");
+    if (!read_time(mst_value_text(head, "since"), &a->since_ns) ||
+        !read_time(mst_value_text(head, "until"), &a->until_ns) || !has_groups(gaps, 2) ||
+        !has_groups(interrupted, INTERRUPTION))
+        return false;
+    for (const struct mst_value *v = gaps + 1; v < mst_value_next(gaps); v += 2) {
+        int64_t from_ns, until_ns;
+        if (!read_time(mst_value_text(v, ""), &from_ns) ||
+            !read_time(mst_value_text(v + 1, ""), &until_ns))
+            return false;
+        mst_accounts_add_gap(a, (struct mst_accounts_gap){ from_ns / MST_NS_PER_S,
+                                                           until_ns / MST_NS_PER_S });
+    }
+    for (uint32_t i = 0; i < interrupted->n; i += INTERRUPTION) {
+        int64_t n[INTERRUPTION];
+        if (!read_numbers(interrupted + 1 + i, INTERRUPTION, UINT32_MAX, n) || !n[0])
+            return false;
+        mst_accounts_interrupt(a, (uint32_t)n[0],
+                               (struct mst_interruptions){ (uint32_t)n[1], (uint32_t)n[2] });
+    }
+    return true;
+}
+
+static bool read_team(const struct mst_value *name, struct mst_accounts *a,
+                      struct mst_month_account *month)
+{
+    if (name[1].type != MST_OBJECT)
+        return false;
+    const mst_sym team = mst_sym_of(a->syms, mst_value_str(name));
+    MST_EACH_MEMBER (user, name + 1) {
+        int64_t n[SUMS];
+        if (!has_groups(user + 1, SUMS) || user[1].n != SUMS ||
+            !read_numbers(user + 2, SUMS, NUMBER_MAX, n) || n[2] > n[1])
+            return false;
+        if (month->closed.n)
+            continue;
+        mst_account_sums_add(mst_accounts_row(a, month, team,
+                                              mst_sym_of(a->syms, mst_value_str(user))),
+                             &(struct mst_account_sums){ (double)n[0], n[1], n[2], n[3] });
+    }
+    return true;
+}
+
+/* A key that names no month is fine. */
+static bool read_month(const struct mst_value *key, int64_t close_ns, struct mst_accounts *a)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    int64_t from_ns;
+    if (!read_time(mst_arena_printf(&arena, "%.*s-01T00:00:00Z", MST_ARG(mst_value_str(key))),
+                   &from_ns))
+        return true;
+    const struct mst_value *teams = parse(key + 1, &arena);
+    if (!teams)
+        return false;
+    struct mst_month_account *month = mst_accounts_month(a, from_ns / MST_NS_PER_S);
+    if (month->until_s * MST_NS_PER_S <= close_ns)
+        mst_buf_set(&month->closed, mst_value_str(key + 1));
+    MST_EACH_MEMBER (name, teams)
+        if (!read_team(name, a, month))
+            return false;
+    month->changed = false;
+    return true;
+}
+
+mst_rc mst_accounts_read(const struct mst_value *config_map, int64_t close_ns,
+                         struct mst_accounts *out, struct mst_err *err)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_value *data = mst_value_get(config_map, "data");
+    if (!data || (data->type == MST_OBJECT && !data->n))
+        return MST_OK;
+    const struct mst_value *head = parse(mst_value_get(data, HEAD_KEY), &arena);
+    const int64_t version = mst_value_int_at(head, "version", 0);
+    if (version > VERSION)
+        return mst_fail(err, MST_EDECODE, "is from a newer release of muster (format %lld)",
+                        (long long)version);
+    if (version != VERSION || !read_head(head, out))
+        return mst_fail(err, MST_EDECODE, "is damaged in the key " HEAD_KEY);
+    MST_EACH_MEMBER (key, data)
+        if (!read_month(key, MST_MIN(close_ns, out->until_ns), out))
+            return mst_fail(err, MST_EDECODE, "is damaged in the key %.*s",
+                            MST_ARG(mst_value_str(key)));
+    return MST_OK;
+}
+
+/* ---- writing ---- */
+
+static void write_time(int64_t at_ns, struct mst_json_writer *w)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_time_print(at_ns / MST_NS_PER_S, (int32_t)(at_ns % MST_NS_PER_S), &text);
+    mst_jw_str(w, mst_buf_span(&text));
+}
+
+static void write_head(const struct mst_accounts *a, struct mst_json_writer *w)
+{
+    mst_jw_object_begin(w);
+    mst_jw_put_int(w, "version", VERSION);
+    mst_jw_key(w, "since");
+    write_time(a->since_ns, w);
+    mst_jw_key(w, "until");
+    write_time(a->until_ns, w);
+    mst_jw_put_array(w, "gaps");
+    MST_EACH_ITEM (gap, a->gaps) {
+        write_time(gap->from_s * MST_NS_PER_S, w);
+        write_time(gap->until_s * MST_NS_PER_S, w);
+    }
+    mst_jw_array_end(w);
+    mst_jw_put_array(w, "interrupted");
+    const struct mst_map_entry *entry;
+    for (uint32_t i = 0, job; mst_map_next(&a->interrupted, &i, &entry);) {
+        memcpy(&job, entry->key, sizeof(job));
+        const struct mst_interruptions runs = mst_interruptions_of(entry->value);
+        mst_jw_int(w, job);
+        mst_jw_int(w, runs.count);
+        mst_jw_int(w, runs.month_day);
+    }
+    mst_jw_array_end(w);
+    mst_jw_object_end(w);
+}
+
+/* Rows are most of what the accounts cost, so their numbers bypass the writer. */
+static void write_row(struct mst_str user, const struct mst_account_sums *sums,
+                      struct mst_json_writer *w)
+{
+    const int64_t numbers[SUMS] = { (int64_t)MST_MIN(sums->gpu_seconds + 0.5, (double)NUMBER_MAX),
+                                    sums->jobs, sums->carried, sums->evictions };
+    char text[SUMS * sizeof("10000000000000") + 1], *end = text + sizeof(text), *at = end;
+    for (int i = SUMS; i-- > 0;) {
+        uint64_t rest = (uint64_t)MST_MIN(numbers[i], NUMBER_MAX);
+        *--at = i == SUMS - 1 ? ']' : ',';
+        do
+            *--at = (char)('0' + rest % 10);
+        while (rest /= 10);
+    }
+    *--at = '[';
+    mst_jw_key_str(w, user);
+    mst_jw_raw(w, (struct mst_str){ at, (size_t)(end - at) });
+}
+
+/* Returns what the team's users have left of `bytes`. */
+static uint32_t write_team(const struct mst_accounts *a, const struct mst_team_row *team,
+                           uint32_t bytes, struct mst_json_writer *w)
+{
+    struct mst_account_sums others = team->others;
+    uint32_t i = 0;
+    mst_jw_key_str(w, mst_sym_str(a->syms, team->name));
+    mst_jw_object_begin(w);
+    for (; i < team->users.n && team->users.v[i]->bytes <= bytes; i++) {
+        const struct mst_user_row *user = team->users.v[i];
+        write_row(mst_sym_str(a->syms, user->name), &user->sums, w);
+        bytes -= user->bytes;
+    }
+    for (; i < team->users.n; i++)
+        mst_account_sums_add(&others, &team->users.v[i]->sums);
+    if (!mst_account_sums_are_zero(&others))
+        write_row(MST_STR(""), &others, w);
+    mst_jw_object_end(w);
+    return bytes;
+}
+
+/* Returns the most that one team's users may take, if the first `count` teams share `bytes`. */
+static uint32_t equal_share(const struct mst_month_account *month, uint32_t count, uint32_t bytes)
+{
+    for (uint32_t share = 0;;) {
+        uint32_t left = bytes, wanting = 0;
+        for (uint32_t i = 0; i < count; i++) {
+            if (month->teams.v[i]->users_bytes <= share)
+                left -= month->teams.v[i]->users_bytes;
+            else
+                wanting++;
+        }
+        if (!wanting || left / wanting <= share)
+            return share;
+        share = left / wanting;
+    }
+}
+
+static void write_month(const struct mst_accounts *a, const struct mst_month_account *month,
+                        struct mst_json_writer *w)
+{
+    uint32_t count = 0, bytes = MST_MONTH_BYTES, spare = 0;
+    while (count < month->teams.n && month->teams.v[count]->bytes <= bytes)
+        bytes -= month->teams.v[count++]->bytes;
+    const uint32_t share =
+        equal_share(month, count, MST_MIN(bytes, (uint32_t)MST_MONTH_USERS_BYTES));
+    struct mst_team_row rest = { .name = MST_SYM_EMPTY };
+    mst_jw_object_begin(w);
+    for (uint32_t i = 0; i < month->teams.n; i++) {
+        const struct mst_team_row *team = month->teams.v[i];
+        if (i < count && team->name != MST_SYM_EMPTY) {
+            spare = write_team(a, team, spare + MST_MIN(share, team->users_bytes), w);
+        } else {
+            const struct mst_account_sums total = mst_team_row_total(team);
+            mst_account_sums_add(&rest.others, &total);
+        }
+    }
+    if (!mst_account_sums_are_zero(&rest.others))
+        (void)write_team(a, &rest, 0, w);
+    mst_jw_object_end(w);
+}
+
+static void write_month_key(int64_t from_s, struct mst_json_writer *w)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_time_print(from_s, 0, &text);
+    mst_jw_key_str(w, (struct mst_str){ text.p, strlen("2026-03") });
+}
+
+void mst_accounts_write(const struct mst_accounts *a, struct mst_json_writer *w)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_jw_object_begin(w);
+    write_head(a, &(struct mst_json_writer){ .out = &text });
+    mst_jw_put_str(w, HEAD_KEY, mst_buf_span(&text));
+    MST_EACH_ITEM (from_s, a->expired) {
+        write_month_key(*from_s, w);
+        mst_jw_null(w);
+    }
+    MST_EACH_ITEM (month, a->months) {
+        if (!(*month)->changed)
+            continue;
+        text.n = 0;
+        if ((*month)->closed.n)
+            mst_buf_str(&text, mst_buf_span(&(*month)->closed));
+        else
+            write_month(a, *month, &(struct mst_json_writer){ .out = &text });
+        write_month_key((*month)->from_s, w);
+        mst_jw_str(w, mst_buf_span(&text));
+    }
+    mst_jw_object_end(w);
+}

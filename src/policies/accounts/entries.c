@@ -1,0 +1,81 @@
+/*
+ * entries.c - see entries.h.
+ */
+#include "accounts/entries.h"
+
+enum { DAY_S = 86400 };
+
+bool mst_run_end_is_early(struct mst_str reason)
+{
+    return reason.n && !mst_str_is(reason, "Finished");
+}
+
+bool mst_run_end_is_eviction(struct mst_str reason)
+{
+    return mst_run_end_is_early(reason) && !mst_str_is(reason, "Failed") &&
+           !mst_str_is(reason, "Deleted") && !mst_str_is(reason, "NodeLost");
+}
+
+static void post_use(struct mst_accounts *a, const struct mst_run_entry *e, int64_t from_ns)
+{
+    for (bool enters = false; from_ns < e->until_ns || enters;) {
+        struct mst_month_account *month = mst_accounts_month(a, from_ns / MST_NS_PER_S);
+        struct mst_account_sums *row = mst_accounts_row(a, month, e->team, e->user);
+        const int64_t end_ns = month->until_s * MST_NS_PER_S;
+        const int64_t to_ns = MST_MIN(end_ns, e->until_ns);
+        row->gpu_seconds +=
+            e->gpu_seconds * (double)(to_ns - from_ns) / (double)(e->until_ns - e->at_ns);
+        row->jobs += enters && e->is_job;
+        row->carried += enters && e->is_job;
+        enters = to_ns == end_ns;
+        from_ns = to_ns;
+    }
+}
+
+static uint32_t day_of(const struct mst_month_account *month)
+{
+    return (uint32_t)(month->from_s / DAY_S);
+}
+
+static void post_start(struct mst_accounts *a, const struct mst_run_entry *e,
+                       struct mst_month_account *month)
+{
+    struct mst_account_sums *row = mst_accounts_row(a, month, e->team, e->user);
+    struct mst_interruptions before = mst_accounts_interruptions(a, e->job);
+    if (!before.count) {
+        row->jobs++;
+        return;
+    }
+    if (before.month_day != day_of(month)) {
+        row->jobs++;
+        row->carried++;
+    }
+    before.count--;
+    mst_accounts_interrupt(a, e->job, before);
+}
+
+static void post_interruption(struct mst_accounts *a, const struct mst_run_entry *e,
+                              const struct mst_month_account *month)
+{
+    mst_assert(e->job);
+    const uint32_t count = mst_accounts_interruptions(a, e->job).count;
+    mst_accounts_interrupt(a, e->job, (struct mst_interruptions){ count + 1, day_of(month) });
+}
+
+void mst_accounts_post(struct mst_accounts *a, const struct mst_run_entry *e, int64_t counted_ns)
+{
+    const int64_t at_ns = MST_MAX(e->at_ns, a->since_ns);
+    if (e->kind == MST_RUN_WENT_ON) {
+        post_use(a, e, MST_MAX(at_ns, counted_ns));
+        return;
+    }
+    if (mst_entry_precedes(e, counted_ns))
+        return;
+    struct mst_month_account *month = mst_accounts_month(a, at_ns / MST_NS_PER_S);
+    if (e->kind == MST_RUN_STARTED)
+        post_start(a, e, month);
+    else if (e->kind == MST_RUN_INTERRUPTED)
+        post_interruption(a, e, month);
+    else
+        mst_accounts_row(a, month, e->team, e->user)->evictions++;
+}
