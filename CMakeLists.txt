@@ -188,7 +188,8 @@ if(CMAKE_CROSSCOMPILING_EMULATOR)
   file(GENERATE OUTPUT muster-emulated
        CONTENT "#!/bin/sh\nQEMU_ARGV0=$0 exec '${emulator}' '$<TARGET_FILE:muster>' \"$@\"\n"
        FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
-  list(APPEND test_environment MUSTER=${PROJECT_BINARY_DIR}/muster-emulated)
+  list(APPEND test_environment MUSTER=${PROJECT_BINARY_DIR}/muster-emulated
+              "MST_EMULATOR='${emulator}'")
 elseif(TARGET muster)
   list(APPEND test_environment MUSTER=$<TARGET_FILE:muster>)
 endif()
@@ -257,6 +258,15 @@ register_test(test_daemon_sim sim test_daemon_sim)
 add_executable(muster-faulty EXCLUDE_FROM_ALL src/commands/cli/main.c tests/e2e/planted_faults.c)
 target_link_libraries(muster-faulty PRIVATE ${everything} mst_version)
 target_link_options(muster-faulty PRIVATE -Wl,--wrap=mst_work_begin -Wl,--wrap=mst_cluster_pod_add)
+
+# Only the daemon keeps accounts. This program keeps them in `muster simulate`, for months at a time.
+add_executable(muster-with-accounts src/commands/cli/main.c tests/golden/with_accounts.c
+               tests/support/accounts_server.c)
+target_include_directories(muster-with-accounts PRIVATE tests/support)
+target_link_libraries(muster-with-accounts PRIVATE ${everything} mst_version)
+foreach(function new event step free)
+  target_link_options(muster-with-accounts PRIVATE -Wl,--wrap=mst_engine_${function})
+endforeach()
 
 file(GLOB engine_sim_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/sim/engine/*.c)
 target_sources(test_engine_sim PRIVATE ${engine_sim_sources})

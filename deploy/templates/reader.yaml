@@ -3,7 +3,7 @@
 - {apiGroups: [""], resources: [events, limitranges]}
 - apiGroups: [""]
   resources: [configmaps]
-  resourceNames: [muster-installation, muster-queues, muster-queue-usage, cluster-autoscaler-status]
+  resourceNames: [muster-installation, muster-queues, muster-queue-usage, muster-accounts, cluster-autoscaler-status]
 - {apiGroups: [""], resources: [configmaps], resourceNames: {{ include "muster.answerNames" . }}}
 - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [muster]}
 - {apiGroups: [apps], resources: [deployments, daemonsets]}

@@ -1,4 +1,5 @@
 """The log gives each team's GPU hours within 1 % of the bindings, which come from a recording of the pods.
+The scheduler's stored accounts give them within 0.5 %.
 
 With the argument --long, it runs two months of each site of bench/sites that has GPUs, and 100 timelines.
 """
@@ -11,8 +12,10 @@ import sys
 import time
 import unittest
 from collections import Counter
+from datetime import datetime
 from pathlib import Path
 
+import kept_accounts
 from builders import GPU, MUSTER
 from elastic_jobs import nodes as ray_nodes
 from random_timeline import START_S
@@ -28,12 +31,12 @@ def stamp(seconds):
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(START_S + seconds))
 
 
-def lead(objects, teams, seconds, *flags):
+def lead(objects, teams, seconds, *flags, program=(MUSTER,)):
     """Runs one leader. Returns its process, the past bindings as (team, GPUs, from, until), and the others by pod."""
     Path("in.json").write_text("\n".join(map(json.dumps, objects)))
     Path("queues.json").write_text(json.dumps(teams))
     Path("recording").unlink(missing_ok=True)
-    command = [MUSTER, "simulate", "-f", "in.json", "--until", f"{seconds}s", "-v", "2", "--record", "recording"]
+    command = [*program, "simulate", "-f", "in.json", "--until", f"{seconds}s", "-v", "2", "--record", "recording"]
     command += ["--queues", "queues.json"] if teams else []
     done = subprocess.run([*command, *flags], capture_output=True, text=True, check=False)
     assert done.returncode in (0, 3), done.stderr
@@ -92,16 +95,16 @@ def job_of(name):
     return name.partition("-")[0]
 
 
-def failovers(seed):
+def failovers(seed, programs=LEADERS * [(MUSTER,)], length=TERM):
     """Returns each leader's log, and the bindings. One job is deleted in each time without a leader."""
     draw, objects, now, logs, bindings = random.Random(seed), CLASSES + nodes(8), 0, [], []
-    for term in range(LEADERS):
+    for term, program in enumerate(programs):
         plan_faults(draw, objects, now)
         objects += [o for i in range(6) for o in draw_workload(draw, f"{'ab'[i % 2]}/t{term}j{i}")]
-        objects.append(job(f"a/last{term}", at=TERM - 9, gpus=0, run=1))  # The leader works until its end.
-        done, ended, running = lead(objects, [team("a", 32), team("b", 32)], TERM, "-o", "json")
+        objects.append(job(f"a/last{term}", at=length - 9, gpus=0, run=1))  # The leader works until its end.
+        done, ended, running = lead(objects, [team("a", 32), team("b", 32)], length, "-o", "json", program=program)
         gap, deleted = draw.randint(2, 60), job_of(draw.choice(sorted(running)))
-        now += TERM + gap
+        now += length + gap
         logs.append(done.stderr)
         bindings += ended + [(*rest, now - gap * (job_of(name) == deleted)) for name, rest in running.items()]
         stored = json.loads(re.sub(r"simulate\.muster/(?!run-for)", "past/", done.stdout))["items"]
@@ -124,6 +127,57 @@ def listed_jobs(*logs):
     return [(row["job"], round(row["gpuHours"]), row["evictions"], row["result"]) for row in json.loads(report)["jobs"]]
 
 
+def months_of_sites():
+    """A pod that arrives terminating has never started, so neither the log nor the accounts have it."""
+    months = [(name, seed) for name, site in SITES.items() if site.resource == GPU for seed in (1, 2)]
+    for site, seed in months if LONG else [("elastic", 1)]:
+        month = Month(site, seed)
+        stuck = {name for name, drawn in month.jobs.items() if drawn.kind.form == "stuck"}
+        yield site, seed, [o for o in month.objects if o["metadata"]["name"] not in stuck], month.queues
+
+
+def worst_error(totals, bindings, since, until):
+    """The totals must have the same teams as the bindings."""
+    got, bound = {row["team"]: row["gpuHours"] for row in totals if row["gpuHours"]}, Counter()
+    for name, gpus, begin, end in bindings:
+        bound[name] += gpus * max(min(end, until) - max(begin, since), 0) / HOUR
+    bound = +bound
+    assert got.keys() == bound.keys(), (got, bound)
+    return max(abs(got[name] / hours - 1) for name, hours in bound.items())
+
+
+class Accounts(unittest.TestCase):
+    def compare(self, bindings):
+        """Returns the error of the worst team in the first month."""
+        report = kept_accounts.report("--by", "team", "--until", stamp(MONTH))
+        kept_accounts.FILE.unlink()
+        until = datetime.fromisoformat(report["accounts"]["until"].replace("Z", "+00:00")).timestamp() - START_S
+        error = worst_error(report["totals"], bindings, 0, min(until, MONTH))
+        self.assertLess(error, 0.005, report["totals"])
+        return error
+
+    def test_months(self):
+        for site, seed, objects, queues in months_of_sites():
+            with self.subTest(site=site, seed=seed):
+                length = (MONTH if LONG else 4 * DAY) + 9 * HOUR
+                namespaces = sorted({o["metadata"]["namespace"] for o in objects if "namespace" in o["metadata"]})
+                queues = queues or [team(name) for name in namespaces]
+                done, ended, running = lead(objects, queues, length, program=kept_accounts.leader())
+                logged = subprocess.check_output([MUSTER, "history", "-f-", "-ojson"], input=done.stderr, text=True)
+                totals = kept_accounts.report("--by", "team")["total"], json.loads(logged)["total"]
+                print(f"{site}, seed {seed}: error up to {self.compare(until_the_end(ended, running, length)):.3%}")
+                self.assertEqual(*((total["jobs"], total["evictions"]) for total in totals))
+
+    def test_failovers_and_drains(self):
+        """Every other leader is killed, at any time between two writes, and loses what has ended since the first."""
+        seeds, errors = range(100 if LONG else 5), []
+        for seed in seeds:
+            with self.subTest(seed=seed):
+                programs = [kept_accounts.leader(killed=(seed + term) % 2) for term in range(LEADERS)]
+                errors.append(self.compare(failovers(seed, programs, TERM + seed * 67 % 300)[1]))
+        print(f"{len(seeds)} timelines: error up to {max(errors):.3%}")
+
+
 class Hours(unittest.TestCase):
     def compare(self, logs, bindings, since, until):
         """Returns the error of the worst team."""
@@ -132,25 +186,15 @@ class Hours(unittest.TestCase):
             file.write_text(log)
         flags = "--by", "team", "--since", stamp(since), "--until", stamp(until), "-o", "json"
         report = json.loads(subprocess.check_output([MUSTER, "history", "-f", *files, *flags]))
-        got, bound = {row["team"]: row["gpuHours"] for row in report["totals"]}, Counter()
-        for name, gpus, begin, end in bindings:
-            bound[name] += gpus * max(min(end, until) - max(begin, since), 0) / HOUR
-        bound = +bound
-        self.assertEqual(got.keys(), bound.keys())
-        error = max(abs(got[name] / hours - 1) for name, hours in bound.items())
-        self.assertLess(error, 0.01, (got, bound))
+        error = worst_error(report["totals"], bindings, since, until)
+        self.assertLess(error, 0.01, report["totals"])
         return error
 
     def test_a_report_on_the_next_morning(self):
-        months = [(name, seed) for name, site in SITES.items() if site.resource == GPU for seed in (1, 2)]
         length = MONTH if LONG else 4 * DAY
-        for site, seed in months if LONG else [("elastic", 1)]:
+        for site, seed, objects, queues in months_of_sites():
             with self.subTest(site=site, seed=seed):
-                month = Month(site, seed)
-                # A pod that arrives terminating has never started, so the log has no line for it.
-                stuck = {name for name, drawn in month.jobs.items() if drawn.kind.form == "stuck"}
-                objects = [o for o in month.objects if o["metadata"]["name"] not in stuck]
-                done, ended, running = lead(objects, month.queues, length + 9 * HOUR)
+                done, ended, running = lead(objects, queues, length + 9 * HOUR)
                 bindings = until_the_end(ended, running, length)
                 error = self.compare([done.stderr], bindings, 0, length)
                 part = (14 * DAY, 21 * DAY) if LONG else (2 * DAY, 3 * DAY)

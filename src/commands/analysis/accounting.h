@@ -7,6 +7,7 @@
 #ifndef MST_ANALYSIS_ACCOUNTING_H
 #define MST_ANALYSIS_ACCOUNTING_H
 
+#include "accounts/accounts.h"
 #include "trace/trace.h"
 
 /* The end is not part of it. INT64_MIN and INT64_MAX leave a side open. */
@@ -50,8 +51,14 @@ struct mst_accounted_total {
     int64_t unfinished_until_ms; /* the latest time that those jobs are known to have run */
 };
 
+#define MST_ACCOUNTING_OTHERS "(others)"
+
 struct mst_accounting {
     const struct mst_trace *trace;
+    const struct mst_accounts *accounts; /* If these are the source, the trace is empty. */
+    bool has_others;             /* Users or teams that the query tells apart share a row. */
+    const char *why_no_accounts; /* a sentence for the notes, or NULL */
+    int64_t now_s;               /* of the cluster that has the accounts */
     struct mst_accounting_query query;
     MST_VEC(struct mst_accounted_job) jobs;     /* by submit time; none if totals are wanted */
     MST_VEC(struct mst_accounted_total) totals; /* by month, then the largest first */
@@ -69,6 +76,11 @@ static inline bool mst_accounting_wants_totals(const struct mst_accounting_query
 /* The trace was read for accounting, and must outlive the result. */
 struct mst_accounting mst_accounting_of(const struct mst_trace *trace,
                                         const struct mst_accounting_query *query);
+/* Returns whether the period begins and ends with months of UTC, or is open. */
+bool mst_period_has_whole_months(struct mst_accounting_period period);
+/* The query wants totals of whole months, and selects only by user and team. */
+struct mst_accounting mst_accounting_of_accounts(const struct mst_accounts *accounts,
+                                                 const struct mst_accounting_query *query);
 void mst_accounting_done(struct mst_accounting *accounting);
 
 #endif

@@ -5,6 +5,7 @@
 
 #include <math.h>
 
+#include "accounts/accounts_format.h"
 #include "analysis/trace_print.h"
 #include "base/time_text.h"
 #include "manifest/job_names.h"
@@ -70,7 +71,8 @@ static void put_total(const struct printer *p, const struct mst_accounted_total 
                       row_writer *put)
 {
     const struct mst_accounting_query *query = &p->a->query;
-    const bool overall = total == &p->a->total;
+    const bool overall = total == &p->a->total, stored = p->a->accounts;
+    const bool has_evictions = total->jobs && total->jobs_showing_evictions == total->jobs;
     const struct mst_date date = mst_date_of(total->month_ms / 1000);
     const struct mst_str month =
         mst_arena_printf(&p->sheet->scratch, "%04d-%02d", (int)date.year, (int)date.month);
@@ -83,13 +85,12 @@ static void put_total(const struct printer *p, const struct mst_accounted_total 
         { "SHARE", "share", MST_SHEET_SHARE,
           .number = ratio(total->gpu_seconds, total->whole_gpu_seconds), .hidden = overall },
         { "MEAN-WAIT", "meanWaitSeconds", MST_SHEET_SECONDS,
-          .number = ratio(total->waits_s, total->jobs_with_wait) },
+          .number = ratio(total->waits_s, total->jobs_with_wait), .hidden = stored && p->table },
         { "EVICTIONS", "evictions", MST_SHEET_NUMBER,
-          .number =
-              evictions_or_unknown(total->evictions,
-                                   total->jobs && total->jobs_showing_evictions == total->jobs) },
+          .number = evictions_or_unknown(total->evictions, stored || has_evictions) },
         { "UNFINISHED", "unfinishedGPUHours", MST_SHEET_HOURS,
-          .number = total->unfinished_gpu_seconds / 3600, .hidden = p->narrow },
+          .number = if_known(!stored, total->unfinished_gpu_seconds / 3600),
+          .hidden = p->narrow || (stored && p->table) },
     };
     put(p->sheet, cells, MST_COUNT(cells));
 }
@@ -161,9 +162,49 @@ static void note_unfinished(const struct printer *p)
     note(p, text.p);
 }
 
+static const char *time_text(const struct printer *p, int64_t unix_s)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_time_print(unix_s, 0, &text);
+    return mst_arena_str(&p->sheet->scratch, mst_buf_span(&text)).p;
+}
+
+#define NOTE(p, ...) note((p), mst_arena_printf(&(p)->sheet->scratch, __VA_ARGS__).p)
+
+static void note_accounts(const struct printer *p)
+{
+    const struct mst_accounts *accounts = p->a->accounts;
+    const struct mst_accounting_period period = p->a->query.period;
+    const int64_t until_s = accounts->until_ns / MST_NS_PER_S;
+    NOTE(p, "From the scheduler's accounts of all namespaces, which run from %s to %s.",
+         time_text(p, accounts->since_ns / MST_NS_PER_S), time_text(p, until_s));
+    if (period.from_ms != INT64_MIN && period.from_ms < accounts->since_ns / MST_NS_PER_MS)
+        note(p, "They lack the time before that; -f takes muster's log, and -f cluster the jobs "
+                "that still exist.");
+    if (p->a->now_s - until_s > MST_ACCOUNTS_SILENCE_NS / MST_NS_PER_S &&
+        period.until_ms > until_s * 1000)
+        note(p, "Warning: they have not been written since. The scheduler needs team queues, and "
+                "its log tells if it cannot write the ConfigMap " MST_ACCOUNTS_NAME ".");
+    MST_EACH_ITEM (gap, accounts->gaps)
+        if (gap->until_s * 1000 > period.from_ms && gap->from_s * 1000 < period.until_ms)
+            NOTE(p, "Warning: they were not kept from %s to %s, and lack what ended in that time.",
+                 time_text(p, gap->from_s), time_text(p, gap->until_s));
+    if (p->a->has_others)
+        note(p, "A month has room for 1,000 users, so the smallest of a team share the "
+                "row " MST_ACCOUNTING_OTHERS ". It can include hours of those who have a row.");
+}
+
 static void put_notes(const struct printer *p)
 {
     const struct mst_trace *trace = p->a->trace;
+    if (p->a->accounts) {
+        note_accounts(p);
+        return;
+    }
+    if (p->a->why_no_accounts)
+        note(p, p->a->why_no_accounts);
+    if (p->a->why_no_accounts && p->a->query.ns)
+        NOTE(p, "Only the namespace %s counts here; -A reads all.", p->a->query.ns);
     if (trace->format == MST_TRACE_OBJECTS) {
         note(p, "Objects lack the jobs and pods that were deleted, and so most evictions. A job "
                 "without a queue label has its namespace as its team.");
@@ -190,6 +231,12 @@ static void put_json(const struct printer *p)
     mst_jw_array_end(w);
     mst_jw_key(w, "total");
     put_total(p, &p->a->total, mst_sheet_add);
+    if (p->a->accounts) {
+        mst_jw_put_object(w, "accounts");
+        mst_jw_put_text(w, "since", time_text(p, p->a->accounts->since_ns / MST_NS_PER_S));
+        mst_jw_put_text(w, "until", time_text(p, p->a->accounts->until_ns / MST_NS_PER_S));
+        mst_jw_object_end(w);
+    }
     mst_jw_put_array(w, "notes");
     put_notes(p);
     mst_jw_array_end(w);
@@ -200,7 +247,7 @@ static void put_json(const struct printer *p)
 static void put_table(const struct printer *p, struct mst_buf *out)
 {
     const struct mst_accounting *a = p->a;
-    if (a->total.jobs) {
+    if (a->total.jobs || a->totals.n) {
         mst_table_print(&p->sheet->table, mst_colours_wanted(), out);
         mst_buf_printf(p->notes, "\n%u job%s, %.2f GPU hours\n", a->total.jobs,
                        mst_trace_plural(a->total.jobs), a->total.gpu_seconds / 3600);

@@ -4,6 +4,7 @@
 #include "analysis/accounting_print.h"
 #include "api/names.h"
 #include "cli/live.h"
+#include "cli/stored_accounts.h"
 #include "cli/trace_input.h"
 #include "client/clock.h"
 #include "trace/results.h"
@@ -105,8 +106,8 @@ static bool reads_cluster(const struct mst_args *args)
 }
 
 /* Reading a cluster narrows the query to the context's namespace, whose name `trace` keeps. */
-static int read_history(const struct mst_args *args, struct mst_accounting_query *query,
-                        struct mst_trace *trace)
+static int read_history(const struct mst_args *args, struct mst_live *live,
+                        struct mst_accounting_query *query, struct mst_trace *trace)
 {
     MST_AUTO(mst_buf) text = { 0 };
     const char *label = mst_args_text(args, "user-label", NULL);
@@ -120,19 +121,19 @@ static int read_history(const struct mst_args *args, struct mst_accounting_query
     if (mst_args_has(args, "until"))
         options.until_s = MST_MIN(query->period.until_ms / 1000, mst_wall_now() / MST_NS_PER_S);
     if (reads_cluster(args)) {
-        MST_AUTO(mst_live) live = { .wants_history = true, .confined = true };
-        const int code = mst_live_read(&live, args, NULL);
+        const int code = mst_live_read(live, args, NULL);
         if (code)
             return code;
-        const struct mst_ns_scope scope = mst_scope_of(&live, args);
+        const struct mst_ns_scope scope = mst_scope_of(live, args);
         query->ns = scope.all ? NULL : mst_arena_str(&trace->arena, scope.ns).p;
-        mst_trace_input_collect(live.snapshot, &text);
+        mst_trace_input_collect(live->snapshot, &text);
+        options.present_s = live->read_s;
+        mst_live_done(live);
         if (!text.n) {
             trace->format = MST_TRACE_OBJECTS;
             return MST_EXIT_OK;
         }
         source.text = mst_buf_span(&text);
-        options.present_s = live.read_s;
     }
     return mst_trace_input_read(args, &source, options, trace);
 }
@@ -155,15 +156,13 @@ static int check_query(const struct mst_args *args, const struct mst_accounting_
     return MST_EXIT_OK;
 }
 
-static int answer(const struct mst_args *args, const struct mst_accounting_query *query,
-                  const struct mst_trace *trace)
+static int answer(const struct mst_args *args, const struct mst_accounting *accounting)
 {
-    MST_AUTO(mst_accounting) accounting = mst_accounting_of(trace, query);
     MST_AUTO(mst_buf) out = { 0 };
     MST_AUTO(mst_buf) notes = { 0 };
     const char *output = mst_args_text(args, "output", "table");
     if (strcmp(output, "name") == 0) {
-        mst_accounting_print_names(&accounting, &out);
+        mst_accounting_print_names(accounting, &out);
         return mst_print(&out);
     }
     mst_sheet_format format = MST_SHEET_TABLE;
@@ -171,22 +170,73 @@ static int answer(const struct mst_args *args, const struct mst_accounting_query
         format = MST_SHEET_JSON;
     else if (strcmp(output, "csv") == 0)
         format = MST_SHEET_CSV;
-    mst_accounting_print(&accounting, format, strcmp(output, "wide") == 0, &out, &notes);
+    mst_accounting_print(accounting, format, strcmp(output, "wide") == 0, &out, &notes);
     return mst_print_table(args, &out, &notes);
 }
 
-static int run(const struct mst_args *args)
+static int answer_from_history(const struct mst_args *args, struct mst_live *live,
+                               struct mst_accounting_query query, const char *why_no_accounts)
 {
     MST_AUTO(mst_trace) trace = { 0 };
-    struct mst_accounting_query query;
-    int code = read_query(args, &query);
-    if (!code)
-        code = read_history(args, &query, &trace);
+    int code = read_history(args, live, &query, &trace);
     if (!code && trace.lacks_zones) /* The table shows such dates as they are written. */
         code = read_period(args, false, &query.period);
     if (!code)
         code = check_query(args, &query, &trace);
-    return code ? code : answer(args, &query, &trace);
+    if (code)
+        return code;
+    MST_AUTO(mst_accounting) accounting = mst_accounting_of(&trace, &query);
+    accounting.why_no_accounts = why_no_accounts;
+    return answer(args, &accounting);
+}
+
+/* Returns NULL if accounts could answer the query. */
+static const char *beyond_accounts(const struct mst_args *args,
+                                   const struct mst_accounting_query *query)
+{
+    if (query->ns || query->job || query->results)
+        return "The scheduler's accounts have no namespaces, single jobs or results, so this comes "
+               "from the cluster's objects.";
+    if (mst_args_has(args, "user-label"))
+        return "The scheduler's accounts have its own choice of users, so with --user-label this "
+               "comes from the cluster's objects.";
+    if (!mst_period_has_whole_months(query->period))
+        return "The scheduler's accounts have only whole months of UTC, such as --since 2026-03, "
+               "so this comes from the cluster's objects.";
+    return NULL;
+}
+
+static int answer_totals(const struct mst_args *args, struct mst_live *live,
+                         struct mst_accounting_query query)
+{
+    struct mst_accounting_query in_utc = query;
+    int code = read_period(args, false, &in_utc.period);
+    if (code)
+        return code;
+    const char *beyond = beyond_accounts(args, &in_utc);
+    if (beyond)
+        return answer_from_history(args, live, query, beyond);
+    MST_AUTO(mst_stored_accounts) stored = { 0 };
+    code = mst_stored_accounts_fetch(live, args, &stored);
+    if (code)
+        return code;
+    if (stored.lack)
+        return answer_from_history(args, live, query, stored.lack);
+    MST_AUTO(mst_accounting) accounting = mst_accounting_of_accounts(&stored.accounts, &in_utc);
+    accounting.now_s = mst_client_server_time(live->client);
+    return answer(args, &accounting);
+}
+
+static int run(const struct mst_args *args)
+{
+    MST_AUTO(mst_live) live = { .wants_history = true, .confined = true };
+    struct mst_accounting_query query;
+    const int code = read_query(args, &query);
+    if (code)
+        return code;
+    if (mst_accounting_wants_totals(&query) && !mst_args_has(args, "trace"))
+        return answer_totals(args, &live, query);
+    return answer_from_history(args, &live, query, NULL);
 }
 
 static const struct mst_flag flags[] = {
@@ -233,6 +283,10 @@ static const struct mst_flag flags[] = {
     { .name = "user-label",
       .arg = "KEY",
       .help = "the pod label that names the user, if you have set queues.userLabel" },
+    { .name = "scheduler-namespace",
+      .arg = "NAMESPACE",
+      .help = "where the scheduler has its Lease and its accounts (default: as the chart has\n"
+              "recorded it, or else kube-system)" },
     MST_TRACE_NOTATION_FLAGS,
     MST_LIVE_FLAGS,
 };
@@ -250,7 +304,8 @@ const struct mst_command mst_command_history = {
         "run count until the source ends, with the result Unfinished.\n"
         "\n"
         "By default it reads the cluster's objects, for which one namespace's rights suffice.\n"
-        "Deleted jobs and evicted pods are missing there; the scheduler's log has them.\n"
+        "Deleted jobs and evicted pods are missing there; the scheduler's log has them. With team\n"
+        "queues, so do its accounts, which give the totals of whole months for all namespaces.\n"
         "\n"
         "Exit code 0: success, also without jobs. 2: invalid input. 1: the cluster is unreachable\n"
         "or denies access.",
@@ -262,7 +317,7 @@ const struct mst_command mst_command_history = {
     .names_job = true,
     .examples = "  muster history --since 7d\n"
                 "  muster history --state failed,timeout -o name\n"
-                "  muster history -A --by user --since 2026-03 --until 2026-04\n"
+                "  muster history --by user --since 2026-03 --until 2026-04\n"
                 "  muster history -f logs/*.log --by month --by team -o csv\n"
                 "  muster history --trace examples/trace/sacct.txt\n",
     .plugin = true,

@@ -1,0 +1,116 @@
+/*
+ * stored_accounts.c - see stored_accounts.h.
+ *
+ * No search by name finds the ConfigMap, since a tenant can create one in its own namespace.
+ */
+#include "cli/stored_accounts.h"
+
+#include <event2/event.h>
+
+#include "accounts/accounts_format.h"
+#include "api/installation.h"
+#include "api/names.h"
+#include "codec/doc.h"
+
+struct fetching {
+    struct mst_live *live;
+    struct mst_arena *arena;
+    int status;                     /* 0 without an answer */
+    const struct mst_value *object; /* only with the status 200 */
+    struct mst_str problem;
+};
+
+static void on_fetched(void *ctx, const struct mst_reply *reply)
+{
+    struct fetching *f = ctx;
+    struct mst_err err;
+    const struct mst_str login = mst_reply_login_problem(reply, f->arena);
+    event_base_loopbreak(f->live->loop);
+    f->status = reply->net == MST_NET_OK ? reply->status : 0;
+    f->problem = login.n ? login : mst_arena_str(f->arena, reply->problem);
+    if (f->status == 200 && mst_json_parse(mst_arena_str(f->arena, reply->body), NULL, f->arena,
+                                           NULL, &f->object, &err)) {
+        f->status = 0;
+        f->problem = MST_STR("the response is no JSON; is this a Kubernetes API server?");
+    }
+}
+
+/* Returns an exit code. That the ConfigMap is missing or forbidden is no failure. */
+static int fetch(struct fetching *f, struct mst_str ns, const char *name)
+{
+    const struct mst_request_spec spec = {
+        .method = MST_GET,
+        .path =
+            mst_arena_printf(f->arena, "/api/v1/namespaces/%.*s/configmaps/%s", MST_ARG(ns), name),
+        .done = on_fetched,
+        .ctx = f,
+    };
+    f->object = NULL;
+    (void)mst_client_send(f->live->client, &spec);
+    mst_live_wait(f->live);
+    if (f->status == 200 || f->status == 403 || f->status == 404)
+        return MST_EXIT_OK;
+    mst_print_error("muster history: %.*s: get the ConfigMap %s: %.*s\n",
+                    MST_ARG(f->live->connection.server), name, MST_ARG(f->problem));
+    return MST_EXIT_FAILED;
+}
+
+/* Sets `*ns` if the chart has recorded one. */
+static int find_namespace(struct fetching *f, struct mst_str *ns)
+{
+    const int code = fetch(f, MST_STR("kube-system"), MST_INSTALLATION_NAME);
+    const struct mst_str recorded = mst_value_text(f->object, "data.schedulerNamespace");
+    if (recorded.n && mst_name_ok(MST_NAME_LABEL, recorded))
+        *ns = recorded;
+    return code;
+}
+
+/* Returns NULL, or why there are no accounts. */
+static const char *take(const struct fetching *f, struct mst_str ns, struct mst_accounts *out)
+{
+    struct mst_err err;
+    if (f->status == 403)
+        return "You may not read the scheduler's accounts, which needs the role muster-reader, so "
+               "this comes from the cluster's objects.";
+    if (f->object && mst_accounts_read(f->object, 0, out, &err))
+        return mst_arena_printf(f->arena,
+                                "Warning: the ConfigMap %.*s/" MST_ACCOUNTS_NAME
+                                " %s, so this comes from the cluster's objects.",
+                                MST_ARG(ns), err.text)
+            .p;
+    if (out->since_ns)
+        return NULL;
+    return mst_arena_printf(
+               f->arena,
+               "The scheduler keeps accounts only with team queues, and %.*s has none "
+               "(see --scheduler-namespace), so this comes from the cluster's objects.",
+               MST_ARG(ns))
+        .p;
+}
+
+int mst_stored_accounts_fetch(struct mst_live *live, const struct mst_args *args,
+                              struct mst_stored_accounts *out)
+{
+    struct fetching f = { .live = live, .arena = &out->arena };
+    struct mst_str ns = mst_str_of(mst_args_text(args, "scheduler-namespace", "kube-system"));
+    if (!mst_name_ok(MST_NAME_LABEL, ns))
+        return mst_usage_error(args->command,
+                               "flag --scheduler-namespace: \"%s\" is not a namespace name", ns.p);
+    int code = mst_live_connect(live, args, NULL);
+    if (!code && !mst_args_has(args, "scheduler-namespace"))
+        code = find_namespace(&f, &ns);
+    if (!code)
+        code = fetch(&f, ns, MST_ACCOUNTS_NAME);
+    if (code)
+        return code;
+    out->accounts.syms = mst_syms_new();
+    out->lack = take(&f, ns, &out->accounts);
+    return MST_EXIT_OK;
+}
+
+void mst_stored_accounts_done(struct mst_stored_accounts *stored)
+{
+    mst_accounts_done(&stored->accounts);
+    mst_syms_free(stored->accounts.syms);
+    mst_arena_done(&stored->arena);
+}

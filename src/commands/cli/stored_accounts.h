@@ -1,0 +1,22 @@
+/*
+ * stored_accounts.h - finds the scheduler's accounts in a cluster, and reads them without any list.
+ */
+#ifndef MST_STORED_ACCOUNTS_H
+#define MST_STORED_ACCOUNTS_H
+
+#include "accounts/accounts.h"
+#include "cli/live.h"
+
+/* Zero-initialised is valid. */
+struct mst_stored_accounts {
+    struct mst_accounts accounts; /* with symbols of their own */
+    const char *lack;             /* a sentence on why there are none, or NULL */
+    struct mst_arena arena;
+};
+
+/* Connects `live`. Returns an exit code, which is MST_EXIT_OK also with a `lack`. */
+int mst_stored_accounts_fetch(struct mst_live *live, const struct mst_args *args,
+                              struct mst_stored_accounts *out);
+void mst_stored_accounts_done(struct mst_stored_accounts *stored);
+
+#endif
