@@ -266,6 +266,10 @@ _muster() {
         COMPREPLY=()
         return
         ;;
+    history:--scheduler-namespace)
+        COMPREPLY=()
+        return
+        ;;
     history:--trace-column)
         COMPREPLY=()
         return
@@ -923,7 +927,7 @@ _muster() {
     jobs) words="--namespace -n --all-namespaces -A --team --user -u --state --node --selector -l --fresh --watch -w --interval --output -o --no-headers --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --help" ;;
     explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --all-remedies --fresh --output -o --help" ;;
     top) words="--unavailable --by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o --no-headers nodes users groups namespaces queues jobs --help" ;;
-    history) words="--namespace -n --all-namespaces -A --user -u --team --state -s --since -S --until -E --by --output -o --no-headers --trace -f --user-label --trace-column --trace-format --kubeconfig --context --help" ;;
+    history) words="--namespace -n --all-namespaces -A --user -u --team --state -s --since -S --until -E --by --output -o --no-headers --trace -f --user-label --scheduler-namespace --trace-column --trace-format --kubeconfig --context --help" ;;
     ui) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --help" ;;
     simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --timing --record --replay --trace --size-for --compare --reruns --all-jobs --movable --move-cost --checkpoint-interval --trace-column --trace-format --help" ;;
     forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --publish --watch -w --interval --secure-port --bind-address --output -o --help" ;;
