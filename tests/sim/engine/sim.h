@@ -248,6 +248,7 @@ struct sim {
     struct mst_engine *engine;
     struct mst_log log;
     struct sim_logged logged;
+    struct sim_accounts *accounts; /* check_accounts.c; NULL if no engine keeps any */
     unsigned switched_off;
     struct mst_effects out;
     int64_t now;
@@ -391,6 +392,11 @@ struct sim_check {
     void (*taken_over)(struct sim *s); /* after its first step */
     void (*rest)(struct sim *s, enum sim_stage stage);
 };
+
+/* check_accounts.c: for each new engine, and before its end. */
+void sim_accounts_begin(struct sim *s);
+void sim_accounts_end(struct sim *s);
+void sim_accounts_free(struct sim_accounts *accounts);
 
 #define SIM_FEATURE(name) extern const struct sim_feature sim_feature_##name;
 #include "features.def"

@@ -112,6 +112,7 @@ void sim_new_engine(struct sim *s)
                                                              .seed = s->o.seed },
                                &err);
     mst_assert(s->engine);
+    sim_accounts_begin(s);
     s->unchanged_ns = 0;
 }
 
@@ -142,6 +143,7 @@ static void replace_engine(struct sim *s, bool loses_patches)
     s->takeover_s = s->now / SIM_SECOND;
     sim_lose_answers(s);
     s->cycles_before += mst_engine_cycles(s->engine) + 1;
+    sim_accounts_end(s);
     mst_engine_free(s->engine);
     sim_new_engine(s);
     memset(s->attempts, 0, sizeof(s->attempts));
