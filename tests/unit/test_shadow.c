@@ -191,6 +191,43 @@ static void test_logs_each_victim_job_and_preemptor_once(struct mst_test *t)
     rig_done(&rig);
 }
 
+static void test_sums_up_at_any_verbosity(struct mst_test *t)
+{
+    static const char *const uids[] = { "a", "b", "c", "d", "e", "f" };
+    struct rig rig;
+    rig_init(&rig, 20);
+    rig.log.level = 0;
+    for (size_t i = 0; i < MST_COUNT(uids); i++)
+        pod(&rig, uids[i], NULL, true);
+    for (uint64_t id = 1; id <= 4; id++) {
+        effect(&rig, MST_EFFECT_BIND, id, "a", "n1");
+        while (mst_shadow_stats_of(rig.shadow).only_here < id)
+            event_base_loop(rig.loop, EVLOOP_ONCE);
+    }
+    for (size_t i = 0; i < MST_COUNT(uids); i++) {
+        if (i < 3)
+            effect(&rig, MST_EFFECT_BIND, 10 + i, uids[i], i ? "n2" : "n1");
+        pod(&rig, uids[i], "n1", true);
+    }
+    pod(&rig, "gone", NULL, true);
+    mst_shadow_pod_gone(rig.shadow, MST_STR("gone"));
+    pod(&rig, "waits", NULL, true);
+    rehearse(&rig, 20, "job/a", "job/x");
+    mst_shadow_log_summary(rig.shadow);
+    static const char *const lines[] = {
+        "verdict=\"both schedulers chose the same node\" count=1\n",
+        "verdict=\"the other scheduler chose another node\" count=2\n",
+        "verdict=\"only the other scheduler bound the pod\" count=3\n",
+        "verdict=\"only muster would have bound the pod\" count=4\n",
+        "verdict=\"muster would have evicted the pod\" count=8\n",
+        "verdict=\"the pod still waits\" count=1\n",
+    };
+    t_int(t, rig.line_count, MST_COUNT(lines));
+    for (size_t i = 0; i < MST_COUNT(lines); i++)
+        t_ok(t, mst_str_contains(mst_buf_span(&rig.lines), lines[i]));
+    rig_done(&rig);
+}
+
 static void test_logs_each_condition_once(struct mst_test *t)
 {
     struct rig rig;
@@ -226,4 +263,5 @@ static void test_repeats_and_probes_wait(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_compares), T(test_leaves_out), T(test_gone), T(test_gives_up),
               T(test_writes_nothing), T(test_logs_each_victim_job_and_preemptor_once),
-              T(test_logs_each_condition_once), T(test_repeats_and_probes_wait))
+              T(test_sums_up_at_any_verbosity), T(test_logs_each_condition_once),
+              T(test_repeats_and_probes_wait))

@@ -45,5 +45,7 @@ struct mst_shadow_stats {
 };
 /* Since the start. */
 struct mst_shadow_stats mst_shadow_stats_of(const struct mst_shadow *shadow);
+/* Logs how often each verdict was given, at any verbosity. */
+void mst_shadow_log_summary(const struct mst_shadow *shadow);
 
 #endif
