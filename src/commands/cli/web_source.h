@@ -3,9 +3,9 @@
  *
  * Owns:       the event loop, the connection, the watches, the last state that could be loaded,
  *             and the last one with a forecast.
- * Invariants: a failed reload keeps those states and sets `problem`; at most one list, probe or load
- *             is in flight. While `working`, the second thread alone uses `next`, `retired` and
- *             the snapshot of `live`.
+ * Invariants: a failed reload keeps those states and sets `problem`; at most one list, probe or
+ *             load is in flight. While `working`, the second thread alone uses `next`, `retired`
+ *             and the snapshot of `live`.
  */
 #ifndef MST_WEB_SOURCE_H
 #define MST_WEB_SOURCE_H
