@@ -12,6 +12,7 @@ from timeline import Case, Run, job, main, nodes, pod, replica, service, team
 Json = dict[str, Any]
 SYSTEM = "system-cluster-critical"
 QUEUE = "scheduling.muster/queue"
+ADOPT = "scheduling.muster/adopt"
 TEAMS = [team("a", 8, 8), team("b", 24)]
 
 
@@ -88,10 +89,11 @@ class Preflight(unittest.TestCase):
         return subprocess.run([MUSTER, "preflight", "-f", "in.yaml", "-o", "json", *flags],
                               capture_output=True, text=True, check=False)
 
-    def found(self, *objects: Json, queues: Json | None = None, **values: object) -> dict[str, str]:
+    def found(self, *objects: Json, queues: Json | None = None, level: str = "warning",
+              **values: object) -> dict[str, str]:
         Path("values.yaml").write_text(json.dumps({"queues": {"list": TEAMS} | (queues or {})} | values))
         findings = json.loads(self.preflight(list(objects), "--config", "values.yaml").stdout)["findings"]
-        listed = [(f["object"], f["message"]) for f in findings if (f["check"], f["level"]) == ("limits", "warning")]
+        listed = [(f.get("object"), f["message"]) for f in findings if (f["check"], f["level"]) == ("limits", level)]
         self.assertEqual(len(listed), len(dict(listed)))
         return dict(listed)
 
@@ -143,7 +145,30 @@ class Preflight(unittest.TestCase):
         self.assertEqual(set(found), {"Deployment a/s", "CronJob a/nightly"})
 
     def test_without_the_policy_nothing_is_said_to_be_refused(self) -> None:
-        self.assertTrue(self.found(job("a/j"), limitPolicy=False)["Job a/j"].endswith("limit on nvidia.com/gpu"))
+        for values, refused in (({"limitPolicy": False}, False), ({"limitPolicy": None}, True),
+                                ({"extraArgs": ["-v=2", "--dry-run"]}, False),
+                                ({"extraArgs": ["--dry-run=true"]}, False), ({"extraArgs": ["--dry-run=false"]}, True)):
+            self.assertEqual("refuses" in self.found(job("a/j"), **values)["Job a/j"], refused, values)
+
+    def test_adopted_pods_do_not_speak_for_a_namespace_that_has_lost_its_label(self) -> None:
+        sweep = job("a/sweep"), labelled(owned(pod("a/sweep-x", schedulerName="muster"), "Job", "sweep"), ADOPT, "true")
+        self.assertEqual(set(self.found(*sweep, adoptNamespaces=True)), {"Job a/sweep"})
+        self.assertEqual(self.found(*sweep, labelled(make("Namespace", "a"), ADOPT, "true"), adoptNamespaces=True), {})
+
+    def test_a_workload_that_does_not_show_its_pods_is_unchecked(self) -> None:
+        def spark(name: str) -> Json:
+            return make("SparkApplication", name, "sparkoperator.k8s.io/v1beta2",
+                        spec={"executor": {"gpu": {"name": GPU, "quantity": 1}}})
+
+        def train(name: str) -> Json:
+            return make("TrainJob", name, "trainer.kubeflow.org/v1alpha1",
+                        spec={"trainer": {"resourcesPerNode": {"limits": {GPU: 8}}}})
+
+        objects = (spark("a/new"), train("a/new"), spark("b/unlimited"), spark("a/runs"), train("a/runs"),
+                   owned(pod("a/runs-x", schedulerName="muster"), "SparkApplication", "runs"),
+                   owned(job("a/child", schedulerName="muster"), "TrainJob", "runs"))
+        self.assertEqual(set(self.found(*objects, level="unchecked")), {"SparkApplication a/new", "TrainJob a/new"})
+        self.assertEqual(self.found(*objects, level="ok") | self.found(*objects), {})
 
     def test_the_installed_queues_and_invalid_values(self) -> None:
         config = {"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration", "profiles": [

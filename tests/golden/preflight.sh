@@ -66,6 +66,14 @@ expect 0 'resourceclaims in resource.k8s.io (list, watch), so pods that need DRA
     preflight -o json -f old.yaml
 rules() { sed -n '/^---/q; /^rules:/,$p' "$root/deploy/$1/rbac.yaml"; }
 check "the static pod has the rules of deploy/base" [ "$(rules static-pod)" = "$(rules base)" ]
+cp in.yaml whole.yaml
+sed -i 's/get, list, watch, delete/get, list, watch/' in.yaml
+printf -- '---\n{kind: ConfigMap, metadata: {name: muster-installation, namespace: kube-system}, data: {evictions: %s}}\n' \
+    "'[\"Reclaim\"]'" >>in.yaml
+finds 3 '"lacks pods (delete)"'
+sed -i 's/"Reclaim"//' in.yaml
+finds 0 'has the required permissions'
+mv whole.yaml in.yaml
 sed -i 's|pods/binding|pods/log|' in.yaml
 finds 3 '"lacks pods/binding (create)"'
 

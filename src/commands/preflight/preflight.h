@@ -70,12 +70,13 @@ struct mst_device_pod {
     struct mst_str workload;
     mst_sym ns;
     bool is_template;
+    bool is_unknown; /* The workload does not show its pods, so `value` may get any device. */
     const struct mst_value *value; /* only the fields that admission policies read */
 };
 
 struct mst_limit_facts {
     bool awaited;    /* Files or values, which are read after the cluster, may bring the queues. */
-    bool policy_off; /* by the value limitPolicy */
+    bool policy_off; /* by the chart's values */
     struct mst_team_tree *tree;
     const struct mst_value *args, *profiles; /* the argument `queues`, and its configuration's */
     struct mst_installation planned;         /* by the chart's values */

@@ -67,6 +67,17 @@ static mst_labels node_labels(struct mst_preflight *p, const struct mst_value *m
     return labels;
 }
 
+/* The chart's template muster.limitPolicyOff has the same conditions. */
+static bool turns_policy_off(const struct mst_value *values)
+{
+    const struct mst_value *policy = mst_value_at(values, "limitPolicy");
+    const struct mst_value *args = mst_preflight_list(values, "extraArgs");
+    MST_EACH_ELEMENT (arg, args)
+        if (mst_word_in(mst_value_text(arg, ""), "--dry-run --dry-run=true"))
+            return true;
+    return policy && policy->type == MST_FALSE;
+}
+
 void mst_preflight_limit_values(struct mst_preflight *p, const struct mst_value *values)
 {
     MST_AUTO(mst_diags) shown = { 0 };
@@ -74,7 +85,6 @@ void mst_preflight_limit_values(struct mst_preflight *p, const struct mst_value 
     struct mst_arena *arena = &p->findings.arena;
     struct mst_limit_facts *f = &p->limits;
     const struct mst_value *list = mst_preflight_list(values, "queues.list");
-    const struct mst_value *policy = mst_value_at(values, "limitPolicy");
     const bool upstream = mst_str_is(mst_value_text(values, "profile"), "upstream");
     const struct mst_document config = { .value = mst_chart_config(values, upstream, arena, &shown),
                                          .kind = MST_STR("KubeSchedulerConfiguration") };
@@ -86,7 +96,7 @@ void mst_preflight_limit_values(struct mst_preflight *p, const struct mst_value 
         mst_team_tree_free(f->tree);
         f->tree = mst_team_document_read(p->cluster.syms, mst_buf_span(&text), &shown);
     }
-    f->policy_off = policy && !is_true(policy);
+    f->policy_off = turns_policy_off(values);
     f->planned = (struct mst_installation){
         .found = true,
         .adopts = is_true(mst_value_at(values, "adoptNamespaces")),
@@ -214,6 +224,33 @@ static bool has_ended(const struct mst_document *d, bool is_pod)
                   : mst_workload_has_ended(d->value);
 }
 
+/* These operators build their pods from other objects, or from fields that are no pod template. */
+static bool hides_its_pods(const struct mst_document *d)
+{
+    return mst_word_in(d->kind, "TrainJob SparkApplication");
+}
+
+static void keep_pods_of(struct mst_preflight *p, const struct mst_document *d,
+                         struct mst_device_pod pod, struct mst_arena *arena)
+{
+    if (hides_its_pods(d)) {
+        struct mst_doc *any = mst_doc_new(arena, MST_OBJECT);
+        (void)mst_doc_at(arena, any, "devices", MST_OBJECT);
+        (void)mst_doc_at(arena, any, "claims", MST_TRUE);
+        mst_doc_put(arena, any, "metadata.labels", mst_value_at(d->value, "metadata.labels"));
+        pod.is_unknown = true;
+        keep_pod(p, pod, any, arena);
+        return;
+    }
+    for (const struct mst_value *v = d->value; v < mst_value_next(d->value); v++) {
+        struct mst_doc *doc = mst_value_at(v, "spec.containers") ? in_short(v, arena) : NULL;
+        if (!doc)
+            continue;
+        inherit_scheduler(d, doc, arena);
+        keep_pod(p, pod, doc, arena);
+    }
+}
+
 void mst_preflight_inspect_limits(struct mst_preflight *p, const struct mst_document *d)
 {
     MST_AUTO(mst_arena) arena = { 0 };
@@ -234,17 +271,10 @@ void mst_preflight_inspect_limits(struct mst_preflight *p, const struct mst_docu
         (void)mst_map_set(&p->limits.owners, self, mst_sym_of(syms, owner));
     if (has_ended(d, is_pod))
         return;
-    for (const struct mst_value *v = d->value; v < mst_value_next(d->value); v++) {
-        struct mst_doc *doc = mst_value_at(v, "spec.containers") ? in_short(v, &arena) : NULL;
-        if (!doc)
-            continue;
-        inherit_scheduler(d, doc, &arena);
-        keep_pod(p,
-                 (struct mst_device_pod){ .workload = is_pod && owner.n ? owner : self,
-                                          .ns = mst_sym_of(syms, ns),
-                                          .is_template = !is_pod },
-                 doc, &arena);
-    }
+    const struct mst_device_pod pod = { .workload = is_pod && owner.n ? owner : self,
+                                        .ns = mst_sym_of(syms, ns),
+                                        .is_template = !is_pod };
+    keep_pods_of(p, d, pod, &arena);
 }
 
 /* ---- the policy ---- */
@@ -353,8 +383,35 @@ static struct mst_str outermost(const struct mst_preflight *p, struct mst_str wo
 
 struct survey {
     struct mst_admission admission;
-    struct mst_map with_pods, listed; /* workloads */
+    struct mst_map with_pods, judged, listed; /* workloads */
 };
+
+static void note_pod(const struct mst_preflight *p, struct survey *s,
+                     const struct mst_device_pod *pod)
+{
+    const struct mst_str workload = outermost(p, pod->workload);
+    /* An adopted pod says nothing of the next one, since its namespace may have lost the label. */
+    if (pod->is_unknown || (!pod->is_template && mst_str_is(mst_adopt_label(pod->value), "true")))
+        return;
+    (void)mst_map_set(&s->judged, workload, 0);
+    if (!pod->is_template)
+        (void)mst_map_set(&s->with_pods, workload, 0);
+}
+
+static void check_unknown(struct mst_preflight *p, struct survey *s,
+                          const struct mst_device_pod *pod)
+{
+    const struct mst_str workload = outermost(p, pod->workload);
+    const struct mst_str device = limited_device(&p->limits, pod);
+    if (!device.n || mst_map_has(&s->judged, workload) || !mst_map_set(&s->listed, workload, 0))
+        return;
+    MST_PREFLIGHT_ADD(p, UNCHECKED, "limits", workload,
+                      MST_PREFLIGHT_TEXT(p,
+                                         "its queue has a limit on %.*s, and it does not show "
+                                         "which scheduler its new pods get",
+                                         MST_ARG(device)),
+                      MST_STR("if they use that device, make sure that they go to muster"));
+}
 
 static void check_pod(struct mst_preflight *p, struct survey *s, const struct mst_device_pod *pod)
 {
@@ -394,14 +451,18 @@ void mst_preflight_check_limits(struct mst_preflight *p)
     if (s.admission.installation.adopts)
         s.admission.adopted = p->adopted; /* It is only borrowed. */
     MST_EACH_ITEM (pod, f->pods)
-        if (!pod->is_template)
-            (void)mst_map_set(&s.with_pods, outermost(p, pod->workload), 0);
+        note_pod(p, &s, pod);
     MST_EACH_ITEM (pod, f->pods)
-        check_pod(p, &s, pod);
+        if (!pod->is_unknown)
+            check_pod(p, &s, pod);
+    MST_EACH_ITEM (pod, f->pods)
+        if (pod->is_unknown)
+            check_unknown(p, &s, pod);
     if (!mst_map_count(&s.listed) && f->pods.n)
         MST_PREFLIGHT_ADD(p, OK, "limits", MST_STR_NONE,
                           MST_STR("no workload would be refused for passing a limit on devices"),
                           MST_STR_NONE);
     mst_map_done(&s.with_pods);
+    mst_map_done(&s.judged);
     mst_map_done(&s.listed);
 }

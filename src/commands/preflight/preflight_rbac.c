@@ -119,8 +119,17 @@ static void report_missing(struct mst_preflight *p, const char *consequence, boo
             MST_STR("apply this release's RBAC rules with helm upgrade or kubectl apply -k") });
 }
 
+/* An installation that allows no evictions withholds the right to delete pods. */
+static bool is_withheld(const struct mst_preflight *p, const struct mst_permission *need)
+{
+    return mst_str_is(p->installation.evictions, "[]") && mst_str_is(need->resource, "pods") &&
+           mst_str_is(need->verb, "delete");
+}
+
 void mst_preflight_report_permissions(struct mst_preflight *p)
 {
+    MST_EACH_ITEM (need, p->permissions)
+        need->missing &= !is_withheld(p, need);
     bool *reported = MST_NEW_N(&p->findings.arena, bool, p->permissions.n);
     bool any = false;
     for (uint32_t i = 0; i < p->permissions.n; i++) {
