@@ -36,6 +36,10 @@ finds 3 mixed-scheduler
 { gang train 2; pod a; pod b 'schedulerName: mustre'; } >in.yaml
 finds 3 mustre
 
+object v1 Pod typo "spec: {$gpus, schedulerName: mustre}" >in.yaml
+echo 'mode: second-scheduler' >values.yaml
+expect 0 'if they are meant for muster, correct' doctor -f in.yaml --config values.yaml -o json
+
 {
     gang train 4
     object batch/v1 Job fit "spec: {parallelism: 3, template: {spec: {restartPolicy: Never, $gpus, $member}}}"

@@ -179,7 +179,8 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
                                      d.unseen_count, MST_ARG(d.unseen->meta.name),
                                      text_of(&d, d.unseen->spec.scheduler_name)),
                      .remedy = MST_STR(
-                         "correct the schedulerName, or pass a --config with that profile") });
+                         "if they are meant for muster, correct the schedulerName, or pass a "
+                         "--config with that profile") });
     check_queues(&d);
     mst_doctor_check_amounts(&d);
     mst_doctor_check_markers(&d);
