@@ -1,5 +1,6 @@
 """docs/guide/pilot.md, executed as it is written, beside jobs that run and wait."""
 import contextlib
+import json
 import os
 import re
 import subprocess
@@ -154,6 +155,17 @@ def is_adopted(env):
     return env.api.create("/api/v1/namespaces/vision/pods?dryRun=All", pod)["spec"]["schedulerName"] == "muster"
 
 
+def admits_gpu_pod(reader, scheduler):
+    """Returns whether speech, which has a limit, may create a GPU pod for this scheduler."""
+    container = {"name": "c", "image": "pause", "resources": {"limits": {GPU: "1"}}}
+    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "probe"},
+           "spec": {"schedulerName": scheduler, "containers": [container]}}
+    done = subprocess.run(["kubectl", "-n", "speech", "create", "--dry-run=server", "-f", "-"], input=json.dumps(pod),
+                          env=reader.variables, text=True, capture_output=True, check=False)
+    assert not done.returncode or "has a limit" in done.stderr, done.stderr
+    return not done.returncode
+
+
 def move_sweep(env):
     """One task of vision runs under kube-scheduler. Its waiting ones move as the page says."""
     procs.until("the policy is in force", 60, lambda: is_adopted(env))
@@ -177,6 +189,7 @@ def pilot(env):
         raise Skip("kube-scheduler has no list of evictions")
     with site(env) as reader:
         values = reader.take("yaml").replace("REGISTRY", "example.com")
+        values = values.replace("[speech],", f"[speech], limit: {{{GPU}: 32}},")
         (reader.folder / "values.yaml").write_text(values + "replicas: 0\n")
         reader.type()
         dry_run(env, reader)
@@ -186,6 +199,9 @@ def pilot(env):
         reader.type(codes=(1,))  # `kubectl auth can-i` ends with 1 if it says no.
         reader.roll_out()
         reader.type()
+        for flags in (), ("--config", str(reader.folder / "values.yaml")):
+            said = reader.ask("preflight", *flags)
+            assert "has the required permissions" in said, said
         move_sweep(env)
         submit(env, "vision", "base")
         await_start(env, "vision", "base")
@@ -197,8 +213,8 @@ def pilot(env):
         said = reader.ask("explain", "-n", "speech", "job/asr")
         assert "the setting evictions lacks Reclaim" in said, said
 
-        reader.type()
-        reader.type()
+        said = reader.type() + reader.type()
+        assert "not applied" not in said, said
         assert not deletions(env)
         reader.type()
         reader.roll_out()
@@ -214,7 +230,9 @@ def pilot(env):
         await_refusal(env, "speech", "again")
         assert len(deletions(env)) == sent
 
+        assert not admits_gpu_pod(reader, "other")
         assert "again" in reader.type()
+        procs.until("the limit's policy is off", 30, lambda: admits_gpu_pod(reader, "default-scheduler"))
         env.plane.kubectl("-n", "vision", "delete", "jobs", "--all")
         await_start(env, "speech", "again")
         reader.stop()
