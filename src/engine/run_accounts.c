@@ -113,10 +113,10 @@ void mst_run_enter_start(struct mst_engine *engine, struct run *run)
         enter(engine, run, MST_RUN_STARTED, engine->now_ns);
 }
 
-static void enter_interruption(struct mst_engine *engine, struct run *run)
+static void enter_interruption(struct mst_engine *engine, struct run *run, int64_t at_ns)
 {
     if (run->account.job && run->account.is_job && !run->account.interrupted)
-        enter(engine, run, MST_RUN_INTERRUPTED, engine->now_ns);
+        enter(engine, run, MST_RUN_INTERRUPTED, at_ns);
     run->account.interrupted = true;
 }
 
@@ -127,6 +127,13 @@ static bool is_victim(const struct mst_pod_row *p)
            (mst_str_is(reason, "PreemptionByScheduler") || mst_str_is(reason, MST_REASON_MOVED));
 }
 
+/* A standalone pod's replacement has a run of its own, which may start before this ends. */
+static bool interrupts(const struct run *run, const struct mst_pod_row *p)
+{
+    const bool is_group = run->id & 1;
+    return !is_group && p->deleting;
+}
+
 /* The victims of one eviction have the same time in their conditions, for every leader. */
 static void enter_leaving(struct mst_engine *engine, struct run *run, uint32_t pod, int64_t at_ns)
 {
@@ -135,10 +142,8 @@ static void enter_leaving(struct mst_engine *engine, struct run *run, uint32_t p
         run->account.evicted_s = p->disruption.last_transition.unix_s;
         enter(engine, run, MST_RUN_EVICTED, at_ns);
     }
-    /* A standalone pod's replacement has a run of its own, which may start before this ends. */
-    const bool is_group = run->id & 1;
-    if (!is_group && p->deleting)
-        enter_interruption(engine, run);
+    if (interrupts(run, p))
+        enter_interruption(engine, run, at_ns);
 }
 
 void mst_run_enter_leaving(struct mst_engine *engine, struct run *run, uint32_t pod)
@@ -155,7 +160,7 @@ void mst_run_enter_end(struct mst_engine *engine, struct run *run)
     if (mst_run_end_is_eviction(reason) && !run->account.evicted_s)
         enter(engine, run, MST_RUN_EVICTED, engine->now_ns);
     if (mst_run_end_is_early(reason))
-        enter_interruption(engine, run);
+        enter_interruption(engine, run, engine->now_ns);
 }
 
 /* ---- a takeover ---- */
@@ -176,9 +181,12 @@ static void enter_found_pod(struct mst_engine *engine, const struct member *m, u
     struct mst_run_entry *e = enter(engine, m->run, MST_RUN_WENT_ON, bound_at(engine, pod));
     e->until_ns = engine->now_ns;
     e->gpu_seconds = mst_gpu_seconds(m->cards, e->until_ns - e->at_ns);
-    if (p->deleting)
-        enter_leaving(engine, m->run, pod,
-                      mst_clamped_ns(p->disruption.last_transition.unix_s, engine->now_ns));
+    if (!p->deleting)
+        return;
+    const int64_t left_s = is_victim(p)
+                               ? p->disruption.last_transition.unix_s
+                               : p->runtime.deleted_s - mst_run_origin(engine, pod).grace_s;
+    enter_leaving(engine, m->run, pod, mst_clamped_ns(left_s, engine->now_ns));
 }
 
 static void enter_found_run(struct mst_engine *engine, const struct run *run)
@@ -204,7 +212,12 @@ void mst_runs_enter_found(struct mst_engine *engine)
         mst_run_open_account(engine, run, pod);
         if (is_first || bound_ns < run->account.found_bound_ns)
             run->account.found_bound_ns = bound_ns;
-        if (is_first && run->account.is_job)
+        if (!is_first || !run->account.is_job)
+            continue;
+        /* An interruption follows the start of its own run, and precedes that of the next. */
+        if (interrupts(run, &engine->cluster.pods.v[pod]))
+            enter_found_run(engine, run);
+        else
             mst_vec_push(&found, run);
     }
     for (uint32_t pod = 0; pod < all->members.n; pod++)

@@ -264,6 +264,54 @@ static void test_an_evicted_job_counts_once_whenever_the_leader_changes(struct m
     }
 }
 
+static void delete_with_grace(struct site *s, const char *name)
+{
+    struct mst_meta *meta = &host_get(s->h, MST_KIND_POD, name)->u.meta;
+    meta->deletion_grace_s = (struct mst_opt_int){ .value = HOUR, .set = true };
+    meta->deleted = (struct mst_time){ .unix_s = s->h->now / HOST_SECOND + HOUR, .set = true };
+    host_update(s->h, MST_KIND_POD, name);
+}
+
+/* The first of two later pods is the restart, and the second is a new job. */
+static void test_an_interruption_counts_once_across_a_failover(struct mst_test *t)
+{
+    for (int i = 0; i < 4; i++) {
+        const bool is_victim = i % 2, is_stored = i / 2;
+        MST_AUTO(site) s = { 0 };
+        site_init(&s);
+        t_case(t, TEXT(&s, "victim %d, stored %d", is_victim, is_stored));
+        run(&s, "a1-first", "ann", 0);
+        pass(&s, 310);
+        (is_victim ? evict : delete_with_grace)(&s, "a1-first");
+        pass(&s, 10);
+        if (is_stored)
+            stop(&s);
+        replace_leader(&s);
+        pass(&s, 10);
+        end(&s, "a1-first");
+        run(&s, "a1-again", "ann", 0);
+        run(&s, "a1-other", "ann", 0);
+        pass(&s, 10);
+        stop(&s);
+        t_text(t, stored(&s, "2026-01"), TEXT(&s, "{\"a\":{\"ann\":[0,2,0,%d]}}", is_victim));
+        t_case(t, NULL);
+    }
+}
+
+static void test_a_job_that_starts_and_is_deleted_before_a_crash_counts(struct mst_test *t)
+{
+    MST_AUTO(site) s = { 0 };
+    site_init(&s);
+    pass(&s, 10);
+    run(&s, "a1", "ann", 1);
+    pass(&s, 10);
+    delete_with_grace(&s, "a1");
+    replace_leader(&s);
+    pass(&s, 10);
+    stop(&s);
+    t_text(t, stored(&s, "2026-01"), "{\"a\":{\"ann\":[20,1,0,0]}}");
+}
+
 static void test_a_late_write_of_the_last_leader_counts_once(struct mst_test *t)
 {
     for (int delay_s = 10; delay_s < 20 * MINUTE; delay_s += 10 * MINUTE) {
@@ -521,6 +569,8 @@ MST_TEST_MAIN(T(test_writes_come_every_five_minutes_and_at_a_stop),
               T(test_a_failover_loses_only_what_has_ended),
               T(test_a_start_in_the_second_of_a_write_counts_once),
               T(test_an_evicted_job_counts_once_whenever_the_leader_changes),
+              T(test_an_interruption_counts_once_across_a_failover),
+              T(test_a_job_that_starts_and_is_deleted_before_a_crash_counts),
               T(test_a_late_write_of_the_last_leader_counts_once),
               T(test_a_write_without_an_answer_counts_once),
               T(test_damaged_or_newer_accounts_stay_as_they_are),
