@@ -103,6 +103,13 @@ class History(unittest.TestCase):
         self.assertEqual(rows(self.report("--by", "user", "--team", "b", "-E", "2026-07-01"), "user jobs"), ["cem 2"])
         self.assertIn("They lack the time before that", self.notes("--by", "team", "-S", "2026-01", "-E", "2026-02"))
 
+    def test_a_job_that_has_paused_since_before_the_period_counts(self):
+        head = json.loads(STORED["accounts.json"]) | {"since": "2026-05-01T00:00:00Z"}
+        self.server.put(config_map({"accounts.json": json.dumps(head), "2026-05": '{"a":{"ann":[3600,1,0,1]}}',
+                                    "2026-07": '{"a":{"ann":[3600,1,1,0]}}'}))
+        self.assertEqual(rows(self.report("--by", "user", "-S", "2026-06"), "user jobs gpuHours"), ["ann 1 1"])
+        self.assertEqual(rows(self.report("--by", "user"), "user jobs gpuHours"), ["ann 1 2"])
+
     def test_other_questions_go_to_the_objects(self):
         for flags, why in {"--since 7d": "only whole months", "-S 2026-06 -E 2026-06-15": "only whole months",
                            "-n a": "no namespaces", "train": "single jobs", "-s failed": "results",
