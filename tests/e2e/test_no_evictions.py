@@ -30,7 +30,7 @@ def gang_args(**args: object) -> dict:
 @test("the chart publishes the list if it is given, and only an empty one changes the role")
 def no_evictions_list(env) -> None:
     plain = rendered(env, {})
-    assert "ConfigMap/muster-installation" not in plain
+    assert published(plain, "evictions") is None
     rules = plain["ClusterRole/muster"]["rules"]
     reading = [rules[0] | {"verbs": ["get", "list", "watch"]}, *rules[1:]]
     for values, wanted in [({"scheduling": {"evictions": []}}, []), (gang_args(evictions=[]), []),
@@ -46,6 +46,14 @@ def no_evictions_list(env) -> None:
                            "evictions needs profile=muster"}.items():
         output = helm(env, "template", *chart(env, value), check=False)
         assert "Error" in output and message in output, (value, output[:500])
+
+
+@test("the chart publishes the scheduler's namespace and names, unless the commands assume those")
+def no_evictions_namespace(env) -> None:
+    assert rendered(env, {})["ConfigMap/muster-installation"]["data"]["schedulerNamespace"] == NAMESPACE
+    data = rendered(env, {"mode": "replace-kube-scheduler"})["ConfigMap/muster-installation"]["data"]
+    assert data["schedulerNames"] == "default-scheduler muster" and "schedulerNamespace" not in data, data
+    assert "  name: muster-installation" not in helm(env, "template", "--namespace=kube-system", *chart(env))
 
 
 @test("the chart publishes every argument and plugin for the commands, but no credential")

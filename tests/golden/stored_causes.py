@@ -52,13 +52,21 @@ def lease(age, seconds=1, ns="kube-system"):
     return [stored("coordination.k8s.io/v1", "Lease", f"{ns}/muster", 9 * HOUR, spec=spec)]
 
 
+def installed(**data):
+    return [stored("v1", "ConfigMap", "kube-system/muster-installation", HOUR, data=data)]
+
+
+def named(scheduler, objects):
+    return json.loads(json.dumps(objects).replace('"schedulerName": "muster"', f'"schedulerName": "{scheduler}"'))
+
+
 class StoppedScheduler(unittest.TestCase):
     def cluster(self, *more, priority=0):
         running = job("lab/a", 56 * MINUTE, on=[0], deadline=HOUR)
         return Cluster(nodes(1), running, job("lab/next", 30 * MINUTE, priority=priority), *more)
 
     def test_no_start_is_promised(self):
-        for gone in lease(20), lease(5 * MINUTE, seconds=15):
+        for gone in lease(20), lease(16 * MINUTE, seconds=15):
             c = self.cluster(gone)
             row, text = rows(c)["next"], c.explain("lab/next")
             self.assertEqual((row["cause"], row.get("expectedStart")), ("its scheduler does not run", None))
@@ -71,15 +79,45 @@ class StoppedScheduler(unittest.TestCase):
         self.assertNotIn("expectedEviction", rows(self.cluster(lease(20), priority=9))["a"].get("risk", {}))
 
     def test_a_live_cluster_and_its_redacted_snapshot(self):
-        items = json.loads(self.cluster(lease(20)).text)["items"]
+        self.expect_live_and_redacted(self.cluster(lease(20)))
+        self.expect_live_and_redacted(self.cluster(lease(20, ns="muster"), installed(schedulerNamespace="muster")))
+
+    def expect_live_and_redacted(self, c):
+        items = json.loads(c.text)["items"]
         with dumps.cluster(items, date=f"{NOW:%a, %d %b %Y %T} GMT") as flag:
             self.assertIn("its scheduler does not run", dumps.muster("jobs", "-A", flag, code=0).stdout)
             snapshot = dumps.muster("snapshot", "--redact", flag, code=0).stdout
         self.assertIn("its scheduler does not run", dumps.muster("jobs", "-A", text=snapshot, code=0).stdout)
 
+    def test_the_chart_has_recorded_the_namespace(self):
+        chart, gone = installed(schedulerNamespace="muster"), lease(20, ns="muster")
+        for c in self.cluster(gone, chart), self.cluster(chart, gone):
+            self.assertRegex(c.explain("lab/next"), r"the\s+Lease\s+muster/muster")
+            self.assertNotIn("does not run", c.run("jobs", "-A", "--scheduler-namespace=kube-system"))
+        moved = self.cluster(lease(20 * MINUTE), lease(1, seconds=15, ns="muster"), chart)
+        self.assertEqual(moved.waits(), [("next", 4)])
+        self.assertEqual(self.cluster(lease(20), installed(schedulerNamespace="a/b")).waits(), [("next", None)])
+
+    def test_the_queues_are_in_that_namespace_too(self):
+        moved = json.loads(json.dumps(queues(team("lab"))).replace("kube-system", "muster"))
+        self.assertEqual(rows(self.cluster(moved, installed(schedulerNamespace="muster")))["next"]["team"], "lab")
+        self.assertFalse(rows(self.cluster(moved))["next"].get("team"))
+
+    def test_every_served_name_depends_on_the_lease(self):
+        jobs = named("volcano", job("lab/a", 56 * MINUTE, on=[0], deadline=HOUR) + job("lab/next", 30 * MINUTE))
+        chart, gone = installed(schedulerNames="volcano muster"), lease(9 * MINUTE)
+        self.assertRegex(Cluster(nodes(1), jobs, gone, chart).explain("lab/next"),
+                         r"(?s)does not run.*without\s+schedulerName:\s+volcano")
+        for more in [installed(schedulerNames="muster")], [chart, named("volcano", job("lab/later", MINUTE))]:
+            self.assertNotIn("does not run", Cluster(nodes(1), jobs, gone, *more).explain("lab/next"))
+
+    def test_in_place_of_kube_scheduler_the_lease_is_a_leftover(self):
+        c = self.cluster(lease(9 * MINUTE), installed(schedulerNames="default-scheduler muster"))
+        self.assertEqual(c.waits(), [("next", 4)])
+
     def test_a_scheduler_that_runs(self):
         refused_since = job("lab/later", MINUTE)
-        for more in ([], [lease(2)], [lease(MINUTE, seconds=15)], [lease(9 * MINUTE, ns="lab")],
+        for more in ([], [lease(2)], [lease(14 * MINUTE, seconds=15)], [lease(9 * MINUTE, ns="lab")],
                      [lease(9 * MINUTE), refused_since]):
             self.assertEqual(self.cluster(*more).waits()[0], ("next", 4))
 

@@ -80,8 +80,10 @@ int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args)
     if (ns && !mst_name_ok(MST_NAME_LABEL, mst_str_of(ns)))
         return mst_usage_error(args->command,
                                "flag --scheduler-namespace: \"%s\" is not a namespace name", ns);
-    setup->scenario.scheduler_namespace =
-        mst_arena_str(&setup->scenario.arena, ns ? mst_str_of(ns) : setup->config.leader.ns);
+    /* A configuration that names no namespace has kube-system, which must not hide the chart's. */
+    if (ns || !mst_str_is(setup->config.leader.ns, "kube-system"))
+        setup->scenario.scheduler_namespace =
+            mst_arena_str(&setup->scenario.arena, ns ? mst_str_of(ns) : setup->config.leader.ns);
     if (setup->config.upstream && strcmp(mst_args_text(args, "queues", "none"), "none") != 0)
         return mst_usage_error(args->command, "flag --queues: profile upstream has no team queues");
     if (setup->configured)

@@ -18,8 +18,8 @@
               "(default: as configured, or else as the input shows)" },                            \
         { .name = "scheduler-namespace",                                                           \
           .arg = "NAMESPACE",                                                                      \
-          .help = "where the cluster's scheduler has its Lease and its queues (default "           \
-                  "kube-system)" },                                                                \
+          .help = "where the cluster's scheduler has its Lease and its queues (default: as the\n"  \
+                  "chart has recorded it, or else kube-system)" },                                 \
         { .name = "pool-label",                                                                    \
           .arg = "KEY",                                                                            \
           .help = "the node label whose values are the pools of the queues" },                     \

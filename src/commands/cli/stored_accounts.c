@@ -55,13 +55,14 @@ static int fetch(struct fetching *f, struct mst_str ns, const char *name)
     return MST_EXIT_FAILED;
 }
 
-/* Sets `*ns` if the chart has recorded one. */
-static int find_namespace(struct fetching *f, struct mst_str *ns)
+static int find_namespace(struct fetching *f, struct mst_syms *syms, struct mst_str *ns)
 {
+    MST_AUTO(mst_diags) diags = { 0 };
+    const struct mst_api api = { .syms = syms, .arena = f->arena, .diags = &diags };
+    struct mst_installation installation = { 0 };
     const int code = fetch(f, MST_STR("kube-system"), MST_INSTALLATION_NAME);
-    const struct mst_str recorded = mst_value_text(f->object, "data.schedulerNamespace");
-    if (recorded.n && mst_name_ok(MST_NAME_LABEL, recorded))
-        *ns = recorded;
+    (void)mst_installation_read(&api, f->object, &installation);
+    *ns = mst_installation_namespace(&installation);
     return code;
 }
 
@@ -96,14 +97,14 @@ int mst_stored_accounts_fetch(struct mst_live *live, const struct mst_args *args
     if (!mst_name_ok(MST_NAME_LABEL, ns))
         return mst_usage_error(args->command,
                                "flag --scheduler-namespace: \"%s\" is not a namespace name", ns.p);
+    out->accounts.syms = mst_syms_new();
     int code = mst_live_connect(live, args, NULL);
     if (!code && !mst_args_has(args, "scheduler-namespace"))
-        code = find_namespace(&f, &ns);
+        code = find_namespace(&f, out->accounts.syms, &ns);
     if (!code)
         code = fetch(&f, ns, MST_ACCOUNTS_NAME);
     if (code)
         return code;
-    out->accounts.syms = mst_syms_new();
     out->lack = take(&f, ns, &out->accounts);
     return MST_EXIT_OK;
 }

@@ -6,9 +6,11 @@
 #include "api/availability.h"
 #include "api/conditions.h"
 #include "api/devices.h"
+#include "api/unmodelled.h"
 #include "cluster/aside.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "effects/stored_text.h"
+#include "manifest/queue_maps.h"
 #include "manifest/scheduler_names.h"
 #include "remedy/nearest.h"
 #include "view/output.h"
@@ -17,18 +19,34 @@ struct survey {
     struct mst_diagnosis *d;
     struct mst_apis apis;
     struct mst_map schedulers; /* the names that have bound or refused a stored pod */
-    int64_t acted_s;           /* when muster last bound or first refused one */
+    const char *leased; /* the scheduler names that depend on muster's Lease, between spaces */
+    int64_t acted_s;    /* when muster last bound or first refused one */
     MST_VEC(const struct mst_meta *) templates;
 };
 
-static bool names_muster(const struct mst_diagnosis *d, const struct mst_pod *pod)
+static bool replaces_kube_scheduler(struct mst_str names)
 {
-    return mst_str_is(SYM_STR(d, pod->spec.scheduler_name), MST_LEASE_NAME);
+    return names.n && mst_word_in(MST_STR("default-scheduler"), names.p);
+}
+
+/* In place of kube-scheduler, muster holds that one's Lease, and its own is a leftover. */
+static const char *leased_names(const struct mst_scenario *scenario, struct mst_arena *arena)
+{
+    const struct mst_str served = mst_served_scheduler_names(scenario, arena);
+    if (!scenario->evidence.lease.renewed_s || replaces_kube_scheduler(served) ||
+        replaces_kube_scheduler(scenario->admission.installation.schedulers))
+        return NULL;
+    return served.n ? served.p : MST_LEASE_NAME;
+}
+
+static bool needs_lease(const struct survey *s, const struct mst_pod *pod)
+{
+    return s->leased && mst_word_in(SYM_STR(s->d, pod->spec.scheduler_name), s->leased);
 }
 
 static void note_activity(struct survey *s, const struct mst_pod *pod)
 {
-    if (!s->d->scenario->evidence.lease.renewed_s || !names_muster(s->d, pod))
+    if (!needs_lease(s, pod))
         return;
     const struct mst_condition *c = mst_condition_find(&pod->status.conditions, "PodScheduled");
     if (c && !mst_str_is(c->reason, "SchedulingGated"))
@@ -197,14 +215,15 @@ static bool check_refused_write(struct mst_diagnosis *d, uint32_t index, const s
 
 /*
  * A standby takes a released Lease within seconds. A held one may have been listed well before the
- * present. A muster that has acted since the last renewal runs under another Lease, or without one.
+ * present, or renewed by a clock that is behind. A muster that has acted since the last renewal
+ * runs under another Lease, or without one.
  */
 static bool has_stopped(const struct survey *s)
 {
-    enum { RELEASED_S = 15, HELD_S = 3 * MST_REACTION_S };
+    enum { RELEASED_S = 15, HELD_S = 15 * 60 };
     const struct mst_evidence *all = &s->d->scenario->evidence;
     const int64_t age_s = s->d->options.now_s - all->lease.renewed_s;
-    return all->lease.renewed_s && age_s > (all->lease.released ? RELEASED_S : HELD_S) &&
+    return age_s > (all->lease.released ? RELEASED_S : HELD_S) &&
            s->acted_s <= all->lease.renewed_s + RELEASED_S;
 }
 
@@ -212,7 +231,7 @@ static bool has_stopped(const struct survey *s)
 static bool check_lease(const struct survey *s, uint32_t index, const struct mst_pod *pod)
 {
     struct mst_diagnosis *d = s->d;
-    if (!has_stopped(s) || !names_muster(d, pod) || !mst_facts_stored(&d->facts, index))
+    if (!needs_lease(s, pod) || !has_stopped(s) || !mst_facts_stored(&d->facts, index))
         return false;
     struct mst_hold *hold = mst_hold_for_pod(d, index);
     MST_AUTO(mst_buf) age = { 0 };
@@ -226,8 +245,10 @@ static bool check_lease(const struct survey *s, uint32_t index, const struct mst
              "its scheduler does not run: nobody has renewed the Lease %.*s/" MST_LEASE_NAME
              " for %.*s",
              MST_ARG(d->scenario->scheduler_namespace), MST_ARG(mst_buf_span(&age)));
-    hold->advice = MST_STR("ask an administrator to start muster; if it was uninstalled, recreate "
-                           "the workload without schedulerName: muster");
+    hold->advice = TEXT(d,
+                        "ask an administrator to start muster; if it was uninstalled, recreate "
+                        "the workload without schedulerName: %.*s",
+                        MST_ARG(SYM_STR(d, pod->spec.scheduler_name)));
     return true;
 }
 
@@ -264,7 +285,8 @@ static void check_scheduler(const struct survey *s, uint32_t index, const struct
 
 void mst_find_held_pods(struct mst_diagnosis *d)
 {
-    struct survey s = { .d = d };
+    MST_AUTO(mst_arena) arena = { 0 };
+    struct survey s = { .d = d, .leased = leased_names(d->scenario, &arena) };
     take_stock(&s);
     EACH_PENDING (pod, i, d)
         if (pod->spec.scheduling_gates.n)

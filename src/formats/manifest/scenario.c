@@ -625,6 +625,9 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
     }
     mst_check_generated_names(scenario, diags);
     replace(scenario);
+    if (!scenario->scheduler_namespace.n)
+        scenario->scheduler_namespace =
+            mst_installation_namespace(&scenario->admission.installation);
     mst_queue_maps_choose(scenario, diags);
     mst_present_find(scenario);
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
@@ -657,6 +660,7 @@ void mst_scenario_done(struct mst_scenario *scenario)
     mst_vec_done(&scenario->unexpanded);
     mst_vec_done(&scenario->runtimes);
     mst_vec_done(&scenario->queues);
+    mst_vec_done(&scenario->leases);
     mst_evidence_done(&scenario->evidence);
     mst_vec_done(&scenario->failed_creates);
     mst_admission_done(&scenario->admission);

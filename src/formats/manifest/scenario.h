@@ -92,14 +92,15 @@ struct mst_scenario {
     struct mst_admission admission;
     mst_sym default_storage_class;
     mst_kind queue_kind; /* set after loading: the source of team queues, if they are on */
-    struct mst_str scheduler_namespace; /* set before loading; see queue_maps.h */
-    struct mst_str modelled_schedulers; /* set after loading; likewise */
+    struct mst_str scheduler_namespace; /* the installation's, unless set before loading */
+    struct mst_str modelled_schedulers; /* set after loading; see queue_maps.h */
     struct mst_map missing_classes;     /* PriorityClasses whose definition was suggested */
     /* See workloads.h. */
     MST_VEC(struct mst_workload_doc) workloads;
     MST_VEC(struct mst_unexpanded) unexpanded;
     MST_VEC(struct mst_runtime_doc) runtimes;
     MST_VEC(struct mst_queue_doc) queues;
+    MST_VEC(const struct mst_value *) leases; /* those with muster's name, in any namespace */
     struct mst_evidence evidence;
     int64_t read_s;  /* set before loading: the server's time, if a cluster is read */
     int64_t start_s; /* the present (present.h) */

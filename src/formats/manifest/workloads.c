@@ -229,15 +229,17 @@ static void take_queue(struct mst_scenario *scenario, const struct mst_other_doc
 }
 
 /* Only the scheduler's namespace counts, since a tenant can create a Lease of that name. */
-static void take_lease(struct mst_scenario *scenario, const struct mst_other_doc *doc,
-                       struct mst_str ns)
+static void choose_lease(struct mst_scenario *scenario)
 {
-    if (!mst_str_eq(ns, scenario->scheduler_namespace))
-        return;
-    scenario->evidence.lease.renewed_s = mst_evidence_time(doc->source, "spec.renewTime");
-    /* A leader that stops cleanly leaves one second. A redacted Lease names no holder. */
-    scenario->evidence.lease.released =
-        mst_value_int_at(doc->source, "spec.leaseDurationSeconds", 0) == 1;
+    MST_EACH_ITEM (lease, scenario->leases) {
+        if (!mst_str_eq(mst_value_text(*lease, "metadata.namespace"),
+                        scenario->scheduler_namespace))
+            continue;
+        scenario->evidence.lease.renewed_s = mst_evidence_time(*lease, "spec.renewTime");
+        /* A leader that stops cleanly leaves one second. A redacted Lease names no holder. */
+        scenario->evidence.lease.released =
+            mst_value_int_at(*lease, "spec.leaseDurationSeconds", 0) == 1;
+    }
 }
 
 bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
@@ -285,7 +287,7 @@ bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
                mst_str_is(doc->api_version, MST_TRAINER_GROUP "/" MST_TRAINER_VERSION)) {
         take_runtime(scenario, api, doc, ns);
     } else if (mst_str_is(doc->kind, "Lease") && mst_str_is(name, MST_LEASE_NAME)) {
-        take_lease(scenario, doc, ns);
+        mst_vec_push(&scenario->leases, doc->source);
     } else if (is_of_queues(doc)) {
         take_queue(scenario, doc, ns, name);
     } else if (creates_pods) {
@@ -539,6 +541,7 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
                             struct mst_diags *diags)
 {
     index_kai_queues(scenario);
+    choose_lease(scenario);
     const struct mst_behaviour behaviour = mst_behaviour_of(scenario->api.upstream);
     struct workload_index index = { .scenario = scenario };
     struct mst_plan_options options = { .groups = gates->on[MST_GATE_GenericWorkload],
