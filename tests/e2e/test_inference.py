@@ -18,7 +18,8 @@ def kubeflow_job(env, path, name, kind="PyTorchJob", roles="pytorchReplicaSpecs"
     """A job of three pods, and a node for two of them."""
     job = env.api.create(path, {
         "apiVersion": "kubeflow.org/v1", "kind": kind, "metadata": {"name": name},
-        "spec": {roles: {"Master": {"template": TEMPLATE}, "Worker": {"replicas": 2, "template": TEMPLATE}}}})
+        "spec": {roles: {"Master": {"template": TEMPLATE}, "Worker": {"replicas": 2, "template": TEMPLATE}}},
+        "status": {"conditions": [{"type": "Created", "status": "True"}]}})  # as its operator would write
     add_node(env, name, 0)
     for i in range(3):
         add_pod(env, name, i, owned_by(job))
