@@ -2,6 +2,7 @@
  * refusal.c - ends the attempt of a job that queues stop, before any node is looked at.
  */
 #include "cluster/job_queue.h"
+#include "cluster/strangers.h"
 #include "context/counts.h"
 #include "dra/gpus.h"
 #include "effects/failure.h"
@@ -113,7 +114,7 @@ struct mst_str mst_stop_text(const struct mst_share *s, uint32_t slot, const str
         rest = mst_arena_printf(arena, ", reserved %.*s for %s", MST_ARG(kept),
                                 ns_of(s, slot) == ns_of(s, stop->holder)
                                     ? mst_stop_holder_text(s, stop, arena).p
-                                    : "a job of another namespace");
+                                    : MST_STRANGER_JOB MST_STRANGER);
     }
     return mst_arena_printf(arena,
                             MST_SAYS_QUEUE
