@@ -10,7 +10,7 @@ from datetime import timezone
 from pathlib import Path
 
 from stand_in import ANSWERS, stand_in
-from stored_jobs import HOUR, MINUTE, NOW, Cluster, date, job, nodes, queues, stored
+from stored_jobs import HOUR, MINUTE, NOW, Cluster, date, eviction, job, nodes, queues, stored
 from timeline import main, team
 
 MUSTER = os.environ["MUSTER"]
@@ -322,6 +322,32 @@ class Publisher(unittest.TestCase):
         with serving(busy() + padding()) as server:
             for words in ["-n", "b"], ["-A", "fit"]:
                 assert "configMaps=0" in muster(server, "forecast", "--publish", *words).stdout
+
+
+class OtherNamespaces(unittest.TestCase):
+    def test_the_events_name_no_object_of_another_namespace(self):
+        """The publisher reads all namespaces, so it knows the names behind the UIDs in the scheduler's messages."""
+        held, winner = job("acme/merger", HOUR, on=[0], deadline=9 * HOUR), job(
+            "acme/takeover", MINUTE, on=[1], deadline=9 * HOUR, priority=99)
+        urgent, again = job("lab/urgent", MINUTE, priority=9, deadline=HOUR), job("lab/again", HOUR, deadline=HOUR)
+        urgent[1]["status"]["nominatedNodeName"] = "n0"
+        urgent[1]["status"]["conditions"][0]["message"] = (
+            f"cannot evict pod of another namespace (UID {held[1]['metadata']['uid']}): "
+            "the scheduler's log has the API server's answer")
+        evicted = eviction("lab/again-zzzzz", MINUTE)[0] | {
+            "message": f"Preempted by a job of another namespace (UID {winner[0]['metadata']['uid']}) on node n1"}
+        objects = [*nodes(2), *held, *winner, *urgent, *again, evicted,
+                   *job("acme/buyout", 2 * HOUR, size=2, deadline=HOUR)]
+        for teams in [], queues(team("lab", 8), team("acme", 8) | {"name": "deals"}):
+            with self.subTest(teams=bool(teams)), serving(objects + teams, publish=False) as server:
+                for name, said in ("urgent", "pod acme/merger-"), ("again", "job acme/takeover"):
+                    self.assertIn(said, muster(server, "explain", "-n", "lab", f"job/{name}", code=3).stdout)
+                muster(server, "forecast", "-A", "--publish")
+                events = [json.loads(event.text) for event in server.objects["v1", "events"].values()]
+                told = {e["involvedObject"]["name"]: json.dumps(e) for e in events if e["reason"] == "ExpectedStart"}
+                self.assertLessEqual({"again", "buyout"}, told.keys())
+                self.assertNotRegex(told.pop("buyout"), "lab|urgent|again")
+                self.assertNotRegex("".join(told.values()), "acme|merger|takeover|buyout")
 
 
 class RunningJob(unittest.TestCase):
