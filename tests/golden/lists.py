@@ -28,6 +28,7 @@ WRITERS = ("engine/", "policies/", "scheduling/", "state/", "objects/adapters/",
            "commands/cli/publish.c")
 MARKER_SOURCES = ("objects/adapters/", "formats/manifest/markers.c", "objects/api/redact.c", "objects/api/scale_down.h")
 LEVELS = "state/packing/levels.def"
+OF_THE_WATCH = {"k8s.io/initial-events-end"}  # It is on a bookmark, and on no object.
 checked: Counter[str] = Counter()
 faults: list[str] = []
 
@@ -234,6 +235,19 @@ def check_labels(source: dict[str, str]) -> None:
     compare("reasons", as_event | as_condition, either - events - conditions, as_event | as_condition)
 
 
+def check_kept_annotations(source: dict[str, str]) -> None:
+    """Redaction keeps each annotation that a call or the table of markers spells out."""
+    table = source["objects/api/redact.c"].partition("kept_annotations[]")[2].partition("};")[0]
+    kept = {s[1:-1] for s in re.findall(STRING, table)}
+    readers = r"(?:\w*annotation|annotation_of|annotated|job_has|mst_member_text)"
+    given = [args[1] for text in source.values() for args in calls(text, readers) if len(args) > 1]
+    given.append(source["formats/manifest/markers.c"].partition("markers[]")[2].partition("};")[0])
+    given += re.findall(rf'"(?:metadata\.)?annotations"\)?,\s*({STRING})', "".join(source.values()))
+    read = {s[1:-1] for text in given for s in re.findall(STRING, text) if "/" in s}
+    prefixes = tuple(key for key in kept if key[-1] in "/.-")
+    compare("kept annotations", kept, {key for key in read - OF_THE_WATCH if not key.startswith(prefixes)}, kept)
+
+
 def check_levels(source: dict[str, str]) -> None:
     kinds = {"SCALE_UP": "NVLink domain", "NETWORK": "network", "MODEL": "GPU model"}
     code = {f"{json.loads(key)} ({kinds[kind.strip()]})" for kind, key in calls(source[LEVELS], "MST_LEVEL")}
@@ -288,6 +302,7 @@ def main() -> int:
     source = read_sources()
     check_arguments(source)
     check_labels(source)
+    check_kept_annotations(source)
     check_levels(source)
     check_kinds(source)
     check_map()
