@@ -22,7 +22,7 @@ class Evidence(unittest.TestCase):
             self.assertIn(text, " ".join(out.split()))
         return out
 
-    def everywhere(self, items, *texts, unknown=None):
+    def everywhere(self, items, *texts, unknown=None, left="no message"):
         """The dump, the cluster and both of its snapshots give one answer. Redaction drops the `unknown` message."""
         out = self.says(items, *texts)
         with cluster(items) as live:
@@ -30,7 +30,7 @@ class Evidence(unittest.TestCase):
             for flags in (["--redact=false"], [], ["--redact"]):
                 snapshot = muster("snapshot", live, *flags, code=0).stdout
                 whole = flags == ["--redact=false"]
-                wanted = out.replace(unknown, "no message") if unknown and not whole else out
+                wanted = out.replace(unknown, left) if unknown and not whole else out
                 self.assertEqual(muster("explain", text=snapshot).stdout, wanted)
                 self.assertEqual("PRIVATE" in snapshot, whole)
         return out
@@ -39,7 +39,7 @@ class Evidence(unittest.TestCase):
         items = [node(), bound(waits("ImagePullBackOff", "no tag v9"), owner=("Job", "fit"))]
         cause = f"pod p has the node n1 and holds 2 {GPU}, but has not started: container c is in ImagePullBackOff"
         self.everywhere(items, f"Job lab/fit: not started: ImagePullBackOff cause {cause}: no tag v9",
-                        "kubectl describe -n lab pod/p")
+                        "kubectl describe -n lab pod/p", unknown="no tag v9", left="[...]")
         for words in (("explain", "job/lab/fit"), ("explain", "pod/lab/p"), ("doctor",), ("status", "-o", "wide")):
             self.says(items, cause, words=words)
         entry = json.loads(self.says(items, words=("explain", "-o", "json")))
@@ -217,7 +217,8 @@ class Evidence(unittest.TestCase):
     def test_snapshot_without_messages(self):
         status = {"conditions": [{"type": "Failed", "status": "True", "message": "account-7"}]}
         refusal = {"conditions": [{"type": "PodScheduled", "status": "False", "message": "all full"}]}
-        with cluster([node(), bound(waits("ErrImagePull", "account-7")), event("Pod/p", "FailedMount", "account-7"),
+        with cluster([node(), bound(waits("CreateContainerConfigError", "account-7")),
+                      event("Pod/p", "FailedMount", "account-7"),
                       stored("karpenter.sh/v1", "NodeClaim", "c", status=status), pod("q", status=refusal)]) as live:
             full = muster("snapshot", "--redact", live, code=0)
             bare = muster("snapshot", "--redact", "--no-messages", live, code=0)
@@ -226,7 +227,8 @@ class Evidence(unittest.TestCase):
             self.assertIn("can hold secrets", muster("snapshot", "--redact=false", live, code=0).stderr)
         self.assertEqual([(done.stdout.count("account-7"), "are included" in done.stderr) for done in (full, bare)],
                          [(3, True), (0, False)])
-        self.assertRegex(muster("explain", text=bare.stdout).stdout, "(?s)all full.*ErrImagePull.*FailedMount")
+        self.assertRegex(muster("explain", text=bare.stdout).stdout,
+                         "(?s)all full.*CreateContainerConfigError.*FailedMount")
 
     def test_events_from_another_namespace(self):
         items = [node(**{GPU: "0"}), pod()]

@@ -74,7 +74,7 @@ class Redaction(unittest.TestCase):
             event("Pod/p", "FailedMount", SET_UP + 'secret "data" not found'),
             event("Pod/p", "FailedScheduling", "0/2 nodes are available: 2 are full", source="any-scheduler"),
             event("NodeClaim/c", "Unheard", "launching: no capacity", source="") | {"reportingComponent": "karpenter"},
-            bound(waits("ErrImagePull", "failed to pull: no such tag")),
+            bound(waits("CrashLoopBackOff", "back-off 5m0s restarting failed container=c")),
             pod(status={"reason": "OutOfnvidia.com/gpu", "message": "Pod was rejected: requested: 8"})]
         whole = [messages_in(item)[0] for item in items]
         self.assertEqual(self.kept(items), whole)
@@ -86,6 +86,10 @@ class Redaction(unittest.TestCase):
             (bound(waits("RunContainerError", 'exec: "fit --token=KEY": executable file not found in $PATH')),
              "[...] executable file not found"),
             (bound(waits("CreateContainerError", "KEY")), "[...]"),
+            (bound(waits("ImagePullBackOff", 'Back-off pulling image "r.example/KEY/a:7"')), "[...]"),
+            (bound(waits("ErrImagePull", 'Head "https://r.example/v2/KEY/a/manifests/7": 401 Unauthorized')),
+             "[...] Unauthorized"),
+            (bound(waits("ErrImagePull", "dial tcp: lookup KEY.example: no such host")), "[...] no such host"),
             (refusal('Error creating: admission webhook "a" denied the request: maximum KEY'),
              'Error creating: admission webhook "a" denied the request: [...]'),
             (refusal('Error creating: Pod "a" is invalid: spec.containers[0].env[0].name: Invalid value: "KEY"'),
@@ -101,11 +105,10 @@ class Redaction(unittest.TestCase):
         self.assertEqual(self.kept(list(items)), list(wanted))
 
     def test_a_url_loses_its_query_and_user_info(self):
-        pull = 'Back-off pulling image "r.example/a:7": Get "https://{}layers.example/79?{}": i/o timeout'
-        given = pull.format("ann:KEY@", "X-Amz-Security-Token=KEY&X-Amz-Signature=KEY")
-        wanted = pull.format("[...]@", "[...]")
-        items = [bound(waits("ImagePullBackOff", given)), bound(waits("ErrImagePull", given)),
-                 event("Pod/p", "FailedScheduling", given), event("Pod/p", "Nominated", given, source="karpenter"),
+        call = 'calling an extender: Get "https://{}layers.example/79?{}": i/o timeout'
+        given = call.format("ann:KEY@", "X-Amz-Security-Token=KEY&X-Amz-Signature=KEY")
+        wanted = call.format("[...]@", "[...]")
+        items = [event("Pod/p", "FailedScheduling", given), event("Pod/p", "Nominated", given, source="karpenter"),
                  pod(status={"conditions": [{"type": "PodScheduled", "message": given}]})]
         self.assertEqual(self.kept(items), [wanted] * len(items))
         self.assertEqual(self.kept(items[-1:], "--no-messages"), [wanted])

@@ -125,8 +125,11 @@ class Case(unittest.TestCase):
     def hides(self, text):
         self.assertEqual(re.findall(rf".{{0,80}}(?:{SECRET}|last-applied).{{0,40}}", text), [])
 
-    def alike(self, items, *flags):
-        """Compares the answers from both snapshots of these objects. Returns the first answer."""
+    def alike(self, items, *flags, shortened=("", "")):
+        """Compares the answers from both snapshots of these objects. Returns the first answer.
+
+        `shortened` is a pattern for a quote, and what redaction leaves of that quote.
+        """
         with dumps.cluster(items) as live:
             Path("whole").write_text(muster("snapshot", "--redact=false", live))
             Path("redacted").write_text(muster("snapshot", live))
@@ -134,8 +137,8 @@ class Case(unittest.TestCase):
         self.hides(Path("redacted").read_text())
         whole, redacted = ([answer(words, file, *flags) for words in QUESTIONS] for file in ("whole", "redacted"))
         self.assertTrue(whole[1].startswith("{"), whole[1])
-        for pair in zip(whole, redacted, strict=True):
-            self.assertEqual(*pair)
+        for full, short in zip(whole, redacted, strict=True):
+            self.assertEqual(re.sub(*shortened, full), short)
         return whole[0]
 
     def replays(self, *flags):
@@ -162,12 +165,30 @@ class Secrets(Case):
             pull = f'Back-off pulling image "{image}": {image}: not found'
             items = [dumps.node(), dumps.bound(dumps.waits("InvalidImageName", invalid), "invalid"),
                      dumps.event("Pod/invalid", "InspectFailed", invalid),
-                     dumps.bound(dumps.waits("ImagePullBackOff", "" if image == IMAGES[-1] else pull)),
-                     dumps.event("Pod/gone", "Failed", pull)]
+                     dumps.bound(dumps.waits("ImagePullBackOff", pull)), dumps.event("Pod/gone", "Failed", pull)]
             with self.subTest(image):
-                self.assertRegex(self.alike(plant(items, image)), "(?s)InvalidImageName.*ImagePullBackOff")
+                listed = self.alike(plant(items, image), shortened=("(?s)Back-off.*?not found", "[...] not found"))
+                self.assertRegex(listed, "(?s)InvalidImageName.*ImagePullBackOff")
+                self.assertIn("registry.example/", answer("explain -A", "whole"))
                 self.replays("-f", "whole")
                 self.hides(muster("simulate", "-f", "whole", "-o", "html"))
+
+    def test_a_report_quotes_no_pull_and_no_command(self):
+        """It says why a job holds what another waits for."""
+        pull = f'Failed to pull image "{IMAGES[-1]}": {IMAGES[-1]}: 401 Unauthorized'
+        group = dumps.stored("scheduling.k8s.io/v1beta1", "PodGroup", "g",
+                             spec={"priority": 0, "schedulingPolicy": {"gang": {"minCount": 1}}})
+        for states, said in (
+                (dumps.waits("ErrImagePull", pull), "ErrImagePull: [...] Unauthorized"),
+                (dumps.waits("ContainerCreating"), "Failed: [...] Unauthorized"),
+                (dumps.waits("RunContainerError", f'exec: "{SECRET}": permission denied'), "[...] permission denied"),
+                (dumps.crashes(f"fit --token={SECRET}"), "(exit code 2, Error)")):
+            flags = write([dumps.node(), group, dumps.bound(states, schedulingGroup={"podGroupName": "g"}),
+                           dumps.event("Pod/p", "Failed", pull), dumps.pod("next", gpus=4)])
+            with self.subTest(said):
+                report = dumps.muster("simulate", *flags, "-o", "html").stdout
+                self.hides(report)
+                self.assertTrue(said in report)
 
     def test_the_workload_of_kueue_and_a_volume_keep_none(self):
         queued = make("Workload", "w", "kueue.x-k8s.io/v1beta2", spec={"podSets": [{"template": template()}]})
@@ -250,6 +271,15 @@ class Answers(Case):
             with self.subTest(name):
                 items = with_whole_spec(state(*write([*nodes(4), workload])), workload)
                 self.alike(plant([o for o in items if o["kind"] != "Pod"]))
+
+    def test_a_job_without_pods_stays_in_its_volcano_queue(self):
+        spec = indexed(notes={"scheduling.volcano.sh/queue-name": "vision"}, pod_spec={"schedulerName": "volcano"})
+        job = make("Job", "w", "batch/v1", spec=spec)
+        job["metadata"]["annotations"] = {"scheduling.volcano.sh/group-min-member": "2"}
+        queues = [make("Queue", name, "scheduling.volcano.sh/v1beta1", spec={}) for name in ("default", "vision")]
+        items = [o for o in with_whole_spec(state(*write([*nodes(4), *queues, job])), job)
+                 if o["kind"] not in ("Pod", "PodGroup")]
+        self.assertRegex(self.alike(plant(items), "--queues", "Volcano"), "job/w .*vision")
 
     def test_an_idle_ray_cluster_is_suspended(self):
         cluster = workloads()["ray"]

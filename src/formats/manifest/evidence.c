@@ -3,6 +3,7 @@
  */
 #include "manifest/evidence.h"
 
+#include "api/redact.h"
 #include "api/unmodelled.h"
 #include "codec/doc.h"
 #include "codec/url_secrets.h"
@@ -248,6 +249,16 @@ struct mst_str mst_evidence_quote(struct mst_str reason, struct mst_str message,
     }
     mst_buf_text(&line, i < text.n ? "..." : "");
     return mst_arena_str(arena, mst_buf_span(&line));
+}
+
+void mst_evidence_share(struct mst_evidence *evidence, struct mst_arena *arena)
+{
+    evidence->shared = true;
+    /* The kubelet's reasons for images, such as Failed and BackOff, serve for containers too. */
+    MST_EACH_ITEM (event, evidence->list)
+        if (mst_str_contains(event->message, "image \"") ||
+            mst_str_contains(event->message, "image tag \""))
+            event->message = mst_pull_gist(event->message, arena);
 }
 
 void mst_evidence_see_time(struct mst_evidence *evidence, int64_t unix_s)

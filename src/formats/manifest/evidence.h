@@ -47,6 +47,7 @@ struct mst_evidence {
         int64_t renewed_s; /* 0: the input lacks the Lease */
         bool released;
     } lease;
+    bool shared; /* Its quotes go into a file that users pass on. */
 };
 
 /* Returns whether an Event of a cluster (core/v1) can matter to a command. Most are routine. */
@@ -77,6 +78,8 @@ const struct mst_failure_event *mst_evidence_eviction(const struct mst_evidence 
 /* Returns "Reason: message" as one line of limited length. Either part may be absent. */
 struct mst_str mst_evidence_quote(struct mst_str reason, struct mst_str message,
                                   struct mst_arena *arena);
+/* From now on, containers are quoted as in a snapshot, and the kubelet's Events without images. */
+void mst_evidence_share(struct mst_evidence *evidence, struct mst_arena *arena);
 /* Returns the timestamp at that path in seconds, or 0. */
 int64_t mst_evidence_time(const struct mst_value *v, const char *path);
 /* Notes that the input was read no earlier than that. */

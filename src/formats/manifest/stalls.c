@@ -5,6 +5,8 @@
 
 #include "api/conditions.h"
 #include "api/names.h"
+#include "api/redact.h"
+#include "api/refusal.h"
 #include "api/unmodelled.h"
 #include "codec/doc.h"
 #include "codec/packed.h"
@@ -61,16 +63,21 @@ struct container {
     mst_stall_level level;
 };
 
-static struct mst_stall describe(struct container c, struct mst_arena *arena)
+static struct mst_stall describe(struct container c, bool shared, struct mst_arena *arena)
 {
     const struct mst_value *status = c.status;
     const struct mst_value *now = mst_value_at(status, "state.terminated");
     const struct mst_value *end = now ? now : mst_value_at(status, "lastState.terminated");
     const struct mst_str restarts = number_at(status, "restartCount");
     const struct mst_str waits = mst_value_text(status, "state.waiting.reason");
-    const struct mst_str message = mst_value_text(status, "state.waiting.message");
     const struct mst_str code = number_at(end, "exitCode"), ended = mst_value_text(end, "reason");
-    const struct mst_str last = mst_evidence_quote(ended, mst_value_text(end, "message"), arena);
+    struct mst_str message = mst_value_text(status, "state.waiting.message");
+    struct mst_str output = mst_value_text(end, "message");
+    if (shared) {
+        message = mst_safe_waiting_message(waits, message, arena);
+        output = mst_start_error_gist(ended, output, arena);
+    }
+    const struct mst_str last = mst_evidence_quote(ended, output, arena);
     MST_AUTO(mst_buf) text = { 0 };
     mst_buf_printf(&text, "%scontainer %.*s %s%.*s", c.init ? "init " : "",
                    MST_ARG(mst_value_text(status, "name")),
@@ -155,7 +162,7 @@ struct mst_stall mst_pod_stall(const struct mst_scenario *scenario, const struct
     struct mst_stall out = { .level = MST_STALL_SILENT,
                              .text = MST_STR("the kubelet reports no waiting container") };
     if (status)
-        out = describe(c, arena);
+        out = describe(c, scenario->evidence.shared, arena);
     if (out.level == MST_STALL_SILENT && warning &&
         is_current(warning, &pod->u.pod, scenario->evidence.now_s)) {
         const struct mst_str quote = mst_evidence_quote(warning->reason, warning->message, arena);

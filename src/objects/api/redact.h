@@ -35,6 +35,11 @@ const struct mst_schema *mst_evidence_schema(struct mst_str group, struct mst_st
  */
 struct mst_str mst_safe_message(const struct mst_doc *report, struct mst_str kind,
                                 struct mst_arena *arena);
+/* The same for the message of a container that waits, except that URLs stay. */
+struct mst_str mst_safe_waiting_message(struct mst_str reason, struct mst_str message,
+                                        struct mst_arena *arena);
+/* Returns why a pull has failed, such as "[...] not found", without any part of the image. */
+struct mst_str mst_pull_gist(struct mst_str message, struct mst_arena *arena);
 /* Returns as much of that `message` as the engine reads. */
 struct mst_str mst_replayed_message(const struct mst_doc *report, struct mst_str kind,
                                     struct mst_arena *arena);
