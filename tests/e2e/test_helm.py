@@ -63,6 +63,12 @@ def helm_renders(env):
     assert "kind:" not in helm(env, "template", *chart(env, "enabled=false,image.repository=,provisioningRBAC=true"))
 
 
+def gang_entries(manifests):
+    """Those of the scheduler's configuration. muster-installation repeats them within a string."""
+    lines = (line.lstrip(" -") for line in manifests.splitlines() if "GangScheduling" in line)
+    return [json.loads(line) for line in lines if line.startswith("{")]
+
+
 @test("the chart adds the values under tenants to the arguments of GangScheduling")
 def helm_tenants(env):
     values = ["tenants.placeholders=WithinQuota", "tenants.maxPlaceholders=2000000"]
@@ -70,7 +76,8 @@ def helm_tenants(env):
     assert f'{{"args":{{{args}}},"name":"GangScheduling"}}' in helm(env, "template", *chart(env, *values))
     output = helm(env, "template", *chart(env, *values, "pluginConfig[0].name=GangScheduling",
                                           "pluginConfig[0].args.reserveAfter=1m"))
-    assert f'{args},"reserveAfter":"1m"' in output and output.count("GangScheduling") == 1, output[-2000:]
+    [entry] = gang_entries(output)
+    assert entry["args"] == json.loads(f'{{{args},"reserveAfter":"1m"}}'), entry
 
 
 @test("every value under scheduling reaches the scheduler, and overrides pluginConfig")
@@ -87,7 +94,7 @@ def helm_scheduling(env):
     older = [{"name": "GangScheduling", "args": {"protectFromScaleDown": True, "compactLevels": ["a"]}}]
     output = helm(env, "template", *chart(env), f"--set-json=scheduling={json.dumps(wanted)}",
                   f"--set-json=pluginConfig={json.dumps(older)}")
-    [entry] = [json.loads(line.lstrip(" -")) for line in output.splitlines() if "GangScheduling" in line]
+    [entry] = gang_entries(output)
     assert entry["args"] == wanted, entry
     with open(env.plane.path("scheduling.json"), "w") as f:
         json.dump({"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration",

@@ -125,6 +125,8 @@ def victim_is_elsewhere(env):
         written = env.plane.kubectl("-n", theirs, "get", "events,podgroups.scheduling.k8s.io", "-o", "json")
         assert f'"{ours}"' not in written and "/claim" not in written, written
         assert f"for podgroup {ours}/claim" in command(env, "explain", "pod/kept-0")
+        env.api.delete(f"{GROUPS}/namespaces/{theirs}/podgroups/kept")
+        env.ns = ours  # The pods that still run are there, and only this namespace is cleaned.
 
 
 @test("a job takes another victim while a policy protects the best one")
