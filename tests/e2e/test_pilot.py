@@ -4,6 +4,7 @@ import json
 import os
 import re
 import subprocess
+import time
 from pathlib import Path
 
 from harness import audit, procs, sweeps, walk
@@ -205,6 +206,7 @@ def pilot(env):
         move_sweep(env)
         submit(env, "vision", "base")
         await_start(env, "vision", "base")
+        time.sleep(1)  # Ages are whole seconds, and the page expects the younger job to go.
         submit(env, "vision", "extra")
         await_start(env, "vision", "extra")
         submit(env, "speech", "asr")
