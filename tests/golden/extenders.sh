@@ -70,10 +70,10 @@ for profile in muster upstream; do
         $profile "urlPrefix: '@/stranger', $names"
     expect 3 "$note\"failed filter with extender at URL @/http500/filter, code 500\"" $profile \
         "urlPrefix: '@/http500', $names"
-    expect 3 "$note\"invalid character '<' looking for beginning of value\"" $profile \
-        "urlPrefix: '@/html', $names"
-    expect 3 "$note\"unexpected EOF\"" $profile "urlPrefix: '@/cut', $names"
-    expect 3 "$note\"EOF\"" $profile "urlPrefix: '@/empty', $names"
+    not_json="$note\"the extender's answer is not JSON: line 1, column"
+    expect 3 "$not_json 1: expected a value, found '<'\"" $profile "urlPrefix: '@/html', $names"
+    expect 3 "$not_json " $profile "urlPrefix: '@/cut', $names"
+    expect 3 "$not_json 1: expected a value, found the end" $profile "urlPrefix: '@/empty', $names"
     expect 3 "$note\"Post \\\"@/hangup/filter\\\": EOF\"" $profile "urlPrefix: '@/hangup', $names"
     expect 3 "$note\"json: cannot unmarshal string into Go struct field ExtenderFilterResult.NodeNames" \
         $profile "urlPrefix: '@/types', $names"
@@ -165,7 +165,7 @@ for profile in muster upstream; do
         "urlPrefix: '@/nobody', $asks, ignorable: true"
     preempts '' 'preemption: failed preempt with extender at URL @/http500/preempt, code 500"' $profile \
         "urlPrefix: '@/http500', $asks"
-    preempts '' "preemption: invalid character '<' looking for beginning of value\"" $profile \
+    preempts '' "preemption: the extender's answer is not JSON: line 1, column 1" $profile \
         "urlPrefix: '@/html', $asks"
     for broken in ghost http500 html nowhere; do
         preempts 'a2 t1 t2 ' "$found n1, preempting 1 victims" $profile \

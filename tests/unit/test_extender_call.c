@@ -93,6 +93,8 @@ static void test_call_url(struct mst_test *t)
     mst_arena_done(&arena);
 }
 
+#define NOT_JSON "the extender's answer is not JSON: line 1, column "
+
 static const struct {
     mst_extender_verb verb;
     const char *body, *error; /* NULL: none */
@@ -153,7 +155,10 @@ static const struct {
       "string" },
     { MST_VERB_BIND, "{\"error\":\"busy\"}", "busy" },
     { MST_VERB_BIND, "{}", NULL },
-    { MST_VERB_BIND, "", "EOF" },
+    { MST_VERB_BIND, "{}\n", NULL },
+    { MST_VERB_BIND, "{\"Erro\":1,\"Errors\":1}", NULL },
+    { MST_VERB_BIND, "", NOT_JSON "1: expected a value, found the end of the text" },
+    { MST_VERB_BIND, "{}{}", NOT_JSON "3: expected the end of the text, found '{'" },
     { MST_VERB_PREEMPT, "[]",
       "json: cannot unmarshal array into Go value of type v1.ExtenderPreemptionResult" },
     { MST_VERB_PREEMPT, "{\"NodeNameToMetaVictims\":[]}",

@@ -113,8 +113,11 @@ static const struct {
     { "transport", "", "!Post \"http://x/filter\": EOF", NULL,
       "pod default/a SchedulerError: Post \"http://x/filter\": EOF" },
     { "no JSON", "", "<html>", NULL,
-      "pod default/a SchedulerError: invalid character '<' looking for beginning of value" },
-    { "nothing", "", "", NULL, "pod default/a SchedulerError: EOF" },
+      "pod default/a SchedulerError: the extender's answer is not JSON: line 1, column 1: "
+      "expected a value, found '<'" },
+    { "nothing", "", "", NULL,
+      "pod default/a SchedulerError: the extender's answer is not JSON: line 1, column 1: "
+      "expected a value, found the end of the text" },
     { "a node that was not sent", "nodeCacheCapable: true", "{\"NodeNames\":[\"n7\"]}", NULL,
       "pod default/a SchedulerError: extender \"http://x/\" claims a filtered node \"n7\" which is "
       "not found in the input node list" },

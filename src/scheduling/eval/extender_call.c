@@ -6,8 +6,10 @@
  */
 #include "eval/extender_call.h"
 
+#include <strings.h>
+
 #include "base/sort.h"
-#include "codec/go_json.h"
+#include "codec/json.h"
 
 struct mst_str mst_extender_url(const struct mst_extender_call *call, struct mst_arena *arena)
 {
@@ -170,10 +172,24 @@ struct reading {
     struct mst_str error; /* the first one; absent: none */
 };
 
+static bool key_is(const struct mst_value *key, const char *field)
+{
+    return key->n == strlen(field) && strncasecmp(key->p, field, key->n) == 0;
+}
+
+/* Keeps the first error, in Go's words. `field` is NULL for the answer as a whole. */
 static void wrong(struct reading *r, const struct mst_value *v, const char *field, const char *type)
 {
-    if (!r->error.p)
-        r->error = mst_go_json_type_error(r->arena, v, field, type);
+    if (r->error.p)
+        return;
+    struct mst_str got = mst_str_of(mst_value_type_name(v));
+    if (v->type == MST_TRUE || v->type == MST_FALSE)
+        got = MST_STR("bool");
+    if (v->type == MST_NUMBER && strcmp(type, "int64") == 0)
+        got = mst_arena_printf(r->arena, "number %.*s", MST_ARG(mst_value_str(v)));
+    r->error =
+        mst_arena_printf(r->arena, "json: cannot unmarshal %.*s into Go %s%s of type %s",
+                         MST_ARG(got), field ? "struct field " : "value", field ? field : "", type);
 }
 
 /* Whether the value is there and of that type; null is no error. */
@@ -231,11 +247,11 @@ static struct mst_str name_of(struct filtering *f, const struct mst_value *node)
     if (!is_a(&f->r, node, MST_OBJECT, "NodeList.Nodes.items", "v1.Node"))
         return name;
     MST_EACH_MEMBER (key, node) {
-        if (!mst_go_json_key_is(key, "metadata") ||
+        if (!key_is(key, "metadata") ||
             !is_a(&f->r, key + 1, MST_OBJECT, "Node.Nodes.items.metadata", "v1.ObjectMeta"))
             continue;
         MST_EACH_MEMBER (k, key + 1)
-            if (mst_go_json_key_is(k, "name"))
+            if (key_is(k, "name"))
                 take_text(&f->r, k + 1, "ObjectMeta.Nodes.items.metadata.name", &name);
     }
     return name;
@@ -247,7 +263,7 @@ static void take_objects(struct filtering *f, const struct mst_value *v)
     if (!f->objects_set)
         return;
     MST_EACH_MEMBER (key, v) {
-        if (!mst_go_json_key_is(key, "items") ||
+        if (!key_is(key, "items") ||
             !is_a(&f->r, key + 1, MST_ARRAY, "NodeList.Nodes.items", "[]v1.Node"))
             continue;
         f->objects = (mst_strs){ MST_NEW_N(f->r.arena, struct mst_str, key[1].n), 0 };
@@ -306,15 +322,15 @@ static void read_filter(const struct mst_extender_call *call, const struct mst_v
     struct filtering f = { .r = { .arena = arena }, .error = MST_STR("") };
     if (is_a(&f.r, root, MST_OBJECT, NULL, "v1.ExtenderFilterResult"))
         MST_EACH_MEMBER (key, root) {
-            if (mst_go_json_key_is(key, "NodeNames"))
+            if (key_is(key, "NodeNames"))
                 take_names(&f, key + 1);
-            else if (mst_go_json_key_is(key, "Nodes"))
+            else if (key_is(key, "Nodes"))
                 take_objects(&f, key + 1);
-            else if (mst_go_json_key_is(key, "FailedNodes"))
+            else if (key_is(key, "FailedNodes"))
                 take_failed(&f, key + 1, false);
-            else if (mst_go_json_key_is(key, "FailedAndUnresolvableNodes"))
+            else if (key_is(key, "FailedAndUnresolvableNodes"))
                 take_failed(&f, key + 1, true);
-            else if (mst_go_json_key_is(key, "Error"))
+            else if (key_is(key, "Error"))
                 take_text(&f.r, key + 1, "ExtenderFilterResult.Error", &f.error);
         }
     if (f.r.error.p)
@@ -345,9 +361,9 @@ static void read_scores(const struct mst_value *root, struct mst_arena *arena,
             if (!is_a(&r, e, MST_OBJECT, NULL, "v1.HostPriority"))
                 continue;
             MST_EACH_MEMBER (key, e) {
-                if (mst_go_json_key_is(key, "Host"))
+                if (key_is(key, "Host"))
                     take_text(&r, key + 1, "HostPriority.Host", &s->node);
-                else if (mst_go_json_key_is(key, "Score"))
+                else if (key_is(key, "Score"))
                     take_int(&r, key + 1, "HostPriority.Score", &s->score);
             }
         }
@@ -364,7 +380,7 @@ static void read_bound(const struct mst_value *root, struct mst_arena *arena,
     struct mst_str error = MST_STR("");
     if (is_a(&r, root, MST_OBJECT, NULL, "v1.ExtenderBindingResult"))
         MST_EACH_MEMBER (key, root)
-            if (mst_go_json_key_is(key, "Error"))
+            if (key_is(key, "Error"))
                 take_text(&r, key + 1, "ExtenderBindingResult.Error", &error);
     out->error = r.error;
     if (!out->error.p && error.n)
@@ -387,7 +403,7 @@ static void take_pods(struct reading *r, const struct mst_value *v, struct mst_e
         if (!is_a(r, e, MST_OBJECT, field, "v1.MetaPod"))
             continue;
         MST_EACH_MEMBER (key, e)
-            if (mst_go_json_key_is(key, "UID"))
+            if (key_is(key, "UID"))
                 take_text(r, key + 1, "MetaPod." MAP_FIELD ".Pods.UID", uid);
     }
 }
@@ -403,9 +419,9 @@ static void take_kept(struct reading *r, const struct mst_value *map,
         if (!is_a(r, node + 1, MST_OBJECT, "ExtenderPreemptionResult." MAP_FIELD, "v1.MetaVictims"))
             continue;
         MST_EACH_MEMBER (key, node + 1) {
-            if (mst_go_json_key_is(key, "Pods"))
+            if (key_is(key, "Pods"))
                 take_pods(r, key + 1, kept);
-            else if (mst_go_json_key_is(key, "NumPDBViolations"))
+            else if (key_is(key, "NumPDBViolations"))
                 take_int(r, key + 1, "MetaVictims." MAP_FIELD ".NumPDBViolations",
                          &kept->pdb_violations);
         }
@@ -418,7 +434,7 @@ static void read_kept(const struct mst_value *root, struct mst_arena *arena,
     struct reading r = { .arena = arena };
     if (is_a(&r, root, MST_OBJECT, NULL, "v1.ExtenderPreemptionResult"))
         MST_EACH_MEMBER (key, root)
-            if (mst_go_json_key_is(key, MAP_FIELD) &&
+            if (key_is(key, MAP_FIELD) &&
                 is_a(&r, key + 1, MST_OBJECT, "ExtenderPreemptionResult." MAP_FIELD,
                      "map[string]*v1.MetaVictims"))
                 take_kept(&r, key + 1, out);
@@ -430,10 +446,10 @@ void mst_extender_read(const struct mst_extender_call *call, struct mst_str body
 {
     struct mst_arena scratch = { 0 };
     const struct mst_value *root = NULL;
-    struct mst_str error;
+    struct mst_err err;
     *out = (struct mst_extender_answer){ .error = MST_STR_NONE };
-    if (!mst_go_json_read(body, &scratch, &root, &error)) {
-        out->error = mst_arena_str(arena, error);
+    if (mst_json_parse(body, NULL, &scratch, NULL, &root, &err)) {
+        out->error = mst_arena_printf(arena, "the extender's answer is not JSON: %s", err.text);
     } else {
         switch (call->verb) {
         case MST_VERB_FILTER: read_filter(call, root, arena, out); break;
