@@ -123,7 +123,7 @@ file(STRINGS src/layers.txt rooms REGEX "^[a-z]")
 list(TRANSFORM rooms REPLACE " .*" "")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS src/layers.txt)
 # pkg-config modules that a room is linked with.
-set(packages_codec yaml-0.1)
+set(packages_codec yaml-0.1 libcrypto)
 set(packages_cel libpcre2-8)
 set(packages_credentials libcurl libevent openssl)
 set(packages_server libevent libevent_openssl openssl)

@@ -39,7 +39,7 @@ bool proto_vectors_load(struct proto_vectors *vectors)
     while (proto_vectors_line(&rest, &v.name)) {
         MST_AUTO(mst_buf) bytes = { 0 };
         if (!proto_vectors_line(&rest, &v.json) || !proto_vectors_line(&rest, &base64) ||
-            !mst_base64_decode(base64, &bytes, &n))
+            !mst_base64_decode(base64, &bytes))
             return false;
         v.proto = mst_arena_str(&vectors->arena, mst_buf_span(&bytes));
         mst_vec_push(&vectors->list, v);

@@ -82,8 +82,7 @@ static void test_extenders_errors(struct mst_test *t)
     static const struct {
         const char *source, *error;
     } cases[] = {
-        { "- {tlsConfig: {caData: 'Zg='}}",
-          "extenders[0].tlsConfig.caData: illegal base64 data at input byte 3" },
+        { "- {tlsConfig: {caData: 'Zg='}}", "extenders[0].tlsConfig.caData: illegal base64 data" },
         { "- {tlsConfig: {insecure: true, caFile: /x}}",
           "extenders[0].tlsConfig: couldn't build extenders: specifying a root certificates file "
           "with the insecure flag is not allowed" },

@@ -233,7 +233,7 @@ static const struct {
     { "{" SERVER ", certificate-authority: empty}", "{}", "certificate-authority: is empty" },
     { "{" SERVER ", certificate-authority: .}", "{}", "not a regular file" },
     { "{" SERVER ", certificate-authority-data: '@'}", "{}",
-      "certificate-authority-data: not base64 (byte 0)" },
+      "certificate-authority-data: not base64; encode" },
     { "{" SERVER ", certificate-authority-data: Q0E=, certificate-authority: ca.crt}", "{}",
       "both certificate-authority and certificate-authority-data are given" },
     { "{" SERVER ", certificate-authority-data: Q0E=, insecure-skip-tls-verify: true}", "{}",

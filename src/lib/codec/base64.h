@@ -8,13 +8,8 @@
 
 #include "base/mem.h"
 
-/*
- * Appends the bytes that `text` stands for to `out`.
- *
- * ret_at    on failure: index of the first byte that is wrong; `out` is as it was.
- * Returns   whether the text is whole and correct.
- */
-bool mst_base64_decode(struct mst_str text, struct mst_buf *out, size_t *ret_at);
+/* Appends the bytes that `text` stands for. Returns false, and adds none, if it is not base64. */
+bool mst_base64_decode(struct mst_str text, struct mst_buf *out);
 /* Appends the text that stands for `bytes`: padded, on one line. */
 void mst_base64_encode(struct mst_str bytes, struct mst_buf *out);
 

@@ -213,11 +213,10 @@ bool mst_base64_text(struct mst_str text, struct mst_arena *arena, struct mst_st
     MST_AUTO(mst_buf) dense = { 0 };
     MST_AUTO(mst_buf) bytes = { 0 };
     MST_AUTO(mst_buf) clean = { 0 };
-    size_t at;
     for (size_t i = 0; i < text.n; i++)
         if (text.p[i] != ' ' && text.p[i] != '\t')
             mst_buf_char(&dense, text.p[i]);
-    if (!mst_base64_decode(mst_buf_span(&dense), &bytes, &at))
+    if (!mst_base64_decode(mst_buf_span(&dense), &bytes))
         return false;
     mst_utf8_clean(mst_buf_span(&bytes), &clean);
     *out = mst_arena_str(arena, mst_buf_span(&clean));

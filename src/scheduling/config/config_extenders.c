@@ -34,10 +34,9 @@ static void read_data(const struct mst_reading *rd, const struct mst_value *v, s
     if (!mst_cfg_str(rd, v, path, key, out))
         return;
     MST_AUTO(mst_buf) bytes = { 0 };
-    size_t at = 0;
-    if (!mst_base64_decode(*out, &bytes, &at))
-        mst_cfg_error(rd, mst_value_get(v, key), "%.*s: illegal base64 data at input byte %zu",
-                      MST_ARG(mst_at_key(rd, path, key)), at);
+    if (!mst_base64_decode(*out, &bytes))
+        mst_cfg_error(rd, mst_value_get(v, key), "%.*s: illegal base64 data",
+                      MST_ARG(mst_at_key(rd, path, key)));
 }
 
 static bool is_set(struct mst_str file, struct mst_str data)

@@ -94,7 +94,6 @@ mst_rc mst_kube_bytes(const struct mst_kube_entry *entry, const char *field, str
     MST_AUTO(mst_buf) bytes = { 0 };
     char data_field[64];
     struct mst_str path = MST_STR_NONE, data = MST_STR_NONE;
-    size_t at;
     snprintf(data_field, sizeof(data_field), "%s-data", field);
     mst_rc rc = mst_kube_text(entry, field, &path, err);
     if (!rc)
@@ -105,10 +104,9 @@ mst_rc mst_kube_bytes(const struct mst_kube_entry *entry, const char *field, str
     if (path.n && data.n)
         return mst_kube_fail(entry, v, err, "both %s and %s are given; remove one of them", field,
                              data_field);
-    if (data.n && !mst_base64_decode(data, &bytes, &at))
+    if (data.n && !mst_base64_decode(data, &bytes))
         return mst_kube_fail(entry, v, err,
-                             "%s: not base64 (byte %zu); encode the PEM file with \"base64 -w0\"",
-                             data_field, at);
+                             "%s: not base64; encode the PEM file with \"base64 -w0\"", data_field);
     if (path.n) {
         struct mst_err why;
         path = mst_kube_path(entry, path);
