@@ -20,6 +20,7 @@ dependencies:
 - libevent>=2.1.10
 - openssl>=3.0
 - pcre2>=10.37
+- libutf8proc
 - zlib # named by libcurl's file for pkg-config
 # Only for the tests. Minimal systems lack the last three.
 - jansson

@@ -11,7 +11,7 @@ add_executable(muster-static EXCLUDE_FROM_ALL
   ${all_objects} $<TARGET_OBJECTS:muster> $<TARGET_OBJECTS:static_start>)
 target_link_libraries(muster-static PRIVATE
   ${PROJECT_BINARY_DIR}/curl/build/lib/libcurl.a
-  nghttp2 z event_openssl event ${tls_STATIC_LIBRARIES} pcre2-8 yaml m)
+  nghttp2 z event_openssl event ${tls_STATIC_LIBRARIES} pcre2-8 utf8proc yaml m)
 # tools/release/licenses reads the map.
 target_link_options(muster-static PRIVATE
   -static-pie -Wl,-z,relro,-z,now,--gc-sections -Wl,-Map=muster-static.map)

@@ -1,6 +1,7 @@
 /* Columns of text: widths, alignment, cuts, colours, nothing that steers a terminal. */
 #include "view/table.h"
 
+#include "base/utf8.h"
 #include "tap.h"
 
 static const struct mst_column columns[] = { { "NAME", false, 0 },
@@ -59,5 +60,46 @@ static void test_table_cut_keeps_characters_whole(struct mst_test *t)
     mst_table_done(&table);
 }
 
-MST_TEST_MAIN(T(test_table_layout), T(test_table_colours_and_control_characters),
+static void test_table_counts_the_columns_of_a_terminal(struct mst_test *t)
+{
+    static const char *const rows[][3] = {
+        { "音声認識", "1", "画像生成の班" }, /* two columns each */
+        { "vision", "22", "画像生成班" },
+        { "e\xcc\x81", "3", "a画像生成の班" }, /* The accent takes none. */
+    };
+    struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
+    for (size_t i = 0; i < MST_COUNT(rows); i++)
+        for (size_t k = 0; k < MST_COUNT(columns); k++)
+            mst_table_add(&table, MST_STYLE_PLAIN, mst_str_of(rows[i][k]));
+    expect(t, &table, false,
+           "NAME        N   REASON\n"
+           "音声認識    1   画像生...\n"
+           "vision     22   画像生成班\n"
+           "e\xcc\x81           3   a画像生...\n");
+    mst_table_done(&table);
+}
+
+static void test_table_escapes_what_is_hidden(struct mst_test *t)
+{
+    static const uint32_t ranges[][2] = {
+        { 0x80, 0xa0 },     { 0xad, 0xad },        { 0x61c, 0x61c },   { 0x1680, 0x1680 },
+        { 0x180e, 0x180e }, { 0x2000, 0x200f },    { 0x2028, 0x202f }, { 0x205f, 0x206f },
+        { 0x3000, 0x3000 }, { 0xe000, 0xf8ff },    { 0xfeff, 0xfeff }, { 0xfff0, 0xfffb },
+        { 0xfffe, 0xffff }, { 0xe0000, 0x10ffff },
+    };
+    MST_AUTO(mst_buf) shown = { 0 };
+    uint32_t passed = 0;
+    for (size_t i = 0; i < MST_COUNT(ranges); i++) {
+        for (uint32_t code = ranges[i][0]; code <= ranges[i][1]; code++) {
+            char bytes[4];
+            shown.n = 0;
+            mst_terminal_text((struct mst_str){ bytes, mst_utf8_put(bytes, code) }, &shown);
+            passed += !mst_str_has_prefix(mst_buf_span(&shown), "\\u");
+        }
+    }
+    t_int(t, passed, 0);
+}
+
+MST_TEST_MAIN(T(test_table_counts_the_columns_of_a_terminal), T(test_table_escapes_what_is_hidden),
+              T(test_table_layout), T(test_table_colours_and_control_characters),
               T(test_table_cut_keeps_characters_whole))

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/code_points.h"
 #include "codec/encoding.h"
 #include "view/local_time.h"
 
@@ -48,27 +49,13 @@ void mst_styled(struct mst_buf *out, bool colours, mst_style style, struct mst_s
         mst_buf_text(out, MST_STYLE_MARK "[0m");
 }
 
-/* Characters, not bytes. */
-static uint32_t width_of(struct mst_str text)
-{
-    uint32_t n = 0;
-    for (size_t i = 0; i < text.n; i++)
-        n += (text.p[i] & 0xc0) != 0x80;
-    return n;
-}
-
-/* At most `max` characters, the end marked. */
+/* At most `max` columns, the end marked. */
 static struct mst_str cut(struct mst_arena *arena, struct mst_str text, uint32_t max)
 {
-    if (!max || width_of(text) <= max)
+    if (!max || mst_text_width(text) <= max)
         return text;
-    size_t i = 0;
-    for (uint32_t n = 0; i < text.n; i++) {
-        n += (text.p[i] & 0xc0) != 0x80;
-        if (n > max - 3)
-            break;
-    }
-    return mst_arena_printf(arena, "%.*s...", (int)i, text.p);
+    const struct mst_str start = mst_text_within(text, max - 3);
+    return mst_arena_printf(arena, "%.*s...", MST_ARG(start));
 }
 
 void mst_table_add(struct mst_table *table, mst_style style, struct mst_str text)
@@ -112,9 +99,11 @@ static uint32_t *widths_of(const struct mst_table *table)
     mst_assert(columns && table->cells.n % columns == 0);
     uint32_t *widths = mst_calloc(columns, sizeof(uint32_t));
     for (uint32_t i = 0; i < columns; i++)
-        widths[i] = width_of(mst_str_of(table->columns[i].title));
-    for (uint32_t i = 0; i < table->cells.n; i++)
-        widths[i % columns] = MST_MAX(widths[i % columns], width_of(table->cells.v[i].text));
+        widths[i] = mst_text_width(mst_str_of(table->columns[i].title));
+    for (uint32_t i = 0; i < table->cells.n; i++) {
+        const uint32_t width = mst_text_width(table->cells.v[i].text);
+        widths[i % columns] = MST_MAX(widths[i % columns], width);
+    }
     return widths;
 }
 
@@ -128,7 +117,7 @@ static void print_cell(const struct layout *layout, uint32_t column, const struc
                        struct mst_buf *out)
 {
     bool last = column + 1 == layout->table->column_count;
-    uint32_t pad = layout->widths[column] - width_of(cell->text);
+    uint32_t pad = layout->widths[column] - mst_text_width(cell->text);
     bool right = layout->table->columns[column].right;
     if (right)
         mst_buf_printf(out, "%*s", (int)pad, "");

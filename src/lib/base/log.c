@@ -105,8 +105,8 @@ static void add_quoted(struct mst_buf *line, struct mst_str s, mst_log_format fo
 {
     mst_buf_char(line, '"');
     while (s.n > 0) {
-        uint32_t code = 0;
-        size_t n = mst_code_point_at(s, &code);
+        uint32_t code = (unsigned char)s.p[0];
+        size_t n = code < 0x80 ? 1 : mst_code_point_at(s, &code);
         if (n == 0)
             add_escaped_byte(line, (unsigned char)s.p[0], format);
         else

@@ -2,6 +2,7 @@
  * text.c - text for reports: field paths, Go's quoting, the distance between two names.
  */
 #include "api/api_internal.h"
+#include "base/utf8.h"
 
 struct mst_str mst_path_text(struct mst_arena *arena, const struct mst_path *path)
 {
@@ -25,26 +26,6 @@ struct mst_str mst_path_text(struct mst_arena *arena, const struct mst_path *pat
     return mst_arena_str(arena, mst_buf_span(&buf));
 }
 
-/* Length of the UTF-8 sequence at p, 0 when it is not valid. */
-static size_t utf8_length(const unsigned char *p, size_t n)
-{
-    size_t want = p[0] < 0x80   ? 1
-                  : p[0] < 0xc2 ? 0
-                  : p[0] < 0xe0 ? 2
-                  : p[0] < 0xf0 ? 3
-                  : p[0] < 0xf5 ? 4
-                                : 0;
-    if (want == 0 || want > n)
-        return 0;
-    for (size_t i = 1; i < want; i++)
-        if ((p[i] & 0xc0) != 0x80)
-            return 0;
-    if ((p[0] == 0xe0 && p[1] < 0xa0) || (p[0] == 0xed && p[1] > 0x9f) ||
-        (p[0] == 0xf0 && p[1] < 0x90) || (p[0] == 0xf4 && p[1] > 0x8f))
-        return 0;
-    return want;
-}
-
 static void quote_ascii(struct mst_buf *buf, unsigned char c)
 {
     static const char from[] = "\a\b\f\n\r\t\v\\\"", to[] = "abfnrtv\\\"";
@@ -63,7 +44,7 @@ struct mst_str mst_go_quote(struct mst_arena *arena, struct mst_str text)
     mst_buf_char(&buf, '"');
     for (size_t i = 0; i < text.n;) {
         const unsigned char *p = (const unsigned char *)text.p + i;
-        size_t n = utf8_length(p, text.n - i);
+        size_t n = mst_utf8_len(text.p + i, text.p + text.n);
         if (n == 0) {
             mst_buf_printf(&buf, "\\x%02x", *p);
             n = 1;
