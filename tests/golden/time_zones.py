@@ -84,10 +84,9 @@ class People(unittest.TestCase):
         for zone in "Asia/Tokyo", ":Asia/Tokyo", ":/usr/share/zoneinfo/Asia/Tokyo":
             assert self.present(zone) == ("2027-03-09T21:00:00+09:00", ""), zone
 
-    def test_an_unknown_zone_gives_utc_and_one_warning(self):
+    def test_an_unknown_zone_gives_utc(self):
         for zone in "Asia/Tokio", "Asia", "JST", "+09:00", "<+09", "zone.tab":
-            assert self.present(zone) == (date(), f"muster: warning: TZ={zone} is not a time zone that this machine "
-                                                  "knows, so the times are in UTC\n")
+            assert self.present(zone) == (date(), ""), zone
 
     def test_history_converts_only_times_that_have_a_zone(self):
         for submit, want in {"2026-03-04T09:30:00Z": "2026-03-04T15:00+05:30", "1772616600": "2026-03-04T15:00+05:30",

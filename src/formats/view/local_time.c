@@ -4,91 +4,35 @@
 #include "view/local_time.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
 #include "api/api.h"
 #include "base/time_text.h"
-#include "codec/encoding.h"
-#include "view/status_line.h"
 
-#define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-
-static const char *zone; /* the value of TZ; NULL: times stay in UTC */
-static bool zone_checked;
+static bool local; /* Otherwise times stay in UTC. */
 
 void mst_local_time_enable(bool for_people)
 {
-    const char *value = getenv("TZ");
-    zone = for_people && value && *value ? value : NULL;
-    zone_checked = false;
+    const char *zone = getenv("TZ");
+    local = for_people && zone && *zone;
+    if (local)
+        tzset();
 }
 
 bool mst_local_time_is_on(void)
 {
-    return zone != NULL;
+    return local;
 }
 
 /* ---- the zone ---- */
-
-static bool is_zone_file(const char *name)
-{
-    MST_AUTO(mst_buf) path = { 0 };
-    const char *folder = getenv("TZDIR");
-    char magic[4];
-    if (name[0] != '/')
-        mst_buf_printf(&path, "%s/", folder && *folder ? folder : "/usr/share/zoneinfo");
-    mst_buf_printf(&path, "%s%c", name, 0);
-    FILE *file = fopen(path.p, "rb");
-    if (!file)
-        return false;
-    const bool complete = fread(magic, sizeof(magic), 1, file) == 1;
-    fclose(file);
-    return complete && memcmp(magic, "TZif", sizeof(magic)) == 0;
-}
-
-/* POSIX's form begins with a name and an offset, as in "JST-9" or "<+0330>-3:30". */
-static bool is_zone_rule(const char *text)
-{
-    enum { NAME_MIN = 3 };
-    const bool quoted = text[0] == '<';
-    const size_t length = strspn(text + quoted, quoted ? LETTERS "0123456789+-" : LETTERS);
-    const char *rest = text + quoted + length;
-    if (length < NAME_MIN || (quoted && *rest != '>'))
-        return false;
-    rest += quoted;
-    rest += *rest == '+' || *rest == '-';
-    return isdigit((unsigned char)*rest);
-}
-
-/* The C library silently takes an unknown zone for UTC. */
-static void check_zone(void)
-{
-    const char *name = zone + (zone[0] == ':');
-    zone_checked = true;
-    if (strcmp(name, "UTC") == 0 || is_zone_file(name) || is_zone_rule(name)) {
-        tzset();
-        return;
-    }
-    MST_AUTO(mst_buf) shown = { 0 };
-    mst_text_escape(mst_str_of(zone), false, &shown);
-    mst_status_line_erase();
-    fprintf(stderr,
-            "muster: warning: TZ=%.*s is not a time zone that this machine knows, so the "
-            "times are in UTC\n",
-            MST_ARG(shown));
-    zone = NULL;
-}
 
 /* RFC 3339 has no seconds in an offset. */
 static int offset_minutes(int64_t unix_s)
 {
     const time_t seconds = (time_t)unix_s;
-    struct tm local;
-    if (zone && !zone_checked)
-        check_zone();
-    return zone && localtime_r(&seconds, &local) ? (int)(local.tm_gmtoff / 60) : 0;
+    struct tm shown;
+    return localtime_r(&seconds, &shown) ? (int)(shown.tm_gmtoff / 60) : 0;
 }
 
 int64_t mst_local_time_to_unix(int64_t shown_s)
@@ -147,7 +91,7 @@ static void print_local(struct mst_time time, struct mst_buf *out)
 
 void mst_local_times(struct mst_str text, struct mst_buf *out)
 {
-    if (!zone) {
+    if (!local) {
         mst_buf_str(out, text);
         return;
     }

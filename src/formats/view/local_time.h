@@ -19,7 +19,7 @@ bool mst_local_time_is_on(void);
 /*
  * Appends the text, with "2026-11-30T12:00:00Z" as "2026-11-30T13:00:00+01:00". Only a time that is
  * a word of its own changes, so one in a path or directly after a quote or "=" stays. With an
- * unknown zone all times stay, and the first one causes a warning on standard error.
+ * unknown zone all times stay.
  */
 void mst_local_times(struct mst_str text, struct mst_buf *out);
 /* Takes what a clock in the zone of TZ shows, counted as if it were UTC. Returns the Unix time. */
