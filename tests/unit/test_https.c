@@ -115,7 +115,8 @@ static void test_parts_of_a_request(struct mst_test *t)
     } cases[] = {
         { "escapes", GET("/a%20b%2Fc?q=x%26y+z&q=2"), "GET /a b/c q=x&y z\n" },
         { "a list", GET("/?many=1&many&many=3"), "GET / many=1 many= many=3\n" },
-        { "a bad parameter goes, others stay", GET("/p?a=%zz&q=1"), "GET /p q=1\n" },
+        { "bad escapes stay", GET("/a%zz+%4?q=%zz"), "GET /a%zz+%4 q=%zz\n" },
+        { "a parameter with a NUL goes", GET("/p?q=a%00&q=1"), "GET /p q=1\n" },
         { "headers", "GET /h HTTP/1.1\r\nHost: x\r\nX-One: 1\r\nx-two: a\r\nX-TWO: b\r\n\r\n",
           "GET /h x-one=1 x-two=a x-two=b\n" },
         { "post", "POST /p HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nabc",
@@ -160,8 +161,6 @@ static void test_bad_requests(struct mst_test *t)
         const char *name, *send, *status;
     } cases[] = {
         { "nonsense", "\x01\x02garbage\r\n\r\n", "400" },
-        { "no escape", GET("/a%zz"), "400" },
-        { "half an escape", GET("/a%4"), "400" },
         { "NUL", GET("/a%00b"), "400" },
         { "method", "PATCH /x HTTP/1.1\r\nHost: x\r\n\r\n", "501" },
         { "unknown method", "BREW /x HTTP/1.1\r\nHost: x\r\n\r\n", "501" },

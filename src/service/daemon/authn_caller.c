@@ -40,29 +40,15 @@ static struct mst_str first_of(mst_strs headers, const struct mst_https_request 
     return MST_STR_NONE;
 }
 
-static int hex(char c)
-{
-    return c >= '0' && c <= '9' ? c - '0' : isxdigit((unsigned char)c) ? (c | 0x20) - 'a' + 10 : -1;
-}
-
-/* Lower case, with escapes read; as it is when one of them is none. */
+/* Lower case, with escapes read unless one of them is a NUL. */
 static struct mst_str extra_key(struct mst_arena *arena, struct mst_str name)
 {
-    char *lower = mst_arena_alloc(arena, name.n + 1), *key = mst_arena_alloc(arena, name.n + 1);
-    size_t n = 0;
+    char *lower = mst_arena_alloc(arena, name.n + 1);
     for (size_t i = 0; i < name.n; i++)
         lower[i] = (char)tolower((unsigned char)name.p[i]);
-    for (size_t i = 0; i < name.n; i++) {
-        if (lower[i] != '%') {
-            key[n++] = lower[i];
-            continue;
-        }
-        if (i + 2 >= name.n || hex(lower[i + 1]) < 0 || hex(lower[i + 2]) < 0)
-            return (struct mst_str){ lower, name.n };
-        key[n++] = (char)(hex(lower[i + 1]) * 16 + hex(lower[i + 2]));
-        i += 2;
-    }
-    return (struct mst_str){ key, n };
+    struct mst_str key = { lower, name.n };
+    (void)mst_https_unescape(arena, key, false, &key);
+    return key;
 }
 
 static void add_extra(struct mst_str prefix, const struct mst_https_request *request,

@@ -81,6 +81,9 @@ bool mst_https_header_at(const struct mst_https_request *request, uint32_t i,
                          struct mst_str *ret_name, struct mst_str *ret_value);
 struct mst_str mst_https_header(const struct mst_https_request *request, const char *name);
 struct mst_str mst_https_body(const struct mst_https_request *request);
+/* Reads "%41" as "A", and with `plus` "+" as a blank. A bad escape stays. False: there is a NUL. */
+bool mst_https_unescape(struct mst_arena *arena, struct mst_str text, bool plus,
+                        struct mst_str *out);
 /* Subject of a verified client certificate: CN and each O; absent and empty without one. */
 struct mst_str mst_https_peer_name(const struct mst_https_request *request);
 mst_strs mst_https_peer_groups(const struct mst_https_request *request);

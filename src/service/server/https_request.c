@@ -2,41 +2,22 @@
  * https_request.c - what was asked, copied out of libevent's request, so that it outlives its
  * connection.
  */
+#include <stdlib.h>
 #include <strings.h>
 
 #include "server/https_internal.h"
 
-static bool hex(char c, unsigned *value)
+bool mst_https_unescape(struct mst_arena *arena, struct mst_str text, bool plus,
+                        struct mst_str *out)
 {
-    if (c >= '0' && c <= '9')
-        *value = *value * 16 + (unsigned)(c - '0');
-    else if ((c | 0x20) >= 'a' && (c | 0x20) <= 'f')
-        *value = *value * 16 + (unsigned)((c | 0x20) - 'a') + 10;
-    else
-        return false;
-    return true;
-}
-
-/* "%41" becomes "A", and with `plus` "+" a blank. False: no such escape, or a NUL. */
-static bool unescape(struct mst_arena *arena, struct mst_str text, bool plus, struct mst_str *out)
-{
-    char *to = mst_arena_alloc(arena, text.n + 1);
-    size_t n = 0;
-    for (size_t i = 0; i < text.n; i++) {
-        unsigned c = (unsigned char)text.p[i];
-        if (c == '%') {
-            c = 0;
-            if (i + 2 >= text.n || !hex(text.p[i + 1], &c) || !hex(text.p[i + 2], &c) || !c)
-                return false;
-            i += 2;
-        } else if (c == '+' && plus) {
-            c = ' ';
-        }
-        to[n++] = (char)c;
-    }
-    to[n] = '\0';
-    *out = (struct mst_str){ to, n };
-    return true;
+    size_t n;
+    char *decoded = evhttp_uridecode(mst_arena_str(arena, text).p, plus, &n);
+    mst_assert(decoded);
+    const bool ok = strlen(decoded) == n;
+    if (ok)
+        *out = mst_arena_str(arena, mst_str_of(decoded));
+    free(decoded); /* tidy: allow banned: libevent allocated it */
+    return ok;
 }
 
 static struct mst_str cut(struct mst_str *rest, char at)
@@ -48,7 +29,7 @@ static struct mst_str cut(struct mst_str *rest, char at)
     return first;
 }
 
-/* As Go does, parameters that cannot be read are passed over. */
+/* Parameters with a NUL are passed over. */
 static void parse_query(struct mst_https_request *request, struct mst_str text)
 {
     uint32_t count = 1;
@@ -60,8 +41,8 @@ static void parse_query(struct mst_https_request *request, struct mst_str text)
         struct mst_str value = cut(&text, '&');
         const struct mst_str name = cut(&value, '=');
         struct mst_https_pair *pair = &v[request->query.n];
-        if ((name.n || value.n) && unescape(&request->arena, name, true, &pair->name) &&
-            unescape(&request->arena, value, true, &pair->value))
+        if ((name.n || value.n) && mst_https_unescape(&request->arena, name, true, &pair->name) &&
+            mst_https_unescape(&request->arena, value, true, &pair->value))
             request->query.n++;
     }
 }
@@ -115,7 +96,7 @@ bool mst_https_request_parse(struct mst_https_request *request, struct evhttp_re
     const char *query = evhttp_uri_get_query(uri);
     parse_query(request, mst_str_of(query ? query : ""));
     const struct mst_str path = mst_str_of(evhttp_uri_get_path(uri));
-    return path.n ? unescape(&request->arena, path, false, &request->path)
+    return path.n ? mst_https_unescape(&request->arena, path, false, &request->path)
                   : (request->path = MST_STR("/"), true);
 }
 
