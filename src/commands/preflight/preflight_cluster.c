@@ -3,11 +3,11 @@
  *
  * Invariants: every request is a GET or a SubjectAccessReview, which the server does not store.
  */
-#include <curl/curl.h>
 #include <event2/event.h>
 
 #include "api/kinds.h"
 #include "api/queue_objects.h"
+#include "credentials/curl_help.h"
 #include "framework/gate_history.h"
 #include "preflight/preflight.h"
 
@@ -72,10 +72,9 @@ static bool get(struct session *s, const char *check, struct mst_str path)
 
 static const char *escaped(struct mst_preflight *p, struct mst_str text)
 {
-    char *encoded = curl_easy_escape(NULL, text.n ? text.p : "", (int)text.n);
-    const struct mst_str copy = MST_PREFLIGHT_TEXT(p, "%s", encoded ? encoded : "");
-    curl_free(encoded);
-    return copy.p;
+    MST_AUTO(mst_buf) encoded = { 0 };
+    mst_url_escape(text, &encoded);
+    return MST_PREFLIGHT_TEXT(p, "%.*s", MST_ARG(mst_buf_span(&encoded))).p;
 }
 
 typedef void inspector(struct mst_preflight *p, const struct mst_document *document);

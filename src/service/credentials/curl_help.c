@@ -147,6 +147,14 @@ bool mst_url_follow(struct mst_buf *url, struct mst_str location)
     return ok;
 }
 
+void mst_url_escape(struct mst_str text, struct mst_buf *out)
+{
+    char *escaped = curl_easy_escape(NULL, text.n ? text.p : "", (int)text.n);
+    mst_assert(escaped);
+    mst_buf_text(out, escaped);
+    curl_free(escaped);
+}
+
 bool mst_host_is_loopback(const char *host)
 {
     return strcmp(host, "localhost") == 0 || strncmp(host, "127.", 4) == 0 ||

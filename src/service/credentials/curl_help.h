@@ -61,6 +61,8 @@ bool mst_url_split(struct mst_str text, struct mst_url *out);
 void mst_url_done(struct mst_url *url);
 /* Replaces `url` with the target of a redirect from it. False: `location` is not valid. */
 bool mst_url_follow(struct mst_buf *url, struct mst_str location);
+/* Appends `text`, percent-encoded except for letters, digits and "-._~". */
+void mst_url_escape(struct mst_str text, struct mst_buf *out);
 
 /* "localhost", 127.0.0.0/8 or "[::1]". */
 bool mst_host_is_loopback(const char *host);

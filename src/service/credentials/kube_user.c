@@ -6,6 +6,7 @@
  */
 #include "codec/json.h"
 #include "credentials/connection_internal.h"
+#include "credentials/curl_help.h"
 
 /* ---- plug-ins ---- */
 
@@ -146,23 +147,6 @@ static mst_rc read_exec(const struct mst_kube_entry *user, const struct mst_valu
 
 /* ---- impersonation ---- */
 
-/* Percent-encodes what a header's name cannot hold, so that the key has no '=' either. */
-static struct mst_str escape_key(struct mst_arena *arena, struct mst_str key)
-{
-    static const char marks[] = "!#$&'*+-.^_`|~";
-    MST_AUTO(mst_buf) text = { 0 };
-    for (size_t i = 0; i < key.n; i++) {
-        const char c = key.p[i];
-        const bool legal = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                           (c >= '0' && c <= '9') || (c && strchr(marks, c));
-        if (legal)
-            mst_buf_char(&text, c);
-        else
-            mst_buf_printf(&text, "%%%02X", (unsigned char)c);
-    }
-    return mst_arena_str(arena, mst_buf_span(&text));
-}
-
 static mst_rc read_extra(const struct mst_kube_entry *user, mst_strs *out, struct mst_err *err)
 {
     const struct mst_value *v = mst_value_get(user->value, "as-user-extra");
@@ -174,7 +158,8 @@ static mst_rc read_extra(const struct mst_kube_entry *user, mst_strs *out, struc
     struct mst_str *list = MST_NEW_N(user->arena, struct mst_str, v->span);
     uint32_t n = 0;
     MST_EACH_MEMBER (key, v) {
-        const struct mst_str name = escape_key(user->arena, mst_value_str(key));
+        MST_AUTO(mst_buf) name = { 0 };
+        mst_url_escape(mst_value_str(key), &name); /* It then fits a header's name, without '='. */
         if (key[1].type != MST_ARRAY)
             return mst_kube_fail(user, key, err, "as-user-extra.%.*s: want a list of strings",
                                  MST_ARG(mst_value_str(key)));
@@ -183,7 +168,7 @@ static mst_rc read_extra(const struct mst_kube_entry *user, mst_strs *out, struc
                 return mst_kube_fail(user, element, err,
                                      "as-user-extra.%.*s: want a list of strings",
                                      MST_ARG(mst_value_str(key)));
-            list[n++] = mst_arena_printf(user->arena, "%.*s=%.*s", MST_ARG(name),
+            list[n++] = mst_arena_printf(user->arena, "%.*s=%.*s", MST_ARG(mst_buf_span(&name)),
                                          MST_ARG(mst_value_str(element)));
         }
     }

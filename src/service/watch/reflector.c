@@ -16,6 +16,7 @@
 
 #include <event2/event.h>
 
+#include "credentials/curl_help.h"
 #include "watch/reflector_internal.h"
 
 enum {
@@ -186,15 +187,7 @@ static void add_parameter(struct mst_buf *url, const char *name, struct mst_str 
     mst_buf_char(url, memchr(url->p, '?', url->n) ? '&' : '?');
     mst_buf_text(url, name);
     mst_buf_char(url, '=');
-    for (size_t i = 0; i < value.n; i++) {
-        const unsigned char c = (unsigned char)value.p[i];
-        const bool plain = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') ||
-                           (c >= 'A' && c <= 'Z') || memchr("-._~", c, 4);
-        if (plain)
-            mst_buf_char(url, (char)c);
-        else
-            mst_buf_printf(url, "%%%02X", c);
-    }
+    mst_url_escape(value, url);
 }
 
 static void add_number(struct mst_buf *url, const char *name, uint64_t value)

@@ -13,6 +13,7 @@
 #include "api/availability.h"
 #include "api/kinds.h"
 #include "codec/json.h"
+#include "credentials/curl_help.h"
 #include "watch/installed.h"
 
 enum {
@@ -437,20 +438,6 @@ static void answered(void *ctx, const struct mst_reply *reply)
     }
 }
 
-/* Tokens are opaque: what is no letter or digit is escaped. */
-static void add_escaped(struct mst_buf *out, struct mst_str text)
-{
-    for (size_t i = 0; i < text.n; i++) {
-        const unsigned char c = (unsigned char)text.p[i];
-        const bool plain = (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') ||
-                           (c >= 'a' && c <= 'z') || c == '-' || c == '_' || c == '.';
-        if (plain)
-            mst_buf_char(out, (char)c);
-        else
-            mst_buf_printf(out, "%%%02X", c);
-    }
-}
-
 void mst_snapshot_path(const struct mst_kind_info *info, const char *version, struct mst_buf *out)
 {
     mst_buf_printf(out, "/api%s%s/%s/%s", *info->group ? "s/" : "", info->group, version,
@@ -465,7 +452,7 @@ static void ask(struct list *list)
     if (list->snapshot->options.ns.n && (f->namespaced || list->kind == MST_KIND_UNKNOWN)) {
         path.n -= strlen(f->plural);
         mst_buf_text(&path, "namespaces/");
-        add_escaped(&path, list->snapshot->options.ns);
+        mst_url_escape(list->snapshot->options.ns, &path);
         mst_buf_printf(&path, "/%s", f->plural);
     }
     mst_buf_printf(&path, "?limit=%d", PAGE);
@@ -473,7 +460,7 @@ static void ask(struct list *list)
         mst_buf_printf(&path, "&%s", f->query);
     if (list->next.n) {
         mst_buf_text(&path, "&continue=");
-        add_escaped(&path, mst_buf_span(&list->next));
+        mst_url_escape(mst_buf_span(&list->next), &path);
     }
     const struct mst_request_spec spec = {
         .method = MST_GET,
