@@ -1,9 +1,7 @@
 /*
  * exec_credential.c - what is told to programs that print credentials, and what they print.
  */
-#include <stdio.h>
-#include <time.h>
-
+#include "api/api.h"
 #include "codec/base64.h"
 #include "codec/json.h"
 #include "credentials/exec_plugin.h"
@@ -62,35 +60,6 @@ void mst_exec_info(const struct mst_connection *connection, struct mst_buf *out)
 
 /* ---- what they print ---- */
 
-/* "2026-01-02T03:04:05Z", "...05.25+01:00"; a fraction is cut off. */
-static bool parse_time(struct mst_str text, int64_t *out)
-{
-    char copy[40];
-    struct tm tm = { 0 };
-    int n = 0;
-    if (text.n >= sizeof(copy))
-        return false;
-    memcpy(copy, text.p, text.n);
-    copy[text.n] = '\0';
-    if (sscanf(copy, "%4d-%2d-%2dT%2d:%2d:%2d%n", &tm.tm_year, &tm.tm_mon, &tm.tm_mday, &tm.tm_hour,
-               &tm.tm_min, &tm.tm_sec, &n) != 6)
-        return false;
-    if (tm.tm_mon < 1 || tm.tm_mon > 12 || tm.tm_mday < 1 || tm.tm_mday > 31 || tm.tm_hour < 0 ||
-        tm.tm_hour > 23 || tm.tm_min < 0 || tm.tm_min > 59 || tm.tm_sec < 0 || tm.tm_sec > 60)
-        return false;
-    tm.tm_year -= 1900;
-    tm.tm_mon--;
-    const char *at = copy + n;
-    if (*at == '.')
-        at += 1 + strspn(at + 1, "0123456789");
-    int hours = 0, minutes = 0, end = 0;
-    if (strcmp(at, "Z") != 0 && (sscanf(at, "%3d:%2d%n", &hours, &minutes, &end) != 2 || at[end]))
-        return false;
-    const int64_t offset_s = hours * 3600 + (at[0] == '-' ? -minutes : minutes) * 60;
-    *out = (int64_t)timegm(&tm) - offset_s;
-    return true;
-}
-
 /* Absent when it is not there; an error when it is no string. */
 static mst_rc member(const struct mst_value *status, const char *key, struct mst_arena *arena,
                      struct mst_str *out, struct mst_err *err)
@@ -135,7 +104,8 @@ mst_rc mst_exec_read(struct mst_str text, struct mst_str api_version, struct mst
 {
     const struct mst_json_options options = { 0 };
     const struct mst_value *root;
-    struct mst_exec_credentials read = { .expires_unix_s = INT64_MAX };
+    struct mst_exec_credentials read = { 0 };
+    struct mst_time expiry = { .unix_s = INT64_MAX };
     struct mst_str expires;
     mst_rc rc = mst_json_parse(text, &options, arena, NULL, &root, err);
     if (rc)
@@ -154,7 +124,7 @@ mst_rc mst_exec_read(struct mst_str text, struct mst_str api_version, struct mst
         rc = member(status, "clientKeyData", arena, &read.key_pem, err);
     if (!rc)
         rc = member(status, "expirationTimestamp", arena, &expires, err);
-    if (!rc && expires.n && !parse_time(expires, &read.expires_unix_s))
+    if (!rc && expires.n && !mst_time_parse(expires, &expiry))
         rc = mst_fail(err, MST_EINVAL,
                       "status.expirationTimestamp: \"%.*s\" is not an RFC 3339 time",
                       MST_ARG(expires));
@@ -162,6 +132,7 @@ mst_rc mst_exec_read(struct mst_str text, struct mst_str api_version, struct mst
         rc = check(&read, err);
     if (rc)
         return rc;
+    read.expires_unix_s = expiry.unix_s;
     *out = read;
     return MST_OK;
 }
