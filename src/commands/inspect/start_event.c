@@ -5,6 +5,8 @@
 
 #include <stdlib.h>
 
+#include "base/digits.h"
+
 #define SAYS_TEAM "the line of team "
 #define SAYS_START "; expected start "
 #define SAYS_NO_START "; no start can be forecast"
@@ -14,7 +16,7 @@ enum {
     REVIEW_S = 15 * 60,  /* Causes alternate as nodes fill and empty, so a new one waits so long. */
     NOTABLE_MIN_S = 120, /* A start must move by this much, ... */
     NOTABLE_FRACTION = 5, /* ... and a start or place by more than a fifth of what remains. */
-    DIGITS_MAX = 9,
+    NUMBER_MAX = 999999999,
 };
 
 const char *mst_prospect_basis_text(mst_basis basis)
@@ -63,10 +65,7 @@ static struct mst_str after(struct mst_str text, const char *mark)
 
 static uint32_t leading_number(struct mst_str text)
 {
-    uint32_t n = 0;
-    for (size_t i = 0; i < text.n && i < DIGITS_MAX && text.p[i] >= '0' && text.p[i] <= '9'; i++)
-        n = n * 10 + (uint32_t)(text.p[i] - '0');
-    return n;
+    return (uint32_t)mst_take_digits(&text, NUMBER_MAX);
 }
 
 static int64_t time_after(struct mst_str text, const char *mark)

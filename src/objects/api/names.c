@@ -3,6 +3,8 @@
  */
 #include "api/names.h"
 
+#include "base/digits.h"
+
 #define LABEL_RE "[a-z0-9]([-a-z0-9]*[a-z0-9])?"
 #define SUBDOMAIN_RE LABEL_RE "(\\." LABEL_RE ")*"
 #define KEY_RE "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]"
@@ -183,11 +185,8 @@ uint32_t mst_kubernetes_minor(struct mst_str version)
     const bool prefixed = mst_str_has_prefix(version, "v1.");
     if (!prefixed && !mst_str_has_prefix(version, "1."))
         return 0;
-    uint32_t minor = 0;
-    for (size_t i = prefixed ? 3 : 2; i < version.n && version.p[i] != '.'; i++) {
-        if (version.p[i] < '0' || version.p[i] > '9' || minor > MINOR_MAX / 10)
-            return 0;
-        minor = minor * 10 + (uint32_t)(version.p[i] - '0');
-    }
-    return minor;
+    const size_t at = prefixed ? 3 : 2;
+    struct mst_str rest = { version.p + at, version.n - at };
+    const uint64_t minor = mst_take_digits(&rest, MINOR_MAX + 1);
+    return minor <= MINOR_MAX && (!rest.n || rest.p[0] == '.') ? (uint32_t)minor : 0;
 }

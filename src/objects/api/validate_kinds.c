@@ -5,6 +5,7 @@
  * pkg/apis/{core,scheduling,policy}/validation.
  */
 #include "api/validate_internal.h"
+#include "base/digits.h"
 
 /* ---- Node ---- */
 
@@ -173,15 +174,9 @@ static struct mst_str spec_json(struct mst_validator *v, const struct mst_pdb *p
 
 int64_t mst_percent_of(struct mst_str text)
 {
-    int64_t value = 0;
-    if (text.n < 2 || text.p[text.n - 1] != '%')
-        return -1;
-    for (size_t i = 0; i + 1 < text.n; i++) {
-        if (text.p[i] < '0' || text.p[i] > '9')
-            return -1;
-        value = MST_MIN(value * 10 + (text.p[i] - '0'), 10000);
-    }
-    return value;
+    struct mst_str rest = text;
+    const uint64_t value = mst_take_digits(&rest, 10000);
+    return rest.n < text.n && mst_str_is(rest, "%") ? (int64_t)value : -1;
 }
 
 static void validate_amount(struct mst_validator *v, const struct mst_path *path,

@@ -7,6 +7,7 @@
  */
 #include "api/redact.h"
 #include "api/unmodelled.h"
+#include "base/digits.h"
 #include "controllers/plan_internal.h"
 #include "controllers/spark.h"
 
@@ -19,7 +20,7 @@
     "serviceAccount hostAliases shareProcessNamespace javaOptions lifecycle ports "
 
 enum { MIB_SHIFT = 20, MEMORY_MIB = 1024, OVERHEAD_MIN_MIB = 384, EXECUTOR_PREFIX_MAX = 30 };
-enum { BLOCK_MANAGER_PORT = 7079, DIGITS_MAX = 18 };
+enum { BLOCK_MANAGER_PORT = 7079 };
 static const uint64_t size_max_bytes = 1ULL << 60;
 
 struct role {
@@ -102,12 +103,9 @@ static uint64_t mib_of(struct mst_planner *p, const struct mst_value *v, uint32_
     if (!v)
         return fallback;
     struct mst_str rest = normal(p, v);
-    uint64_t n = 0;
-    uint32_t digits = 0;
-    for (; rest.n && rest.p[0] >= '0' && rest.p[0] <= '9' && digits < DIGITS_MAX; digits++) {
-        n = n * 10 + (uint64_t)(rest.p[0] - '0');
-        rest = (struct mst_str){ rest.p + 1, rest.n - 1 };
-    }
+    const size_t length = rest.n;
+    const uint64_t n = mst_take_digits(&rest, UINT64_MAX);
+    const bool digits = rest.n < length;
     for (uint32_t i = 0; i < MST_COUNT(units) && rest.n; i++) {
         if (mst_word_in(rest, units[i])) {
             shift = 10 * i;

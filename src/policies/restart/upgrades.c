@@ -7,6 +7,7 @@
  */
 #include "api/names.h"
 #include "api/refusal.h"
+#include "base/digits.h"
 #include "cluster/eligible.h"
 #include "context/context.h"
 #include "restart/surge.h"
@@ -24,14 +25,12 @@ struct mst_upgrades {
 /* Returns the number behind the first `prefix`, or 0, and removes both from the text. */
 static uint64_t take_number(struct mst_str *text, const char *prefix, uint64_t most)
 {
-    const char *at = memmem(text->p, text->n, prefix, strlen(prefix)), *end = text->p + text->n;
-    uint64_t n = 0;
+    const char *at = mst_str_find(*text, prefix), *end = text->p + text->n;
     if (!at)
         return 0;
-    for (at += strlen(prefix); at < end && *at >= '0' && *at <= '9'; at++)
-        n = MST_MIN(10 * n + (uint64_t)(*at - '0'), most);
+    at += strlen(prefix);
     *text = (struct mst_str){ at, (size_t)(end - at) };
-    return n;
+    return mst_take_digits(text, most);
 }
 
 /* GKE numbers its builds of one patch release. Other suffixes have no order. */

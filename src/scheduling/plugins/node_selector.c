@@ -7,6 +7,7 @@
  * Not here:   parse errors' words (api/), what a match is good for (node_affinity.c).
  */
 #include "plugins/node_selector.h"
+#include "api/api.h"
 #include "base/sort.h"
 
 enum { FEW_VALUES = 8, NUMBER_SLOTS = 64 };
@@ -29,29 +30,6 @@ struct mst_compiled_requirement {
     struct mst_syms *syms;
     struct number_cache *cache;
 };
-
-/* Base-10 int64 with an optional sign, as Go's ParseInt(s, 10, 64). */
-static bool parse_int64(struct mst_str text, int64_t *out)
-{
-    const bool negative = text.n && text.p[0] == '-';
-    size_t i = text.n && (text.p[0] == '-' || text.p[0] == '+');
-    if (i == text.n)
-        return false;
-    int64_t value = 0;
-    for (; i < text.n; i++) {
-        if (text.p[i] < '0' || text.p[i] > '9')
-            return false;
-        const int digit = text.p[i] - '0';
-        if (__builtin_mul_overflow(value, (int64_t)10, &value) ||
-            __builtin_sub_overflow(value, (int64_t)digit, &value))
-            return false;
-    }
-    /* Collected below zero, where there is one number more. */
-    if (!negative && value == INT64_MIN)
-        return false;
-    *out = negative ? value : -value;
-    return true;
-}
 
 static int by_sym(const void *a_, const void *b_, void *ctx)
 {
@@ -93,7 +71,7 @@ static void compile_requirement(struct mst_syms *syms, const struct mst_requirem
         memcpy(out->values, in->values.v, in->values.n * sizeof(mst_sym));
     mst_sort(out->values, out->value_count, sizeof(mst_sym), by_sym, NULL);
     if (in->op == MST_OP_GT || in->op == MST_OP_LT) {
-        const bool ok = parse_int64(mst_sym_str(syms, in->values.v[0]), &out->bound);
+        const bool ok = mst_str_int64(mst_sym_str(syms, in->values.v[0]), &out->bound);
         mst_assert(ok); /* otherwise the term has an error and is not compiled */
         out->cache = MST_NEW(arena, struct number_cache);
     }
@@ -191,7 +169,7 @@ static bool number_matches(const struct mst_compiled_requirement *r, mst_sym val
     const uint32_t slot = value % NUMBER_SLOTS;
     if (r->cache->value[slot] != value) {
         int64_t number;
-        r->cache->matches[slot] = parse_int64(mst_sym_str(r->syms, value), &number) &&
+        r->cache->matches[slot] = mst_str_int64(mst_sym_str(r->syms, value), &number) &&
                                   (r->op == MST_OP_GT ? number > r->bound : number < r->bound);
         r->cache->value[slot] = value;
     }
