@@ -153,7 +153,7 @@ static void note_seen(void *ctx, const struct mst_request_seen *seen)
     mst_buf_printf(out, "%s %d%s%s %llu %llu\n", seen->method, seen->status,
                    seen->limited_ns < 0 ? "" : " limited", seen->took_ns < 0 ? " endless" : "",
                    (unsigned long long)seen->sent_bytes, (unsigned long long)seen->got_bytes);
-    mst_assert(seen->server.n && seen->took_ns < INT64_C(60) * 1000000000);
+    mst_assert(seen->host.n && seen->took_ns < INT64_C(60) * 1000000000);
 }
 
 static void test_client_seen(struct mst_test *t)
@@ -200,16 +200,25 @@ static void test_client_seen(struct mst_test *t)
     rig_end(&rig);
 }
 
+static void note_host(void *ctx, const struct mst_request_seen *seen)
+{
+    mst_buf_str(ctx, seen->host);
+}
+
 static void test_client_hides_the_password_of_its_server(struct mst_test *t)
 {
     struct rig rig;
     struct rig_reply r = { 0 };
     rig_begin(&rig, answers, MST_COUNT(answers));
+    MST_AUTO(mst_buf) host = { 0 };
     rig.connection.server = MST_STR("http://ann:KEY@127.0.0.1:1");
+    rig.options.seen = note_host;
+    rig.options.seen_ctx = &host;
     rig_client(&rig);
     rig_ask(&rig, (struct mst_request_spec){ .path = MST_STR("/ok") }, &r);
     t_ok(t, mst_str_has_prefix(mst_buf_span(&r.problem), "GET http://ann:***@127.0.0.1:1: "));
     t_ok(t, !mst_str_contains(mst_buf_span(&r.problem), "KEY"));
+    t_str(t, mst_buf_span(&host), "127.0.0.1:1");
     rig_reply_done(&r);
     rig_end(&rig);
 }

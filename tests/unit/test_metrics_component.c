@@ -61,8 +61,8 @@ static void want_none(struct mst_test *t, const struct world *w, const char *tex
 
 static void test_requests(struct mst_test *t)
 {
-    const struct mst_str server = MST_STR("https://10.0.0.1:6443/prefix");
-    const struct mst_request_seen bind = { .server = server,
+    const struct mst_str host = MST_STR("10.0.0.1:6443");
+    const struct mst_request_seen bind = { .host = host,
                                            .method = "POST",
                                            .status = 201,
                                            .limited_ns = 31250000,
@@ -70,10 +70,10 @@ static void test_requests(struct mst_test *t)
                                            .sent_bytes = 300,
                                            .got_bytes = 64 };
     const struct mst_request_seen lost = {
-        .server = server, .method = "PUT", .limited_ns = -1, .took_ns = 1000000, .sent_bytes = 5
+        .host = host, .method = "PUT", .limited_ns = -1, .took_ns = 1000000, .sent_bytes = 5
     };
     const struct mst_request_seen watch = {
-        .server = server, .method = "GET", .status = 200, .limited_ns = -1, .took_ns = -1
+        .host = host, .method = "GET", .status = 200, .limited_ns = -1, .took_ns = -1
     };
     struct world w;
     start(&w, MST_GATES_MINOR);
@@ -125,37 +125,6 @@ static void test_plugins(struct mst_test *t)
         t, &w,
         "rest_client_exec_plugin_call_total{call_status=\"plugin_execution_error\",code=\"-1\"} 1");
     stop(&w);
-}
-
-static void test_hosts(struct mst_test *t)
-{
-    static const struct {
-        const char *server, *host;
-    } cases[] = {
-        { "https://a.example", "a.example" },
-        { "http://127.0.0.1:80/x/y", "127.0.0.1:80" },
-        { "https://user:pw@[::1]:6443?x=1", "[::1]:6443" },
-        { "https://a\"b", "a\\\"b" },
-        { "a:1", "a:1" },
-        { "", "" },
-    };
-    for (size_t i = 0; i < MST_COUNT(cases); i++) {
-        struct world w;
-        char line[128];
-        start(&w, MST_GATES_MINOR);
-        const struct mst_request_seen seen = { .server = mst_str_of(cases[i].server),
-                                               .method = "GET",
-                                               .status = 500,
-                                               .limited_ns = -1,
-                                               .took_ns = -1 };
-        mst_component_metrics_request(w.m, &seen);
-        print(&w);
-        snprintf(line, sizeof(line),
-                 "rest_client_requests_total{code=\"500\",host=\"%s\",method=\"GET\"} 1",
-                 cases[i].host);
-        want(t, &w, line);
-        stop(&w);
-    }
 }
 
 static void test_process(struct mst_test *t)
@@ -295,5 +264,5 @@ static void test_slis(struct mst_test *t)
     stop(&w);
 }
 
-MST_TEST_MAIN(T(test_requests), T(test_plugins), T(test_hosts), T(test_process), T(test_no_proc),
+MST_TEST_MAIN(T(test_requests), T(test_plugins), T(test_process), T(test_no_proc),
               T(test_versions_and_gates), T(test_leading), T(test_slis))

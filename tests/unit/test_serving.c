@@ -160,7 +160,7 @@ static void test_with_the_scheduler(struct mst_test *t)
 
 static void test_counts_of_every_component(struct mst_test *t)
 {
-    const struct mst_request_seen seen = { .server = MST_STR("https://127.0.0.1:6443"),
+    const struct mst_request_seen seen = { .host = MST_STR("127.0.0.1:6443"),
                                            .method = "GET",
                                            .status = 404,
                                            .limited_ns = -1,

@@ -101,7 +101,7 @@ void mst_request_see(struct mst_request_handle *r, int status)
     if (r->seen || !options->seen)
         return;
     const struct mst_request_seen seen = {
-        .server = options->connection->server,
+        .host = mst_buf_span(&r->client->host),
         .method = mst_method_name(r->spec.method),
         .status = status,
         .limited_ns = r->limited_ns,
@@ -236,6 +236,7 @@ static mst_rc set_server(struct mst_client *client, struct mst_err *err)
         const struct mst_proxy_env env = mst_proxy_env_read();
         client->tls = strcmp(url.scheme, "https") == 0;
         client->gzip = !c->compression_off && !mst_host_is_loopback(url.host);
+        mst_buf_printf(&client->host, "%s:%s", url.host, url.port);
         mst_proxy_choose(&env, &url, c->proxy_url, &client->proxy);
         if (client->tls && c->tls_server_name.n) {
             mst_curl_detour(&url, c->tls_server_name, &client->base_url, &client->connect_to,
@@ -301,6 +302,7 @@ void mst_client_free(struct mst_client *client)
     curl_slist_free_all(client->connect_to);
     mst_arena_done(&client->scratch);
     mst_buf_done(&client->base_url);
+    mst_buf_done(&client->host);
     mst_buf_done(&client->host_header);
     mst_buf_done(&client->user_agent);
     mst_buf_done(&client->proxy);

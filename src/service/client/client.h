@@ -35,7 +35,7 @@ struct mst_request_handle;
  * was not asked; `took_ns` counts from mst_client_send, and is -1 for what is `endless`.
  */
 struct mst_request_seen {
-    struct mst_str server; /* the connection's */
+    struct mst_str host; /* of the server, as HOST:PORT */
     const char *method;
     int status; /* 0: no answer */
     int64_t limited_ns, took_ns;

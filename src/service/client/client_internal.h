@@ -131,7 +131,7 @@ struct mst_client {
     bool telling; /* a `done` is at work: the client must not be freed */
     /* what follows from the connection */
     bool tls, gzip;
-    struct mst_buf base_url, host_header, user_agent, proxy;
+    struct mst_buf base_url, host, host_header, user_agent, proxy;
     struct curl_slist *connect_to;
     struct mst_authorities authorities;
 };

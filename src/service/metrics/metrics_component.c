@@ -113,26 +113,11 @@ void mst_component_metrics_reset(struct mst_component_metrics *m)
 
 /* ---- requests ---- */
 
-/* Of "https://user@host:443/prefix", "host:443". */
-static struct mst_str host_of(struct mst_str server)
-{
-    const char *scheme = memmem(server.p, server.n, "://", 3);
-    if (scheme)
-        server = (struct mst_str){ scheme + 3, server.n - (size_t)(scheme + 3 - server.p) };
-    for (size_t i = 0; i < server.n; i++)
-        if (strchr("/?#", server.p[i]))
-            server.n = i;
-    const char *user = server.n ? memrchr(server.p, '@', server.n) : NULL;
-    if (user)
-        server = (struct mst_str){ user + 1, server.n - (size_t)(user + 1 - server.p) };
-    return server;
-}
-
 void mst_component_metrics_request(struct mst_component_metrics *m,
                                    const struct mst_request_seen *seen)
 {
     char code[16] = "<error>";
-    const struct mst_str host = host_of(seen->server), method = mst_str_of(seen->method);
+    const struct mst_str host = seen->host, method = mst_str_of(seen->method);
     const struct mst_label_values labels = MST_LABEL_VALUES(method, host);
     if (seen->status)
         snprintf(code, sizeof(code), "%d", seen->status);
