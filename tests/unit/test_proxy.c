@@ -21,6 +21,7 @@ static void test_proxy_of_environment(struct mst_test *t)
         { "https://127.1.2.3:6443", NULL, "http://p:1", NULL, "" },
         { "https://[::1]:6443", NULL, "http://p:1", NULL, "" },
         /* domains */
+        { "https://127.example.com", NULL, "http://p:1", NULL, "http://p:1" },
         { "https://example.com", NULL, "p:1", "example.com", "" },
         { "https://EXAMPLE.com", NULL, "p:1", "example.COM", "" },
         { "https://a.example.com", NULL, "p:1", "example.com", "" },

@@ -3,6 +3,8 @@
  */
 #include "credentials/curl_help.h"
 
+#include <arpa/inet.h>
+
 static char *copy_of(struct mst_str text)
 {
     char *copy = mst_calloc(text.n + 1, 1);
@@ -157,8 +159,9 @@ void mst_url_escape(struct mst_str text, struct mst_buf *out)
 
 bool mst_host_is_loopback(const char *host)
 {
-    return strcmp(host, "localhost") == 0 || strncmp(host, "127.", 4) == 0 ||
-           strcmp(host, "[::1]") == 0;
+    unsigned char address[4];
+    return strcmp(host, "localhost") == 0 || strcmp(host, "[::1]") == 0 ||
+           (inet_pton(AF_INET, host, address) == 1 && address[0] == 127);
 }
 
 void mst_curl_detour(const struct mst_url *url, struct mst_str server_name, struct mst_buf *ret_url,
