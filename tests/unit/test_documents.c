@@ -67,7 +67,6 @@ static void test_documents_forms(struct mst_test *t)
         { "pair across reads", MST_STR("\xFF\xFEx\0\x3D\xD8\x00\xDE"),
           "1:0 \"x\xF0\x9F\x98\x80\"\n" },
         { "big endian", MST_STR("\xFE\xFF\0x\0\xE9"), "1:0 \"x\xC3\xA9\"\n" },
-        { "no mark", MST_STR("x\0y\0"), "1:0 \"xy\"\n" },
         { "lone surrogate, odd length", MST_STR("\xFF\xFE\x3D\xD8x\0y"),
           "1:0 \"\xEF\xBF\xBDx\xEF\xBF\xBD\"\n" },
         { "only a mark", MST_STR("\xFF\xFE"), "" },

@@ -317,7 +317,8 @@ static void test_syntax_errors(struct mst_test *t)
     check_pairs(t, pairs, MST_COUNT(pairs));
     t_case(t, "NUL byte");
     check_stream(t, (struct mst_str){ "a: 1\n\0b: 2\n", 11 },
-                 "!2:1: control characters are not allowed (byte 0x00)\n");
+                 "!2:1: control characters are not allowed (byte 0x00); UTF-16 needs a byte "
+                 "order mark, so save the file as UTF-8\n");
 }
 
 static void test_anchors_and_merges(struct mst_test *t)

@@ -40,6 +40,8 @@ const char *mst_trace_binary_advice(struct mst_str text)
     }
     if (text.n >= 512 && memcmp(text.p + 256, "\0ustar", 6) == 0)
         return "the file is a tar archive" PIPE "tar -xOf FILE";
+    if (text.n >= 2 && !text.p[0] != !text.p[1])
+        return "the file has zero bytes; UTF-16 needs a byte order mark, so save the file as UTF-8";
     return NULL;
 }
 

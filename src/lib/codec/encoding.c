@@ -18,12 +18,7 @@ static size_t detect(struct mst_str text, mst_charset *out)
         *out = p[0] == '\xFF' ? MST_TEXT_UTF16LE : MST_TEXT_UTF16BE;
         return 2;
     }
-    if (text.n >= 4 && p[0] && !p[1] && p[2] && !p[3])
-        *out = MST_TEXT_UTF16LE;
-    else if (text.n >= 4 && !p[0] && p[1] && !p[2] && p[3])
-        *out = MST_TEXT_UTF16BE;
-    else
-        *out = MST_TEXT_UTF8;
+    *out = MST_TEXT_UTF8;
     return mst_str_has_prefix(text, MST_UTF8_BOM) ? strlen(MST_UTF8_BOM) : 0;
 }
 

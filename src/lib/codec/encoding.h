@@ -12,8 +12,8 @@
 typedef enum { MST_TEXT_UNDETECTED, MST_TEXT_UTF8, MST_TEXT_UTF16LE, MST_TEXT_UTF16BE } mst_charset;
 
 /*
- * Appends `raw` to `out` as UTF-8 without a byte order mark. UTF-16 is recognised by its mark or by
- * the zero bytes of its first two characters; an unpaired surrogate becomes U+FFFD.
+ * Appends `raw` to `out` as UTF-8 without a byte order mark. Only such a mark selects UTF-16, in
+ * which an unpaired surrogate becomes U+FFFD.
  *
  * charset  MST_TEXT_UNDETECTED before the first call; keep it between calls.
  * raw      consumed, except for an incomplete character when `last` is false.

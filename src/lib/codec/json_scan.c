@@ -28,7 +28,8 @@ const char *mst_json_expected(struct mst_json *js, const char *p, const char *wh
     unsigned char c = (unsigned char)*p;
     if (c > ' ' && c < 0x7F)
         return mst_json_error(js, p, MST_EDECODE, "expected %s, found '%c'", what, c);
-    return mst_json_error(js, p, MST_EDECODE, "expected %s, found byte 0x%02x", what, c);
+    return mst_json_error(js, p, MST_EDECODE, "expected %s, found byte 0x%02x%s", what, c,
+                          c ? "" : "; UTF-16 needs a byte order mark, so use UTF-8");
 }
 
 static const char *skip_blanks(const char *p, const char *end)

@@ -71,6 +71,8 @@ static const char *hint(const struct loader *l)
         return "; this looks like a template: render it first, for example with \"helm template\"";
     if (mst_str_has_prefix((struct mst_str){ p, (size_t)(end - p) }, "```"))
         return "; remove the Markdown code fence";
+    if (memchr(p, 0, (size_t)(end - p)))
+        return "; UTF-16 needs a byte order mark, so save the file as UTF-8";
     if (mst_str_has_prefix(l->text, "//"))
         return "; neither JSON nor YAML has // comments";
     if (memmem(l->text.p, (size_t)(end - l->text.p), "\xC2\xA0", 2))
