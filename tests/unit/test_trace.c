@@ -1,6 +1,7 @@
 /* Reading traces: the forms that files come in, and the messages for those that are ambiguous. */
 #include "analysis/outcome.h"
 #include "tap.h"
+#include "trace/values.h"
 
 struct example {
     const char *text, *want;
@@ -152,6 +153,76 @@ static void test_dates(struct mst_test *t)
           { .order = MST_ORDER_MONTH_FIRST } },
     };
     check_all(t, given, MST_COUNT(given), false);
+}
+
+static void test_spellings_of_a_date(struct mst_test *t)
+{
+    enum { DAY = 0, MORNING = 34200000, EVENING = 77400000 }; /* ms into 4 March 2026 */
+    static const struct {
+        const char *text;
+        int64_t ms;
+        bool zoned;
+    } cases[] = {
+        { "2026-03-04", DAY, false },
+        { "2026-03-04T09:30", MORNING, false },
+        { "2026-03-04 09:30", MORNING, false },
+        { "2026-03-04 09:30:00", MORNING, false },
+        { "2026-03-04T09:30:00Z", MORNING, true },
+        { "2026-03-04T10:30:00+01:00", MORNING, true },
+        { "2026-03-04T15:00+05:30", MORNING, true },
+        { "2026-03-04 04:30:00-05", MORNING, true },
+        { "2026-03-04 10:30:00.25 +0100 CET", MORNING + 250, true },
+        { "2026-03-04 09:30:00,123456 UTC", MORNING + 123, true },
+        { "Wed, 04 Mar 2026 09:30:00 GMT", MORNING, true },
+        { "Wed Mar 04 2026 10:30:00 GMT+0100", MORNING, true },
+        { "04/03/2026", DAY, false },
+        { "4.3.26 21:30", EVENING, false },
+        { "4 march 2026, 9:30\xE2\x80\xAFpm", EVENING, false },
+        { "March 4, 2026 12:00 AM", DAY, false },
+        { "04-MAR-26 09:30:00.000 PM UTC", EVENING, true },
+    };
+    const struct mst_notation notation = { .order = MST_ORDER_DAY_FIRST, .order_given = true };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        struct mst_moment moment;
+        t_case(t, cases[i].text);
+        t_ok(t, !mst_trace_moment(mst_str_of(cases[i].text), &notation, 0, &moment));
+        t_int(t, moment.ms, INT64_C(1772582400000) + cases[i].ms);
+        t_int(t, moment.kind, cases[i].zoned ? MST_MOMENT_ZONED : MST_MOMENT_LOCAL);
+    }
+}
+
+/* strptime alone would find a date in most of these. */
+static void test_no_date_is_made_of_parts_of_numbers(struct mst_test *t)
+{
+    static const char *const cases[] = {
+        "Mar 2026",
+        "Mar 2026 10:00",
+        "Mar 45 10:00",
+        "2026-03-45",
+        "2026-03-45:30",
+        "04/03/202",
+        "04/03/20261",
+        "45/03/2026",
+        "43 Mar 10:00",
+        "4 @ 2026",
+        "Mar 4 09:30",
+        "2026-03-04 09:3",
+        "2026-03-04 09:75",
+        "2026-03-04 24:00",
+        "2026-03-04 09:30:60",
+        "2026-03-04 09:30:7",
+        "2026-03-04 13:30 PM",
+        "2026-03-04 09:30+25:00",
+        "2026-03-04 09:30+01005",
+        "2026-03-04 09:30 UTC+1",
+        "2026-03-04 09:30Z PM",
+    };
+    const struct mst_notation notation = { .order = MST_ORDER_DAY_FIRST, .order_given = true };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        struct mst_moment moment;
+        t_case(t, cases[i]);
+        t_ok(t, mst_trace_moment(mst_str_of(cases[i]), &notation, 0, &moment) != NULL);
+    }
 }
 
 #define T0 "2026-03-04T09:00:00"
@@ -390,6 +461,7 @@ static void test_slices_keep_their_sum(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_layouts), T(test_resources), T(test_numbers_and_durations), T(test_dates),
+              T(test_spellings_of_a_date), T(test_no_date_is_made_of_parts_of_numbers),
               T(test_sacct), T(test_slurm_table), T(test_swf), T(test_doubtful_columns),
               T(test_renames), T(test_errors), T(test_waits_by_nearest_rank),
               T(test_slices_keep_their_sum))

@@ -1,177 +1,192 @@
 /*
  * dates.c - points in time: dates in the common orders, Unix times, and offsets.
  *
+ * muster never calls setlocale, so names are English. strptime takes a part of a number for a
+ * field, as the 4 of "45", so the digits around its results are checked.
+ *
  * Not here: the calendar; a date is rewritten to RFC 3339 for mst_time_parse.
  */
+#include <ctype.h>
+#include <langinfo.h>
 #include <math.h>
-#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+#include <time.h>
 
 #include "api/api.h"
 #include "trace/values.h"
 
 #define NOT_A_TIME "is not a time; write it as 2026-03-04 09:30:00, or as seconds"
 #define ASK_ORDER "add --trace-format day-first or --trace-format month-first"
+#define DIGITS "0123456789"
 
-struct cursor {
-    const char *at, *end;
-};
+enum { DATE_BYTES_MAX = 96 };
+
+static const char *const YEAR_FIRST[] = { "%Y-%m-%d", "%Y/%m/%d", "%Y.%m.%d", NULL };
+static const char *const DAY_FIRST[] = { "%d/%m/%Y", "%d.%m.%Y", "%d-%m-%Y", NULL };
+static const char *const MONTH_FIRST[] = { "%m/%d/%Y", "%m.%d.%Y", "%m-%d-%Y", NULL };
+/* "@" stands for the month's name, since one "%b" costs as much as the rest of a row. */
+static const char *const NAME_FIRST[] = { "@ %d, %Y", "@ %d %Y", "@-%d-%Y", "@. %d, %Y", NULL };
+static const char *const DAY_AND_NAME[] = { "%d @ %Y",  "%d-@-%Y",  "%d/@/%Y",
+                                            "%d. @ %Y", "%d @, %Y", NULL };
+static const char *const ZONES[] = { "%z", "UTC%z", "GMT%z", "UTC", "GMT", "z", NULL };
 
 struct date {
-    int parts[3], digits[3];
-    int named; /* which part is the name of a month; -1: none */
-    char mark; /* after the first part */
+    struct tm tm;
+    const char *rest; /* the text after the day; NULL: there is no day */
+    bool short_year;
 };
 
-static bool is_letter(char c)
+/* Returns the text after the first of the formats that fits, or NULL. */
+static const char *parse(const char *text, const char *const *formats, struct tm *tm)
 {
-    return (c | 0x20) >= 'a' && (c | 0x20) <= 'z';
+    const char *rest = NULL;
+    for (; !rest && *formats; formats++)
+        rest = strptime(text, *formats, tm);
+    return rest;
 }
 
-static bool take(struct cursor *c, const char *any_of)
+/* Reads a day whose last number is a year of two or four digits. */
+static struct date parse_year_last(const char *text, const char *const *formats)
 {
-    const bool found = c->at < c->end && *c->at && strchr(any_of, *c->at);
-    c->at += found;
-    return found;
+    struct date d = { 0 };
+    const char *rest = parse(text, formats, &d.tm), *year = rest;
+    if (!rest)
+        return d;
+    while (year > text && isdigit((unsigned char)year[-1]))
+        year--;
+    d.short_year = rest - year == 2;
+    if ((d.short_year || rest - year == 4) && strtol(year, NULL, 10) == d.tm.tm_year + 1900)
+        d.rest = rest;
+    d.tm.tm_year += d.short_year ? 2000 : 0;
+    return d;
 }
 
-static void skip(struct cursor *c, const char *any_of)
+static size_t letters(const char *text)
 {
-    while (take(c, any_of))
-        continue;
-}
-
-/* Returns the number of digits. */
-static int take_digits(struct cursor *c, int digits_max, int *out)
-{
-    int n = 0;
-    for (*out = 0; n < digits_max && c->at < c->end && *c->at >= '0' && *c->at <= '9'; n++)
-        *out = *out * 10 + (*c->at++ - '0');
+    size_t n = 0;
+    while (isalpha((unsigned char)text[n]))
+        n++;
     return n;
 }
 
-/* Consumes the next word if it is one of `alternatives`. */
-static bool take_word(struct cursor *c, const char *alternatives)
+/* Returns which of `count` names the first word is or abbreviates, from 1, or 0. */
+static int name_of(const char *text, nl_item first, int count)
 {
-    size_t n = 0;
-    while (c->at + n < c->end && is_letter(c->at[n]))
-        n++;
-    if (!n || !mst_trace_word_in((struct mst_str){ c->at, n }, alternatives))
-        return false;
-    c->at += n;
-    return true;
-}
-
-static int take_month(struct cursor *c)
-{
-    static const char *const months[] = {
-        "jan|january",  "feb|february", "mar|march",  "apr|april",          "may",
-        "jun|june",     "jul|july",     "aug|august", "sep|sept|september", "oct|october",
-        "nov|november", "dec|december",
-    };
-    for (int i = 0; i < (int)MST_COUNT(months); i++)
-        if (take_word(c, months[i]))
+    const size_t n = letters(text);
+    for (int i = 0; n >= 3 && i < count; i++)
+        if (strncasecmp(text, nl_langinfo(first + i), n) == 0)
             return i + 1;
     return 0;
 }
 
-static bool take_date(struct cursor *c, struct date *d)
+/* Copies a text that may be a date, and returns what follows its weekday. Otherwise NULL. */
+static char *prepare(struct mst_str text, char copy[static DATE_BYTES_MAX])
 {
-    *d = (struct date){ .named = -1 };
-    if (take_word(c, "mon|tue|wed|thu|fri|sat|sun|monday|tuesday|wednesday|thursday|friday|"
-                     "saturday|sunday"))
-        skip(c, ", ");
-    for (int i = 0; i < 3; i++) {
-        if (i && !take(c, "-/., "))
-            return false;
-        if (i == 1)
-            d->mark = c->at[-1];
-        skip(c, " ");
-        d->digits[i] = take_digits(c, 4, &d->parts[i]);
-        if (d->digits[i])
-            continue;
-        if (d->named >= 0 || i == 2 || !(d->parts[i] = take_month(c)))
-            return false;
-        d->named = i;
-    }
-    /* "1,234,567" and "1.234.567" are numbers. */
-    return d->digits[0] != 3 && d->digits[1] <= 2 && d->digits[2] != 3;
+    if (text.n < strlen("1/1/26") || text.n >= DATE_BYTES_MAX || memchr(text.p, 0, text.n))
+        return NULL;
+    memcpy(copy, text.p, text.n);
+    copy[text.n] = '\0';
+    if (!name_of(copy, DAY_1, 7))
+        return copy;
+    char *rest = copy + letters(copy);
+    return rest + strspn(rest, ", ");
 }
 
 mst_date_order mst_trace_order_of(struct mst_str text)
 {
-    struct cursor c = { text.p, text.p + text.n };
-    struct date d;
-    if (!take_date(&c, &d) || d.named >= 0 || d.digits[2] != 4 ||
-        (d.parts[0] > 12) == (d.parts[1] > 12))
+    char copy[DATE_BYTES_MAX];
+    const char *day = prepare(text, copy);
+    const size_t digits = day ? strspn(day, DIGITS) : 0;
+    if (digits < 1 || digits > 2 || day[digits] == ' ')
         return MST_ORDER_UNKNOWN;
-    return d.parts[0] > 12 ? MST_ORDER_DAY_FIRST : MST_ORDER_MONTH_FIRST;
+    const struct date first = parse_year_last(day, DAY_FIRST);
+    if (first.rest)
+        return first.tm.tm_mday > 12 && !first.short_year ? MST_ORDER_DAY_FIRST : MST_ORDER_UNKNOWN;
+    const struct date second = parse_year_last(day, MONTH_FIRST);
+    return second.rest && !second.short_year ? MST_ORDER_MONTH_FIRST : MST_ORDER_UNKNOWN;
 }
 
-/* Puts the parts into the order year, month, day. */
-static const char *arrange(struct date *d, const struct mst_notation *notation)
+/* Reads three numbers that end with the year. */
+static const char *read_in_order(const char *text, const struct mst_notation *notation,
+                                 struct date *out)
 {
-    const int first = d->parts[0], second = d->parts[1], last = d->parts[2];
-    if (d->digits[0] == 4)
+    const bool month_first = notation->order == MST_ORDER_MONTH_FIRST;
+    *out = parse_year_last(text, month_first ? MONTH_FIRST : DAY_FIRST);
+    const bool fits = out->rest != NULL;
+    if (!fits)
+        *out = parse_year_last(text, month_first ? DAY_FIRST : MONTH_FIRST);
+    if (!out->rest)
         return NULL;
-    mst_date_order order = notation->order;
-    if (d->named >= 0)
-        order = d->named ? MST_ORDER_DAY_FIRST : MST_ORDER_MONTH_FIRST;
-    else if (d->digits[2] != 4 && !notation->order_given)
+    if (out->short_year && !notation->order_given)
         return "has a short year, so its order is unknown; write 2026-03-04, or " ASK_ORDER;
-    else if (!order && d->mark == '.')
-        order = MST_ORDER_DAY_FIRST;
-    if (!order)
+    if (!notation->order && text[strspn(text, DIGITS)] != '.')
         return "may be day/month or month/day, and no other row decides; " ASK_ORDER;
-    d->parts[0] = d->digits[2] == 4 ? last : 2000 + last;
-    d->parts[1] = order == MST_ORDER_DAY_FIRST ? second : first;
-    d->parts[2] = order == MST_ORDER_DAY_FIRST ? first : second;
-    return d->parts[1] > 12 && d->parts[2] <= 12
-               ? "has day and month in another order than the rest of the file; use one throughout"
-               : NULL;
+    return fits
+               ? NULL
+               : "has day and month in another order than the rest of the file; use one throughout";
 }
 
-/* HH:MM[:SS[.fff]] [AM|PM], as milliseconds of the day. */
-static bool take_time(struct cursor *c, int64_t *ret_ms)
+/* A text that begins with no day is no problem; `out->rest` then stays NULL. */
+static const char *read_day(char *text, const struct mst_notation *notation, struct date *out)
 {
-    int hour, minute, second = 0, ms = 0;
-    if (!take_digits(c, 2, &hour) || !take(c, ":") || take_digits(c, 2, &minute) != 2 ||
-        (take(c, ":") && take_digits(c, 2, &second) != 2))
-        return false;
-    if (take(c, ".,")) {
-        for (int n = take_digits(c, 3, &ms); n < 3; n++)
-            ms *= 10;
-        skip(c, "0123456789");
+    const size_t digits = strspn(text, DIGITS);
+    if (digits == 4) {
+        const char *rest = parse(text, YEAR_FIRST, &out->tm);
+        out->rest = rest && !isdigit((unsigned char)*rest) ? rest : NULL;
     }
-    skip(c, " \xC2\xA0\xE2\x80\xAF"); /* also the bytes of the no-break spaces */
-    const bool am = take_word(c, "am"), pm = !am && take_word(c, "pm");
-    if (hour > (am || pm ? 12 : 23) || minute > 59 || second > 59)
-        return false;
-    hour = am || pm ? hour % 12 + 12 * pm : hour;
-    *ret_ms = ((hour * 60 + minute) * 60 + second) * 1000 + ms;
-    return true;
+    if (digits > 2)
+        return NULL;
+    char *name = text + digits + strspn(text + digits, "-/. ");
+    const int month = name_of(name, MON_1, 12);
+    if (!month)
+        return read_in_order(text, notation, out);
+    const char *after = name + letters(name);
+    *name = '@';
+    memmove(name + 1, after, strlen(after) + 1);
+    *out = parse_year_last(text, digits ? DAY_AND_NAME : NAME_FIRST);
+    out->tm.tm_mon = month - 1;
+    return NULL;
 }
 
-/* Z, UTC, +01, +0100, +01:00 or UTC+1; none is fine too. */
-static bool take_zone(struct cursor *c, struct mst_moment *moment)
+/* HH:MM[:SS[.fff]] [AM|PM], as milliseconds of the day. Returns the text after it, or NULL. */
+static const char *read_time(const char *text, int64_t *ret_ms)
 {
-    int hours, minutes = 0;
-    skip(c, " ");
-    if (take_word(c, "z|utc|gmt"))
-        moment->kind = MST_MOMENT_ZONED;
-    if (!take(c, "+-"))
-        return true;
-    const int64_t sign = c->at[-1] == '-' ? -1 : 1;
-    if (!take_digits(c, 2, &hours) || hours > 14)
-        return false;
-    skip(c, ":");
-    if (take_digits(c, 2, &minutes) == 1 || minutes > 59)
-        return false;
+    struct tm tm = { 0 };
+    int ms = 0;
+    const char *at = strptime(text, "%H:%M", &tm);
+    if (at && at[-3] == ':' && *at == ':')
+        at = strptime(at, ":%S", &tm);
+    if (!at || at[-3] != ':' || tm.tm_sec > 59)
+        return NULL;
+    if (*at == '.' || *at == ',')
+        for (int scale = 100; isdigit((unsigned char)*++at); scale /= 10)
+            ms += (*at - '0') * scale;
+    at += strspn(at, " \xC2\xA0\xE2\x80\xAF"); /* also the bytes of the no-break spaces */
+    const bool pm = strncasecmp(at, "PM", 2) == 0;
+    if (pm || strncasecmp(at, "AM", 2) == 0) {
+        if (tm.tm_hour > 12)
+            return NULL;
+        tm.tm_hour = tm.tm_hour % 12 + 12 * pm;
+        at += 2 + strspn(at + 2, " ");
+    }
+    *ret_ms = ((tm.tm_hour * 60 + tm.tm_min) * 60 + tm.tm_sec) * 1000 + ms;
+    return at;
+}
+
+/* Z, UTC, +01, +0100, +01:00 or GMT+0100. Returns the text after it, which may be all. */
+static const char *read_zone(const char *text, struct mst_moment *moment)
+{
+    struct tm tm = { 0 };
+    const char *rest = *text ? parse(text, ZONES, &tm) : NULL;
+    if (!rest || labs(tm.tm_gmtoff) >= 15 * 3600)
+        return text;
     moment->kind = MST_MOMENT_ZONED;
-    moment->ms -= sign * (hours * 60 + minutes) * 60000;
-    skip(c, " ");
-    while (c->at < c->end && is_letter(*c->at)) /* Go adds the zone's name */
-        c->at++;
-    return true;
+    moment->ms -= tm.tm_gmtoff * 1000;
+    if (*rest == ' ' &&
+        isdigit((unsigned char)rest[-1])) /* Go adds the zone's name to the offset. */
+        rest += 1 + letters(rest + 1);
+    return rest;
 }
 
 static const char *number_moment(struct mst_str text, const struct mst_notation *notation,
@@ -198,28 +213,36 @@ static const char *number_moment(struct mst_str text, const struct mst_notation 
     return NULL;
 }
 
+/* Writes backwards from `end`, since snprintf would double the cost of a date. */
+static void put_digits(int number, char *end)
+{
+    for (; number; number /= 10)
+        *--end = (char)('0' + number % 10);
+}
+
 const char *mst_trace_moment(struct mst_str text, const struct mst_notation *notation, double unit,
                              struct mst_moment *out)
 {
-    struct cursor c = { text.p, text.p + text.n };
-    struct date d;
+    char copy[DATE_BYTES_MAX], midnight[] = "0000-00-00T00:00:00Z";
+    struct date d = { 0 };
+    struct mst_time day;
     *out = (struct mst_moment){ .kind = MST_MOMENT_NUMBER };
-    if (!take_date(&c, &d))
-        return number_moment(text, notation, unit, &out->ms);
-    const char *problem = arrange(&d, notation);
+    char *start = prepare(text, copy);
+    const char *problem = start ? read_day(start, notation, &d) : NULL;
     if (problem)
         return problem;
-    char midnight[64];
-    struct mst_time day;
-    snprintf(midnight, sizeof(midnight), "%04d-%02d-%02dT00:00:00Z", d.parts[0], d.parts[1],
-             d.parts[2]);
+    if (!d.rest)
+        return number_moment(text, notation, unit, &out->ms);
+    put_digits(d.tm.tm_year + 1900, midnight + strlen("0000"));
+    put_digits(d.tm.tm_mon + 1, midnight + strlen("0000-00"));
+    put_digits(d.tm.tm_mday, midnight + strlen("0000-00-00"));
     if (!mst_time_parse(mst_str_of(midnight), &day))
         return "is not a day of the calendar";
     out->kind = MST_MOMENT_LOCAL;
-    skip(&c, "Tt, ");
-    if (c.at < c.end && (!take_time(&c, &out->ms) || !take_zone(&c, out)))
+    const char *at = d.rest + strspn(d.rest, "Tt, ");
+    if (*at && !(at = read_time(at, &out->ms)))
         return NOT_A_TIME;
-    if (c.at < c.end)
+    if (*read_zone(at, out))
         return "ends in unknown text; write a zone as Z or +01:00";
     out->ms += day.unix_s * 1000;
     return NULL;
