@@ -48,7 +48,7 @@ class Evidence(unittest.TestCase):
 
     def test_grace(self):
         creating = bound(waits("ContainerCreating"))
-        stale = [event("Pod/p", "FailedScheduling", "full"), event("Pod/p", "FailedMount", "old", uid="earlier")]
+        stale = [event("Pod/p", "FailedScheduling", "full", 1), event("Pod/p", "FailedMount", "old", uid="earlier")]
         self.says([node(now=10), creating, *stale], "nothing is pending", code=0)
         self.everywhere([node(now=11), creating, *stale], "is in ContainerCreating remedy muster does not know why")
         self.says([node(), creating, event("Pod/other", "Misdated", "", 59)], "nothing is pending", code=0)

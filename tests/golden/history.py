@@ -4,7 +4,6 @@ import csv
 import io
 import json
 import subprocess
-import sys
 import time
 import unittest
 from pathlib import Path
@@ -12,7 +11,8 @@ from pathlib import Path
 import timeline
 import trace_days
 from builders import MUSTER
-from trace_sources import ROOT, H, job, line, listed, pod, pod_series, response, series, stamp, workload
+from stand_in import stand_in
+from trace_sources import H, job, line, listed, pod, pod_series, response, series, stamp, workload
 
 USER = "scheduling.muster/user"
 SACCT = """JobID|Account|User|Eligible|Start|Elapsed|State|AllocTRES
@@ -192,19 +192,13 @@ class Kubernetes(unittest.TestCase):
         def ask(prefix, *flags):
             Path("config").write_text(json.dumps({
                 "current-context": "c", "contexts": [{"name": "c", "context": {"cluster": "c", "namespace": "a"}}],
-                "clusters": [{"name": "c", "cluster": {"server": f"http://127.0.0.1:{port}/{prefix}"}}]}))
+                "clusters": [{"name": "c", "cluster": {"server": f"{server.address}/{prefix}"}}]}))
             return muster("", "history", "--kubeconfig", "config", *flags)
 
-        Path("objects.json").write_text(listed(pod("done", 0, 0, H), pod("runs", 0, 0, None)))
-        command = [sys.executable, ROOT / "tests/golden/live/apiserver.py", "objects.json"]
-        with subprocess.Popen(command, stdout=subprocess.PIPE) as server:
-            try:
-                port = int(server.stdout.readline())
-                answers = ask("tenant", "-E", stamp(3 * H)), ask("tenant", "done"), ask("denied", "-A", "done")
-                names = ask("tenant", "done", "-o", "name"), ask("denied", "-A", "done", "-o", "name")
-                denied, empty = ask("tenant", "-A"), ask("paged", "-n", "b")
-            finally:
-                server.terminate()
+        with stand_in(items=[pod("done", 0, 0, H), pod("runs", 0, 0, None)]) as server:
+            answers = ask("tenant", "-E", stamp(3 * H)), ask("tenant", "done"), ask("denied", "-A", "done")
+            names = ask("tenant", "done", "-o", "name"), ask("denied", "-A", "done", "-o", "name")
+            denied, empty = ask("tenant", "-A"), ask("paged", "-n", "b")
         for done, total in zip(answers, ("2 jobs, 32", "1 job, 8", "1 job, 8"), strict=True):
             self.assertIn(f"{total}.00 GPU hours", done.stderr)
             self.assertIn("Objects lack the jobs and pods that were deleted", done.stderr)

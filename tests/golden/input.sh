@@ -105,7 +105,7 @@ expect 2 'write apiVersion: kubescheduler.config.k8s.io/v1' config check old.yam
 { printf 'apiVersion: v1\nkind: ConfigMap\ndata:\n  a: b\n  sched.yaml: |\n' && sed 's/^/    /' config.yaml; } >map.yaml
 expect 2 'the value of data["sched.yaml"]' config check map.yaml
 mkfifo port
-python3 "$live/apiserver.py" "$live/cluster.json" >port &
+python3 "$live/../../support/stand_in.py" "$live/cluster.json" >port &
 server=$!
 trap 'kill "$server"; rm -rf "$work"' EXIT
 port=$(head -n 1 port)

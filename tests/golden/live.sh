@@ -7,7 +7,7 @@ cd "$(dirname "$0")/../.."
 : "${MUSTER:?set MUSTER to the program}"
 work=$(mktemp -d)
 data=tests/golden/live
-python3 $data/apiserver.py $data/cluster.json >"$work/port" &
+python3 tests/support/stand_in.py $data/cluster.json >"$work/port" &
 server=$!
 trap 'kill "$server" 2>/dev/null || :; rm -rf "$work"' EXIT
 tries=0
@@ -36,7 +36,7 @@ contexts() {
         echo "- {name: $name, context: {cluster: $name, user: me}}"
     done
 }
-contexts paged expiring old plain denied guest busy html >"$work/kubeconfig"
+contexts paged expiring racing old plain denied guest busy html >"$work/kubeconfig"
 export KUBECONFIG="$work/kubeconfig"
 
 # expect CODE TEXT ARGUMENT... - runs muster; the output (both streams) must hold TEXT
@@ -116,7 +116,7 @@ expect 0 'same effects' simulate --replay "$work/recording"
 # However the server hands them out, the objects are the same.
 "$MUSTER" snapshot --redact=false >"$work/snapshot.yaml"
 "$MUSTER" snapshot --redact=false -o json >"$work/snapshot.json"
-for context in paged expiring busy; do
+for context in paged expiring racing busy; do
     same "$work/snapshot.yaml" snapshot --redact=false --context $context
 done
 # A snapshot says what the cluster says, redacted or not.
@@ -152,7 +152,7 @@ expect 3 'may not list podgroups.scheduling.k8s.io' status -A -f "$work/guest.js
 # What goes wrong is said with what helps.
 expect 1 'list nodes: 403 Forbidden: nodes is forbidden: User "bob" cannot list it; grant access with' \
     top --context denied
-expect 0 "you may not list the cluster's nodes" status --context denied
+expect 3 "you may not list the cluster's nodes" status --context denied
 expect 1 'is this a Kubernetes API server?' top --context html
 expect 1 'http://127.0.0.1:1: list ' snapshot --context gone
 expect 2 'no context "nope"' status --context nope

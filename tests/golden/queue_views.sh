@@ -194,7 +194,7 @@ plain 3 'all jobs are held' status -f stale.yaml -f undefined.yaml
 # ---- a cluster, and its snapshot ----
 
 "$MUSTER" simulate -f in.yaml -f system.yaml --nodes $NODES -o json >cluster.json || :
-python3 "$root/tests/golden/live/apiserver.py" cluster.json >port &
+python3 "$root/tests/support/stand_in.py" cluster.json >port &
 server=$!
 trap 'kill "$server"; rm -rf "$work"' EXIT
 for _ in $(seq 300); do [ -s port ] || sleep 0.1; done

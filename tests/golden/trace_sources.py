@@ -5,11 +5,12 @@ import os
 import pty
 import re
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
 from pathlib import Path
+
+from stand_in import stand_in
 
 MUSTER = os.environ["MUSTER"]
 ROOT = Path(__file__).resolve().parents[2]
@@ -251,30 +252,11 @@ class Objects(Case):
     def test_from_a_cluster_whose_running_pods_are_left_out(self):
         node = {"metadata": {"name": "n"}, "status": {"allocatable": {"cpu": 96, "pods": 110, GPU: 8}}}
         pods = [pod("done", 0, 60, H), pod("also", 0, 60, H), pod("runs", 0, 0, None, nodeName="n")]
-        with tempfile.TemporaryDirectory() as folder:
-            objects, config = Path(folder, "objects.json"), Path(folder, "config")
-            objects.write_text(listed({"apiVersion": "v1", "kind": "Node", **node}, *pods))
-            with subprocess.Popen(
-                [sys.executable, ROOT / "tests/golden/live/apiserver.py", objects], stdout=subprocess.PIPE
-            ) as server:
-                self.addCleanup(server.kill)
-                address = f"http://127.0.0.1:{int(server.stdout.readline())}/paged"
-                config.write_text(
-                    json.dumps(
-                        {
-                            "current-context": "c",
-                            "contexts": [{"name": "c", "context": {"cluster": "c"}}],
-                            "clusters": [{"name": "c", "cluster": {"server": address}}],
-                        }
-                    )
-                )
-                try:
-                    runs = [
-                        self.report("", "--trace", "cluster", "--kubeconfig", config, *more)["runs"][0]
-                        for more in ((), ("--nodes", f"3:{NODE}"))
-                    ]
-                finally:
-                    server.terminate()
+        with stand_in(items=[{"apiVersion": "v1", "kind": "Node", **node}, *pods], odd="/paged") as server:
+            runs = [
+                self.report("", "--trace", "cluster", server.flag, *more)["runs"][0]
+                for more in ((), ("--nodes", f"3:{NODE}"))
+            ]
         self.assertEqual(
             [(run["nodes"], run["finished"], run["gpusOfOtherPods"]) for run in runs], [(1, 2, 0), (3, 2, 0)]
         )

@@ -3,12 +3,13 @@ import json
 import os
 import random
 import subprocess
-import sys
 import tempfile
 import unittest
 from html.parser import HTMLParser
 from pathlib import Path
 from statistics import mean
+
+from stand_in import stand_in
 
 GPU = "nvidia.com/gpu"
 HEAD = "submit,duration,pods,gpus,priority,team\n"
@@ -221,18 +222,9 @@ class Traces(unittest.TestCase):
         self.assertEqual([run["finished"] for run in runs], [3] * len(runs))
 
     def test_variants_share_one_snapshot_of_a_cluster(self):
-        live = Path(__file__).parent / "live"
-        command = [sys.executable, live / "apiserver.py", live / "cluster.json"]
-        with subprocess.Popen(command, stdout=subprocess.PIPE) as server:
-            try:
-                address = f"http://127.0.0.1:{int(server.stdout.readline())}"
-                kubeconfig = self.file({"apiVersion": "v1", "kind": "Config", "current-context": "c",
-                                        "clusters": [{"name": "c", "cluster": {"server": address}}],
-                                        "contexts": [{"name": "c", "context": {"cluster": "c"}}]})
-                before, after = self.runs(HEAD + "0,1h,1,99,0,a\n", "--kubeconfig", kubeconfig,
-                                          "--compare", f"nodes=+1:name=large,{GPU}=99", code=3)
-            finally:
-                server.terminate()
+        with stand_in(items=json.loads((Path(__file__).parent / "live/cluster.json").read_text())["items"]) as server:
+            before, after = self.runs(HEAD + "0,1h,1,99,0,a\n", server.flag,
+                                      "--compare", f"nodes=+1:name=large,{GPU}=99", code=3)
         self.assertEqual((before["neverFit"], after["nodes"] - before["nodes"], after["gpus"] - before["gpus"]),
                          (1, 1, 99))
 

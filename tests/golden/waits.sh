@@ -29,7 +29,7 @@ says() {
 # also_redacted TEXT [SED SCRIPT] - the same, and then for a redacted snapshot of those objects
 also_redacted() {
     says "$@"
-    PYTHONPATH=$here/../remedies python3 -B "$here/live/redacted.py" <in.yaml >redacted.yaml
+    PYTHONPATH=$here/../remedies:$here/../support python3 -B "$here/live/redacted.py" <in.yaml >redacted.yaml
     expect 3 "$1" explain -f redacted.yaml job/new
 }
 has() { check "prints $1" grep -qF -- "$1" out; }

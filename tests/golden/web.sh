@@ -2,4 +2,4 @@
 # web.sh - the C side of the web view, without a browser. The page is tested in tests/ui.
 set -eu
 python3 -B "$(dirname "$0")/../ui/test_model.py"
-exec python3 -B "$(dirname "$0")/../ui/test_watch.py"
+PYTHONPATH=$(dirname "$0")/../support exec python3 -B "$(dirname "$0")/../ui/test_watch.py"

@@ -4,10 +4,10 @@ import contextlib
 import json
 import os
 import subprocess
-import sys
-import tempfile
 import time
-from pathlib import Path
+from email.utils import parsedate_to_datetime
+
+from stand_in import stand_in
 
 MUSTER, GPU = os.environ["MUSTER"], "amd.com/gpu"
 
@@ -100,14 +100,5 @@ def running(*command):
 
 @contextlib.contextmanager
 def cluster(items, prefix="", date=None):
-    with tempfile.TemporaryDirectory() as work:
-        objects, config = Path(work, "objects"), Path(work, "config")
-        objects.write_text(dump(items))
-        mock = Path(__file__).parents[1] / "golden/live/apiserver.py"
-        with running(sys.executable, mock, objects, *([date] if date else [])) as output:
-            server = f"http://127.0.0.1:{output.readline().strip()}{prefix}"
-            config.write_text(json.dumps({
-                "apiVersion": "v1", "kind": "Config", "current-context": "c", "users": [{"name": "c", "user": {}}],
-                "clusters": [{"name": "c", "cluster": {"server": server}}],
-                "contexts": [{"name": "c", "context": {"cluster": "c", "user": "c"}}]}))
-            yield f"--kubeconfig={config}"
+    with stand_in(date and parsedate_to_datetime(date).timestamp(), items, prefix) as server:
+        yield server.flag

@@ -23,9 +23,10 @@ async function holdRefresh(t, path) {
 
 /** Stores the objects in a mock cluster. Returns its flags, and a function that stores more. */
 async function cluster(t, ...objects) {
-  const api = start(t, "python3", ["-B", "tests/ui/mock_api.py"]);
+  const api = start(t, "python3", ["tests/support/stand_in.py"]);
   const kubeconfig = join(directory, "mock-config");
-  writeFileSync(kubeconfig, await api.line());
+  writeFileSync(kubeconfig, `{current-context: c, contexts: [{name: c, context: {cluster: c}}],
+    clusters: [{name: c, cluster: {server: "http://127.0.0.1:${await api.line()}"}}]}`);
   const store = (...more) => {
     api.stdin.write(`${JSON.stringify(more.flat())}\n`);
     return api.line();

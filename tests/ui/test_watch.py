@@ -3,13 +3,13 @@ import contextlib
 import json
 import os
 import subprocess
-import tempfile
+import threading
 import time
 import unittest
 import urllib.request
 from urllib.parse import urlencode
 
-from mock_api import MockApi
+from stand_in import PATH, refusal, stand_in
 
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -31,19 +31,15 @@ def nodes_of(state):
 
 class WatchTest(unittest.TestCase):
     def setUp(self):
-        self.api = MockApi()
-        self.addCleanup(self.api.stop)
+        self.stack = contextlib.ExitStack()
+        self.addCleanup(self.stack.close)
+        self.api = self.stack.enter_context(stand_in(odd="/paged"))
         for name in "abc":
-            self.api.put(node(name))
+            self.api.change(node(name))
 
     def serve(self):
-        stack = contextlib.ExitStack()
-        self.addCleanup(stack.close)
-        kubeconfig = stack.enter_context(tempfile.NamedTemporaryFile("w"))
-        print(self.api.kubeconfig(), file=kubeconfig, flush=True)
-        server = stack.enter_context(subprocess.Popen(
-            [os.environ["MUSTER"], "ui", "--kubeconfig", kubeconfig.name, "--refresh", "1s"],
-            stdout=subprocess.PIPE, text=True))
+        server = self.stack.enter_context(subprocess.Popen(
+            [os.environ["MUSTER"], "ui", self.api.flag, "--refresh", "1s"], stdout=subprocess.PIPE, text=True))
         self.addCleanup(lambda: self.assertEqual(server.wait(), 0))
         self.addCleanup(server.terminate)
         self.base, self.token = server.stdout.readline().strip().split("?")
@@ -60,36 +56,43 @@ class WatchTest(unittest.TestCase):
         return state
 
     def lists(self):
-        with self.api.changed:
-            return sorted(plural for verb, plural in self.api.requests if verb == "list")
+        """The resources that exist, once for each time that they were listed."""
+        paths = [PATH.search(request.partition("?")[0]) for request in self.api.requests
+                 if "watch=" not in request and "continue=" not in request]
+        return sorted(path[3] for path in paths if path and (path[1] == "v1" or path[3] in self.api.served()[path[1]]))
+
+    def intercept(self, word, action):
+        """The action precedes each request that has the word, and may return its answer."""
+        answer = self.api.answer
+        self.api.answer = lambda method, target, body: (word in target and action()) or answer(method, target, body)
 
     def test_changes_arrive_without_a_list_and_an_expired_watch_lists_one_kind(self):
         self.serve()
         first = self.lists()
         self.assertEqual((first.count("nodes"), first.count("events")), (1, 1))
         with self.api.changed:
-            self.api.put(node("b"), "DELETED")
-            self.api.put(node("aa"))
-            self.api.put(node("c", unschedulable=True))
-            self.api.put(pod("waits"))
+            self.api.change(node("b"), "DELETED")
+            self.api.change(node("aa"))
+            self.api.change(node("c", unschedulable=True))
+            self.api.change(pod("waits"))
         self.until(lambda state: nodes_of(state) == ["a", "aa", "c!"] and state["model"]["status"]["pending"] == 1)
         self.assertEqual(self.lists(), first)
 
         with self.api.changed:
-            self.api.put(node("a"), "DELETED")
-            self.api.put(node("d"))
+            self.api.change(node("a"), "DELETED")
+            self.api.change(node("d"))
             self.api.compact("nodes")
         self.until(lambda state: nodes_of(state) == ["aa", "c!", "d"])
         self.api.close_watches()
-        self.api.put(node("e"))
+        self.api.change(node("e"))
         state = self.until(lambda state: "e" in nodes_of(state))
         self.assertEqual(self.lists(), sorted([*first, "nodes"]))
         self.assertEqual((state["problem"], state["model"]["notes"]), ("", ""))
 
     def test_stored_pods_are_shown_as_they_are(self):
-        refusal = {"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": "no licence"}
+        refused = {"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": "no licence"}
         for i in range(5):
-            self.api.put({**pod(f"web-{i}", "8", schedulerName="other"), "status": {"conditions": [refusal]}})
+            self.api.change({**pod(f"web-{i}", "8", schedulerName="other"), "status": {"conditions": [refused]}})
         self.serve()
         model = self.get("state?version=")["model"]
         cpu = next(r for r in model["resources"] if r["name"] == "cpu")
@@ -103,41 +106,48 @@ class WatchTest(unittest.TestCase):
 
     def test_the_data_of_a_frozen_server_ages(self):
         self.serve()
-        self.api.thawed.clear()
-        self.addCleanup(self.api.thawed.set)
+        thawed = threading.Event()
+        self.addCleanup(thawed.set)
+        self.intercept("/version", lambda: thawed.wait() and None)
         frozen = self.until(lambda state: state["listing"] > 1000)
         later = self.until(lambda state: state["listing"] > 3000)
         self.assertEqual(later["version"], frozen["version"])
         self.assertGreaterEqual(later["age"], later["listing"])
-        self.api.thawed.set()
+        thawed.set()
         self.until(lambda state: state["version"] != frozen["version"])
 
     def test_an_api_that_is_installed_later_is_found(self):
-        self.api.installing["scheduling.k8s.io/v1beta1/podgroups"] = [{
-            "apiVersion": "scheduling.k8s.io/v1beta1", "kind": "PodGroup",
-            "metadata": {"name": "late", "namespace": "default"},
-            "spec": {"schedulingPolicy": {"gang": {"minCount": 2}}}}]
+        absent = [{"apiVersion": "scheduling.k8s.io/v1beta1", "kind": "PodGroup",
+                   "metadata": {"name": "late", "namespace": "default"},
+                   "spec": {"schedulingPolicy": {"gang": {"minCount": 2}}}}]
+
+        def install():
+            self.api.change(absent.pop())
+            return refusal(404)
+
+        self.intercept("scheduling.k8s.io/v1beta1/podgroups", lambda: absent and install())
         self.serve()
         self.until(lambda state: [group["name"] for group in state["model"]["status"]["groups"]] == ["late"])
 
     def test_the_note_on_a_failing_api_ends_when_that_api_is_removed(self):
-        self.api.failures["podgangs"] = [503] * 4
+        failures = [refusal(503, "unavailable")] * 4
+        self.intercept("/podgangs", lambda: failures and failures.pop())
         self.serve()
         self.until(lambda state: self.lists().count("nodes") == 2 and not state["model"]["notes"])
 
     def test_without_the_right_to_watch_it_lists_and_says_so(self):
-        self.api.refusals["watch"] = 403
+        self.api.refusals["WATCH"] = 403
         self.serve()
-        self.api.put(node("d"))
+        self.api.change(node("d"))
         state = self.until(lambda state: "d" in nodes_of(state))
         self.assertIn("cannot be watched (403 Forbidden)", state["model"]["notes"])
         self.assertEqual(state["problem"], "")
 
     def test_a_throttled_watch_is_reported_and_resumes_without_a_list(self):
-        self.api.refusals["watch"] = 429
+        self.api.refusals["WATCH"] = 429
         self.serve()
         first = self.lists()
-        self.api.put(node("d"))
+        self.api.change(node("d"))
         state = self.until(lambda state: state["problem"])
         self.assertIn("429 Too Many Requests", state["problem"])
         self.api.refusals.clear()
@@ -146,12 +156,12 @@ class WatchTest(unittest.TestCase):
 
     def test_a_failing_server_is_reported_and_the_last_state_stays(self):
         self.serve()
-        self.api.refusals.update(watch=401, list=401)
+        self.api.refusals["/api"] = 401
         self.api.close_watches()
         state = self.until(lambda state: state["problem"])
         self.assertIn("401 Unauthorized", state["problem"])
         self.assertEqual(nodes_of(state), ["a", "b", "c"])
-        self.api.put(node("d"))
+        self.api.change(node("d"))
         self.api.refusals.clear()
         self.assertEqual(self.until(lambda state: "d" in nodes_of(state))["problem"], "")
 
