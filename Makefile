@@ -77,28 +77,21 @@ cel-conformance: deps-build deps-tests ## compare 5,000 CEL selectors with Kuber
 	@go run -C tools/oracle ./celvectors >$(BUILD)/cel-vectors.tsv
 	@CEL_VECTORS=$(BUILD)/cel-vectors.tsv $(BUILD)/debug/test_cel_vectors
 
-seeds: deps-build deps-tests ## run the engine's seeded simulation on SEEDS random worlds from SEED on, in JOBS processes
-	@tools/build checked $(BUILD)/checked test_engine_sim
-	@$(BUILD)/checked/test_engine_sim --from $(SEED) --seeds $(SEEDS) --jobs $(JOBS)
-
-queue-seeds: deps-build deps-tests ## the same with team queues in every world (QUEUE_SEEDS=10000)
-	@tools/build checked $(BUILD)/checked test_engine_sim
-	@$(BUILD)/checked/test_engine_sim --with queues --from $(SEED) --seeds $(or $(QUEUE_SEEDS),10000) --jobs $(JOBS)
-
-hold-seeds: deps-build deps-tests ## the same with queues, pools, restart holds and moves together (HOLD_SEEDS=5000)
-	@tools/build checked $(BUILD)/checked test_engine_sim
-	@$(BUILD)/checked/test_engine_sim --with queues --with pools --with moves --without no_holds --without racks \
-		--from $(SEED) --seeds $(or $(HOLD_SEEDS),5000) --jobs $(JOBS)
-
 .PHONY: asan-seeds
-asan-seeds: deps-build deps-tests ## the engine's seeded simulation under AddressSanitizer and UBSan (ASAN_SEEDS=2000)
-	@tools/build asan $(BUILD)/asan test_engine_sim
+PRESET = checked
+SIMULATION = test_engine_sim
+seeds: WORLDS = --seeds $(SEEDS) ## run the engine's seeded simulation on SEEDS random worlds from SEED on, in JOBS processes
+queue-seeds: WORLDS = --with queues --seeds $(or $(QUEUE_SEEDS),10000) ## the same with team queues in every world (QUEUE_SEEDS=10000)
+hold-seeds: WORLDS = --with queues --with pools --with moves --without no_holds --without racks --seeds $(or $(HOLD_SEEDS),5000) ## the same with queues, pools, restart holds and moves together (HOLD_SEEDS=5000)
+asan-seeds: WORLDS = --seeds $(or $(ASAN_SEEDS),2000) ## the engine's seeded simulation under AddressSanitizer and UBSan (ASAN_SEEDS=2000)
+asan-seeds: PRESET = asan
+daemon-seeds: WORLDS = --seeds $(or $(DAEMON_SEEDS),5000) ## simulate two schedulers and a faulty API server (DAEMON_SEEDS=5000; five CPU minutes)
+daemon-seeds: PRESET = release
+daemon-seeds: SIMULATION = test_daemon_sim
+seeds queue-seeds hold-seeds asan-seeds daemon-seeds: deps-build deps-tests
+	@tools/build $(PRESET) $(BUILD)/$(PRESET) $(SIMULATION)
 	@ASAN_OPTIONS=handle_sigill=1:handle_sigtrap=1:$${ASAN_OPTIONS:-} \
-		$(BUILD)/asan/test_engine_sim --from $(SEED) --seeds $(or $(ASAN_SEEDS),2000) --jobs $(JOBS)
-
-daemon-seeds: deps-build ## simulate two schedulers and a faulty API server (DAEMON_SEEDS=5000; five CPU minutes)
-	@tools/build release $(BUILD)/release test_daemon_sim
-	@$(BUILD)/release/test_daemon_sim --from $(SEED) --seeds $(or $(DAEMON_SEEDS),5000) --jobs $(JOBS)
+		$(BUILD)/$(PRESET)/$(SIMULATION) --from $(SEED) $(WORLDS) --jobs $(JOBS)
 
 brute-force: deps-build deps-tests ## compare group placement with brute force (CLUSTERS=2000)
 	@tools/build debug $(BUILD)/debug test_search_random
