@@ -152,7 +152,7 @@ static void note_unfinished(const struct printer *p)
     const struct mst_accounted_total *total = &p->a->total;
     mst_buf_printf(&text, "%.2f of the GPU hours belong to %u unfinished job%s",
                    total->unfinished_gpu_seconds / 3600, total->unfinished_jobs,
-                   mst_trace_plural(total->unfinished_jobs));
+                   mst_plural(total->unfinished_jobs));
     if (mst_trace_has_dates(p->a->trace)) {
         mst_buf_text(&text, ", counted until ");
         mst_time_print(MST_MIN(total->unfinished_until_ms, p->a->query.period.until_ms) / 1000, 0,
@@ -250,7 +250,7 @@ static void put_table(const struct printer *p, struct mst_buf *out)
     if (a->total.jobs || a->totals.n) {
         mst_table_print(&p->sheet->table, mst_colours_wanted(), out);
         mst_buf_printf(p->notes, "\n%u job%s, %.2f GPU hours\n", a->total.jobs,
-                       mst_trace_plural(a->total.jobs), a->total.gpu_seconds / 3600);
+                       mst_plural(a->total.jobs), a->total.gpu_seconds / 3600);
         return;
     }
     mst_buf_text(p->notes, "no jobs found");

@@ -35,7 +35,7 @@ struct mst_str mst_trace_remark_text(const struct mst_trace *trace,
     return mst_arena_printf(arena, "%s %u %s%s (%sline %u%s): %s",
                             remark->skipped ? "Skipped" : "In", remark->rows,
                             trace->format < MST_TRACE_OBJECTS ? "row" : unit,
-                            mst_trace_plural(remark->rows),
+                            mst_plural(remark->rows),
                             remark->rows == 1 ? "" : "first: ", remark->first_line, of_file,
                             remark->text);
 }
@@ -112,7 +112,7 @@ static void note_models(struct mst_trace_view *view, const struct mst_trace_repo
         if (i && found == (report->runs[0].model_nodes[k] > 0))
             continue;
         NOTE(view, "GPU model %s, %u job%s%s%s: %s", model->text.p, model->jobs,
-             mst_trace_plural(model->jobs), i ? " in " : "", i ? view->labels[i].p : "",
+             mst_plural(model->jobs), i ? " in " : "", i ? view->labels[i].p : "",
              found ? "kept on its nodes" : missing_model(&view->arena, model->text.p));
     }
 }
@@ -122,9 +122,9 @@ static void note_other_jobs(struct mst_trace_view *view, const struct mst_trace_
     const uint32_t count = report->without_gpus;
     if (report->left_out)
         NOTE(view, "Left out: %u job%s without GPUs; --all-jobs replays and counts such jobs too",
-             count, mst_trace_plural(count));
+             count, mst_plural(count));
     else if (count && count < report->trace->jobs.n)
-        NOTE(view, "The figures include %u job%s without GPUs", count, mst_trace_plural(count));
+        NOTE(view, "The figures include %u job%s without GPUs", count, mst_plural(count));
 }
 
 static void add_notes(struct mst_trace_view *view, const struct mst_trace_report *report)
@@ -164,11 +164,10 @@ static void add_notes(struct mst_trace_view *view, const struct mst_trace_report
             NOTE(view,
                  "Partly bound until the end%.*s: %u job%s. Jobs that need those resources count "
                  "as never fitting, and not in the waits",
-                 MST_ARG(where), run->partly_bound, mst_trace_plural(run->partly_bound));
+                 MST_ARG(where), run->partly_bound, mst_plural(run->partly_bound));
         if (run->other_gpus)
             NOTE(view, "Pods from outside the trace hold %lld GPU%s until the end%.*s",
-                 (long long)run->other_gpus, mst_trace_plural((uint64_t)run->other_gpus),
-                 MST_ARG(where));
+                 (long long)run->other_gpus, mst_plural((uint64_t)run->other_gpus), MST_ARG(where));
     }
 }
 
@@ -479,7 +478,7 @@ void mst_trace_view_init(struct mst_trace_view *view, const struct mst_trace_rep
         mst_trace_time_text(&view->arena, trace->jobs.v[trace->jobs.n - 1].submit_ms);
     view->headline =
         mst_arena_printf(&view->arena, "%.*s: %u job%s, submitted over %.*s", MST_ARG(report->file),
-                         trace->jobs.n, mst_trace_plural(trace->jobs.n), MST_ARG(span));
+                         trace->jobs.n, mst_plural(trace->jobs.n), MST_ARG(span));
     add_notes(view, report);
     add_overview(view, report);
     struct mst_table *table = add_wait_section(&b, "Waits by job size", "GPUS");

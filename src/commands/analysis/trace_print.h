@@ -56,11 +56,6 @@ struct mst_str mst_trace_remark_text(const struct mst_trace *trace,
                                      const struct mst_trace_remark *remark,
                                      struct mst_arena *arena);
 
-static inline const char *mst_trace_plural(uint64_t count)
-{
-    return count == 1 ? "" : "s";
-}
-
 /* The view as text. */
 void mst_trace_print(const struct mst_trace_report *report, bool colours, struct mst_buf *out);
 /* Every figure, also those that the tables leave out. */

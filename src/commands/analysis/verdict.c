@@ -132,7 +132,7 @@ static void list_groups(struct mst_trace_view *view, const struct mst_wait_chang
             mst_buf_text(out, i ? ", " : "; ");
         if (!teams)
             mst_buf_printf(out, "%s%s GPU%s", i ? "" : "jobs of ", mst_trace_size_name(k),
-                           mst_trace_plural(k));
+                           mst_plural(k));
         else if (teams->list.v[k].text.n)
             mst_buf_printf(out, "team %s", teams->list.v[k].text.p);
         else
@@ -199,10 +199,10 @@ static void add_losses(struct mst_trace_view *view, const struct mst_outcome *ru
     const unsigned long long stops = run->evictions + run->moves;
     if (run->never_fit)
         LINE(view, MST_STYLE_BAD, "Never fit: %u job%s", run->never_fit,
-             mst_trace_plural(run->never_fit));
+             mst_plural(run->never_fit));
     if (run->waiting)
         LINE(view, MST_STYLE_BAD, "Still waiting: %u job%s", run->waiting,
-             mst_trace_plural(run->waiting));
+             mst_plural(run->waiting));
     if (!stops) {
         LINE(view, MST_STYLE_PLAIN, "Lost work: none");
         return;
@@ -218,7 +218,7 @@ static void add_losses(struct mst_trace_view *view, const struct mst_outcome *ru
                                  100 * run->lost_gpu_hours / run->gpu_hours)
                     .p;
     LINE(view, MST_STYLE_BAD, "Lost work: %s%llu %s%s%s", hours, stops,
-         run->moves ? "interruption" : "eviction", mst_trace_plural(stops), assumption);
+         run->moves ? "interruption" : "eviction", mst_plural(stops), assumption);
 }
 
 static void add_main_loser(struct mst_trace_view *view, const struct mst_trace_names *teams,

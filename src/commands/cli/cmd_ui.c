@@ -26,7 +26,7 @@ struct ui {
 static bool is_loopback(struct mst_str host)
 {
     size_t n = host.n;
-    while (n && host.p[n - 1] >= '0' && host.p[n - 1] <= '9')
+    while (n && mst_is_digit(host.p[n - 1]))
         n--;
     if (n && host.p[n - 1] == ':')
         host.n = n - 1;

@@ -19,9 +19,9 @@ struct mst_fragility {
 /* A Job counts a drain and a time limit, and seldom one of muster's other evictions. */
 typedef enum {
     MST_LOSS_EVICTION,
-    MST_LOSS_NODE, /* without notice */
     MST_LOSS_TIME_LIMIT,
     MST_LOSS_DRAIN,
+    MST_LOSS_NODE, /* without notice; only the kinds above can be foreseen */
     MST_LOSS_KINDS
 } mst_loss_kind;
 

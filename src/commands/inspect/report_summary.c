@@ -20,7 +20,7 @@ struct mst_str mst_report_amount(struct mst_arena *arena, struct mst_str name, i
         return mst_arena_printf(arena, "%lldm", (long long)amount);
     }
     if (!mst_str_is(name, "memory") && !mst_str_is(name, "ephemeral-storage") &&
-        !mst_str_has_prefix(name, "hugepages-"))
+        !mst_is_hugepages(name))
         return mst_arena_printf(arena, "%lld", (long long)amount);
     for (size_t i = 0; i < MST_COUNT(units); i++) {
         if (amount < units[i].bytes)

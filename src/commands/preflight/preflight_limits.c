@@ -106,11 +106,6 @@ void mst_preflight_limit_values(struct mst_preflight *p, const struct mst_value 
 
 /* ---- workloads ---- */
 
-static struct mst_str label_of(const struct mst_value *object, const char *key)
-{
-    return mst_value_text(mst_value_get(mst_value_at(object, "metadata.labels"), key), "");
-}
-
 static bool is_node_agent(const struct mst_document *d)
 {
     const struct mst_value *owners = mst_preflight_list(d->value, "metadata.ownerReferences");
@@ -127,7 +122,7 @@ static struct mst_str owner_of(const struct mst_value *object, struct mst_str ns
                                struct mst_arena *arena)
 {
     const struct mst_value *owners = mst_preflight_list(object, "metadata.ownerReferences");
-    const struct mst_str hash = label_of(object, "pod-template-hash");
+    const struct mst_str hash = mst_manifest_label(object, "pod-template-hash");
     MST_EACH_ELEMENT (owner, owners) {
         struct mst_str kind = mst_value_text(owner, "kind"), name = mst_value_text(owner, "name");
         if (!is_true(mst_value_at(owner, "controller")) || !kind.n || !name.n)
@@ -183,9 +178,9 @@ static struct mst_doc *in_short(const struct mst_value *pod, struct mst_arena *a
     else if (!devices->first)
         return NULL;
     for (size_t i = 0; i < MST_COUNT(labels); i++)
-        if (label_of(pod, labels[i]).n)
+        if (mst_manifest_label(pod, labels[i]).n)
             mst_doc_set_str(arena, mst_doc_at(arena, doc, "metadata.labels", MST_OBJECT), labels[i],
-                            label_of(pod, labels[i]));
+                            mst_manifest_label(pod, labels[i]));
     mst_doc_put(arena, doc, "spec.schedulerName", mst_value_at(pod, "spec.schedulerName"));
     mst_doc_put(arena, doc, "spec.nodeSelector", mst_value_at(pod, "spec.nodeSelector"));
     if (names_its_node(pod))
@@ -256,7 +251,7 @@ void mst_preflight_inspect_limits(struct mst_preflight *p, const struct mst_docu
     MST_AUTO(mst_arena) arena = { 0 };
     struct mst_syms *syms = p->cluster.syms;
     const struct mst_str name = mst_value_text(d->value, "metadata.name");
-    const struct mst_str queue = label_of(d->value, MST_LABEL_QUEUE);
+    const struct mst_str queue = mst_manifest_label(d->value, MST_LABEL_QUEUE);
     const bool is_pod = mst_str_is(d->kind, "Pod");
     if (name.n && queue.n && mst_str_is(d->kind, "Namespace"))
         (void)mst_map_set(&p->limits.namespace_queues, name, mst_sym_of(syms, queue));
@@ -356,7 +351,7 @@ static struct mst_str limited_device(const struct mst_limit_facts *f,
 {
     struct mst_syms *syms = f->tree->syms;
     const struct mst_str ns = mst_sym_str(syms, pod->ns);
-    const struct mst_str named = label_of(pod->value, MST_LABEL_QUEUE);
+    const struct mst_str named = mst_manifest_label(pod->value, MST_LABEL_QUEUE);
     uint64_t ns_label = MST_SYM_NONE;
     if (is_exempt(f, "exemptNamespaces", ns))
         return MST_STR_NONE;

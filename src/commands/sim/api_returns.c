@@ -12,25 +12,21 @@
 /* These owners run a pod once, or leave its replacement to the application. */
 #define FINAL_OWNERS "Node Pod Workflow TaskRun"
 
-static uint32_t index_of(const struct mst_apiserver *server, const struct mst_served *pod)
-{
-    return (uint32_t)(pod - server->served.v);
-}
-
 bool mst_apiserver_would_return(const struct mst_apiserver *server, const struct mst_served *pod)
 {
     const struct mst_owner *owner = mst_controlling_owner(&pod->object.u.meta);
     if (!owner || mst_word_in(owner->kind, FINAL_OWNERS))
         return false;
     return !server->reconciler ||
-           mst_reconciler_owner(server->reconciler, index_of(server, pod)) == MST_WORKLOAD_NONE;
+           mst_reconciler_owner(server->reconciler, mst_served_index(server, pod)) ==
+               MST_WORKLOAD_NONE;
 }
 
 void mst_apiserver_return(struct mst_apiserver *server, const struct mst_served *pod)
 {
     mst_apiserver_schedule(server, (struct mst_due){ .at_ns = server->clock->now_ns + BACKOFF_NS,
                                                      .kind = MST_DUE_RETURN,
-                                                     .subject = index_of(server, pod),
+                                                     .subject = mst_served_index(server, pod),
                                                      .life = pod->life });
 }
 

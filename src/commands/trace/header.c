@@ -78,7 +78,7 @@ static struct mst_str normalise(struct mst_str title, char out[TITLE_BYTES_MAX])
     size_t n = 0;
     for (size_t i = 0; i < title.n && n < TITLE_BYTES_MAX; i++) {
         const char c = title.p[i], small = (char)(c | 0x20);
-        if ((small >= 'a' && small <= 'z') || (c >= '0' && c <= '9'))
+        if ((small >= 'a' && small <= 'z') || mst_is_digit(c))
             out[n++] = small;
     }
     return (struct mst_str){ out, n };

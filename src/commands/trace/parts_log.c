@@ -111,7 +111,7 @@ static bool read_event(struct mst_parts *all, const struct mst_log_entry *entry,
     part->group = text_of(all, entry, "group");
     part->owner_kind = mst_parts_text(all, (struct mst_str){ job, (size_t)(slash - job) });
     part->owner = mst_str_of(slash + 1);
-    part->owner_uid = uid.n ? mst_hash(uid.p, uid.n) : 0;
+    part->owner_uid = mst_hash_text(uid);
     part->queue = text_of(all, entry, "team");
     part->user = text_of(all, entry, "user");
     part->launched_as = text_of(all, entry, "launchedAs");

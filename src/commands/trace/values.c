@@ -14,11 +14,6 @@
 
 enum { NUMBER_BYTES_MAX = 48 };
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 static char lower(char c)
 {
     return c >= 'A' && c <= 'Z' ? (char)(c - 'A' + 'a') : c;
@@ -44,7 +39,7 @@ bool mst_trace_word_in(struct mst_str word, const char *alternatives)
 
 bool mst_trace_is_missing(struct mst_str text)
 {
-    return !text.n || (!is_digit(text.p[0]) &&
+    return !text.n || (!mst_is_digit(text.p[0]) &&
                        mst_trace_word_in(text, "-|na|n/a|#n/a|nan|nat|null|none|unknown|\\n"));
 }
 
@@ -95,7 +90,7 @@ static size_t mark_length(struct mst_str text)
                                          "\xE2\x80\x99" };
     for (size_t i = 0; i < MST_COUNT(marks); i++) {
         const size_t n = strlen(marks[i]);
-        if (text.n > n && mst_str_has_prefix(text, marks[i]) && is_digit(text.p[n]))
+        if (text.n > n && mst_str_has_prefix(text, marks[i]) && mst_is_digit(text.p[n]))
             return n;
     }
     return 0;
@@ -106,10 +101,10 @@ static struct numeral numeral_of(struct mst_str text)
     struct numeral numeral = { .n = 0 };
     while (numeral.consumed < text.n && numeral.n < NUMBER_BYTES_MAX) {
         const char c = text.p[numeral.consumed];
-        const size_t n = is_digit(c) ? 1 : mark_length(after(text, numeral.consumed));
+        const size_t n = mst_is_digit(c) ? 1 : mark_length(after(text, numeral.consumed));
         if (!n)
             break;
-        numeral.text[numeral.n++] = is_digit(c) || c == '.' || c == ',' ? c : ' ';
+        numeral.text[numeral.n++] = mst_is_digit(c) || c == '.' || c == ',' ? c : ' ';
         numeral.consumed += n;
     }
     return numeral;
@@ -124,7 +119,7 @@ static bool value_of(const struct numeral *numeral, char decimal, double *out)
     bool fraction = false;
     for (size_t i = 0; i < numeral->n; i++) {
         const char c = numeral->text[i];
-        if (is_digit(c)) {
+        if (mst_is_digit(c)) {
             value = value * 10 + (c - '0');
             scale *= fraction ? 10 : 1;
             run++;
@@ -160,7 +155,7 @@ static int take_exponent(struct mst_str *text)
     const bool negative = text->p[at] == '-';
     at += negative || text->p[at] == '+';
     const size_t first = at;
-    while (at < text->n && at < first + 2 && is_digit(text->p[at]))
+    while (at < text->n && at < first + 2 && mst_is_digit(text->p[at]))
         power = power * 10 + (text->p[at++] - '0');
     if (at > first)
         *text = after(*text, at);
@@ -207,9 +202,9 @@ static const char *clock_duration(struct mst_str text, double leading, double *r
     size_t count = 0, digits = 0;
     for (size_t i = 0; i < text.n; i++) {
         const char c = text.p[i];
-        if (is_digit(c) && scale) {
+        if (mst_is_digit(c) && scale) {
             parts[count] += (c - '0') * (scale /= 10);
-        } else if (is_digit(c)) {
+        } else if (mst_is_digit(c)) {
             parts[count] = parts[count] * 10 + (c - '0');
             digits++;
         } else if (c == ':' && digits && !scale && count < 2) {
@@ -235,7 +230,7 @@ static size_t slurm_days(struct mst_str text, double *ret_ms)
 {
     double days = 0;
     size_t n = 0;
-    while (n < text.n && is_digit(text.p[n]))
+    while (n < text.n && mst_is_digit(text.p[n]))
         days = days * 10 + (text.p[n++] - '0');
     if (!n || n + 1 >= text.n || text.p[n] != '-')
         return 0;
@@ -265,7 +260,7 @@ static const char *sum_terms(struct mst_str text, const struct mst_notation *not
             return problem;
         }
         size_t n = 0;
-        while (n < rest.n && !is_digit(rest.p[n]) && rest.p[n] != ' ' && rest.p[n] != ',')
+        while (n < rest.n && !mst_is_digit(rest.p[n]) && rest.p[n] != ' ' && rest.p[n] != ',')
             n++;
         const double size = n ? mst_trace_unit(MST_UNITS_TIME, (struct mst_str){ rest.p, n })
                             : !first || rest.n ? 0

@@ -50,13 +50,6 @@ static void add_seat(const struct look *l, mst_seats *seats, uint32_t pod, struc
     };
 }
 
-/* Seats, plans and refusals each begin with the name that they are sorted by. */
-static int by_name(const void *a, const void *b, void *ctx)
-{
-    (void)ctx;
-    return mst_str_cmp(*(const struct mst_str *)a, *(const struct mst_str *)b);
-}
-
 /* The node that it is promised by this attempt; not what it was promised before. */
 static void add_nomination(const struct look *l, uint32_t pod, const struct mst_failure *failure)
 {
@@ -115,8 +108,9 @@ static void fill_trials(const struct look *l, const mst_preempt_trials *trials)
             out->rejected.v[out->rejected.n++] =
                 (struct mst_preempt_refusal){ .node = node_name(l, t->node),
                                               .why = keep(l, t->why_not) };
-    mst_sort(out->candidates.v, out->candidates.n, sizeof(*out->candidates.v), by_name, NULL);
-    mst_sort(out->rejected.v, out->rejected.n, sizeof(*out->rejected.v), by_name, NULL);
+    mst_sort(out->candidates.v, out->candidates.n, sizeof(*out->candidates.v), mst_compare_strs,
+             NULL);
+    mst_sort(out->rejected.v, out->rejected.n, sizeof(*out->rejected.v), mst_compare_strs, NULL);
 }
 
 /* Nodes that were not tried: nobody's going changes what they say. */
@@ -134,7 +128,7 @@ static void fill_hopeless(const struct look *l, uint32_t pod, const struct mst_p
             (struct mst_preempt_refusal){ .node = node_name(l, row),
                                           .why = mst_reasons_joined(&reasons, l->arena) };
     }
-    mst_sort(out->hopeless.v, out->hopeless.n, sizeof(*out->hopeless.v), by_name, NULL);
+    mst_sort(out->hopeless.v, out->hopeless.n, sizeof(*out->hopeless.v), mst_compare_strs, NULL);
 }
 
 static void refuse_everywhere(const struct look *l, struct mst_str why)
@@ -218,8 +212,8 @@ static void fill_members(struct look *l, const struct mst_group_try *t)
         add_nomination(l, m->pod, &failure);
         said[n++] = failure.message;
     }
-    mst_sort(out->binds.v, out->binds.n, sizeof(*out->binds.v), by_name, NULL);
-    mst_sort(out->nominated.v, out->nominated.n, sizeof(*out->nominated.v), by_name, NULL);
+    mst_sort(out->binds.v, out->binds.n, sizeof(*out->binds.v), mst_compare_strs, NULL);
+    mst_sort(out->nominated.v, out->nominated.n, sizeof(*out->nominated.v), mst_compare_strs, NULL);
     const struct mst_group_row *g = &l->placer->cluster->groups.v[t->group];
     if (mst_str_is(g->initially_scheduled.status, "True"))
         out->message = joined_texts(l, said, n);

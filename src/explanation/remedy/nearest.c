@@ -5,12 +5,6 @@
 
 #include "api/api.h"
 
-static struct mst_str without_prefix(struct mst_str name)
-{
-    const char *slash = name.n ? memchr(name.p, '/', name.n) : NULL;
-    return slash ? (struct mst_str){ slash + 1, name.n - (size_t)(slash + 1 - name.p) } : name;
-}
-
 static bool equal_but_for_case(struct mst_str a, struct mst_str b)
 {
     size_t i = 0;
@@ -23,10 +17,11 @@ bool mst_nearest_consider(struct mst_nearest *n, struct mst_str candidate)
 {
     if (!candidate.n || candidate.p == n->best.p)
         return false;
-    const uint32_t max = (uint32_t)MST_MIN(without_prefix(n->given).n / 3, (size_t)2);
+    const uint32_t max = (uint32_t)MST_MIN(mst_str_after_slash(n->given).n / 3, (size_t)2);
     const uint32_t distance =
         equal_but_for_case(n->given, candidate) ? 0 : mst_edit_distance(n->given, candidate, max);
-    if (distance > max && !equal_but_for_case(without_prefix(n->given), without_prefix(candidate)))
+    if (distance > max &&
+        !equal_but_for_case(mst_str_after_slash(n->given), mst_str_after_slash(candidate)))
         return false;
     if (n->best.p && distance <= n->distance)
         n->tied = distance == n->distance;

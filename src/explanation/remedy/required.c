@@ -296,7 +296,7 @@ static struct mst_str similar_claim(const struct mst_advisor *a, mst_sym ns, str
         if (meta->namespace_ == ns)
             (void)mst_nearest_consider(&n, meta->name);
     }
-    const bool numbered = name.n && name.p[name.n - 1] >= '0' && name.p[name.n - 1] <= '9';
+    const bool numbered = name.n && mst_is_digit(name.p[name.n - 1]);
     return numbered ? MST_STR_NONE : n.best;
 }
 

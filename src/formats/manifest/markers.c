@@ -128,21 +128,16 @@ static const char *noun(unsigned as)
     return as == LABEL ? "label" : "annotation";
 }
 
-static struct mst_str suffix_of(struct mst_str key)
-{
-    const char *slash = key.n ? memchr(key.p, '/', key.n) : NULL;
-    return slash ? (struct mst_str){ slash + 1, key.n - (size_t)(slash + 1 - key.p) } : key;
-}
-
 /* The marker that an unknown key was meant to be, or NULL. */
 static const struct marker *meant_by(struct mst_str key)
 {
-    const struct mst_str suffix = suffix_of(key), prefix = { key.p, key.n - suffix.n };
+    const struct mst_str suffix = mst_str_after_slash(key), prefix = { key.p, key.n - suffix.n };
     for (const struct marker *m = markers; prefix.n && m < markers + MST_COUNT(markers); m++) {
         const struct mst_str known = mst_str_of(m->key);
         if (mst_edit_distance(key, known, TYPOS_MAX) <= TYPOS_MAX ||
             (mst_str_has_prefix(known, MUSTER) && mst_str_contains(prefix, "muster") &&
-             !mst_str_is(prefix, MST_SCENARIO_PREFIX) && mst_str_eq(suffix, suffix_of(known))))
+             !mst_str_is(prefix, MST_SCENARIO_PREFIX) &&
+             mst_str_eq(suffix, mst_str_after_slash(known))))
             return m;
     }
     return NULL;

@@ -51,4 +51,11 @@ void mst_explanation_tree_json(const struct mst_explanation *e, struct mst_json_
 /* "a, b, c and 5 more". */
 void mst_explain_names(struct mst_buf *out, const mst_strs *names);
 
+/* An empty list is left out, with its key. */
+static inline void mst_put_optional_list(struct mst_json_writer *w, const char *key, mst_strs list)
+{
+    if (list.n)
+        mst_jw_put_strs(w, key, list.v, list.n);
+}
+
 #endif

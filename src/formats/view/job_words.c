@@ -31,14 +31,6 @@ static struct mst_str word_at(struct mst_str text, size_t at)
     return (struct mst_str){ text.p + at, end - at };
 }
 
-static bool skip_prefix(struct mst_str *word, const char *prefix)
-{
-    if (!mst_str_has_prefix(*word, prefix))
-        return false;
-    *word = (struct mst_str){ word->p + strlen(prefix), word->n - strlen(prefix) };
-    return true;
-}
-
 static bool follows(const struct mst_buf *out, size_t begin, const char *text)
 {
     const size_t n = strlen(text);
@@ -48,8 +40,9 @@ static bool follows(const struct mst_buf *out, size_t begin, const char *text)
 static struct mention read_mention(struct mst_str word, struct mst_str ns)
 {
     struct mention m = { .ns = ns };
-    m.composite = skip_prefix(&word, "cpg/") || skip_prefix(&word, "compositepodgroup/");
-    m.typed = m.composite || skip_prefix(&word, "podgroup/");
+    m.composite =
+        mst_str_cut_prefix(&word, "cpg/") || mst_str_cut_prefix(&word, "compositepodgroup/");
+    m.typed = m.composite || mst_str_cut_prefix(&word, "podgroup/");
     const char *slash = word.n ? memchr(word.p, '/', word.n) : NULL;
     m.qualified = slash != NULL;
     m.name = word;

@@ -67,13 +67,6 @@ static void optional_int(struct mst_json_writer *w, const char *key, int64_t val
     mst_jw_put_int(w, key, value);
 }
 
-static void optional_list(struct mst_json_writer *w, const char *key, mst_strs list)
-{
-    if (!list.n)
-        return;
-    mst_jw_put_strs(w, key, list.v, list.n);
-}
-
 static void change_json(const struct mst_change *c, struct mst_json_writer *w)
 {
     mst_jw_object_begin(w);
@@ -90,10 +83,10 @@ static void change_json(const struct mst_change *c, struct mst_json_writer *w)
                  c->amount || c->kind == MST_FIX_REQUEST || c->kind == MST_FIX_PRIORITY ||
                      c->kind == MST_FIX_AGREE);
     optional_int(w, "seconds", c->seconds, c->seconds > 0);
-    optional_list(w, "jobs", c->jobs);
-    optional_list(w, "gangs", c->gangs);
-    optional_list(w, "nodes", c->nodes);
-    optional_list(w, "pods", c->pods);
+    mst_put_optional_list(w, "jobs", c->jobs);
+    mst_put_optional_list(w, "gangs", c->gangs);
+    mst_put_optional_list(w, "nodes", c->nodes);
+    mst_put_optional_list(w, "pods", c->pods);
     mst_jw_object_end(w);
 }
 
@@ -114,7 +107,7 @@ static void fields_json(const struct mst_fix *fix, struct mst_json_writer *w)
         mst_jw_object_end(w);
     }
     mst_jw_array_end(w);
-    optional_list(w, "editNotes", fix->notes);
+    mst_put_optional_list(w, "editNotes", fix->notes);
 }
 
 static void fix_json(const struct mst_fix *fix, struct mst_json_writer *w)
@@ -135,7 +128,7 @@ static void fix_json(const struct mst_fix *fix, struct mst_json_writer *w)
     optional_int(w, "startsInSeconds", fix->wait_s.value, fix->wait_s.set);
     if (fix->stops_others)
         mst_jw_put_bool(w, "stopsOthers", true);
-    optional_list(w, "commands", fix->commands);
+    mst_put_optional_list(w, "commands", fix->commands);
     optional_str(w, "manifest", fix->manifest.n ? fix->manifest : MST_STR_NONE);
     fields_json(fix, w);
     mst_jw_put_array(w, "changes");

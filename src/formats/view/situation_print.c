@@ -47,13 +47,6 @@ void mst_situation_print(const struct mst_explanation *e, bool colours, struct m
         print_line("evidence", MST_STYLE_PLAIN, s->evidence.v[i], colours, out);
 }
 
-static void key_list(struct mst_json_writer *w, const char *key, mst_strs list)
-{
-    if (!list.n)
-        return;
-    mst_jw_put_strs(w, key, list.v, list.n);
-}
-
 static void forecast_json(const struct mst_situation *s, struct mst_json_writer *w)
 {
     if (!s->forecast.checked && !s->evicts.n)
@@ -65,10 +58,10 @@ static void forecast_json(const struct mst_situation *s, struct mst_json_writer 
         mst_jw_put_nonempty(w, "text", s->forecast.text);
     }
     mst_jw_put_int(w, "evictions", MST_MAX(s->forecast.evictions, s->evicts.n));
-    key_list(w, "evicts", s->evicts);
-    key_list(w, "evictedJobs", s->evicted_jobs);
-    key_list(w, "brokenGangs", s->broken_gangs);
-    key_list(w, "reclaimedFrom", s->reclaimed_from);
+    mst_put_optional_list(w, "evicts", s->evicts);
+    mst_put_optional_list(w, "evictedJobs", s->evicted_jobs);
+    mst_put_optional_list(w, "brokenGangs", s->broken_gangs);
+    mst_put_optional_list(w, "reclaimedFrom", s->reclaimed_from);
     mst_jw_object_end(w);
 }
 
@@ -82,7 +75,7 @@ static void facts_json(const struct mst_situation *s, struct mst_json_writer *w)
     mst_jw_put_nonempty(w, "queue", s->queue);
     mst_jw_put_nonempty(w, "reportedBy", s->reported.n ? s->reporter : MST_STR_NONE);
     mst_jw_put_nonempty(w, "reported", s->reported);
-    key_list(w, "evidence", s->evidence);
+    mst_put_optional_list(w, "evidence", s->evidence);
     mst_jw_object_end(w);
 }
 
@@ -97,7 +90,7 @@ static void start_json(const struct mst_expected_start *start, struct mst_json_w
         mst_jw_put_int(w, "seconds", start->seconds);
         mst_jw_put_int(w, "jobsBefore", start->before);
         mst_jw_put_str(w, "basis", mst_str_of(start->basis));
-        key_list(w, "after", start->after);
+        mst_put_optional_list(w, "after", start->after);
     }
     mst_jw_object_end(w);
 }
@@ -147,8 +140,8 @@ void mst_situation_json(const struct mst_situation *s, struct mst_json_writer *w
     if (s->diagnosed)
         facts_json(s, w);
     mst_jw_put_nonempty(w, "advice", s->advice);
-    key_list(w, "waitsFor", s->awaited);
-    key_list(w, "rules", s->rules);
+    mst_put_optional_list(w, "waitsFor", s->awaited);
+    mst_put_optional_list(w, "rules", s->rules);
     mst_jw_put_nonempty(w, "evicted", s->evicted);
     mst_risk_json(&s->risk, w);
     start_json(&s->start, w);

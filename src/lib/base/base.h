@@ -65,6 +65,22 @@ static inline bool mst_str_has_prefix(struct mst_str s, const char *prefix)
     return s.n >= n && (n == 0 || memcmp(s.p, prefix, n) == 0);
 }
 
+/* Takes the prefix off the span, and returns whether it was there. */
+static inline bool mst_str_cut_prefix(struct mst_str *s, const char *prefix)
+{
+    if (!mst_str_has_prefix(*s, prefix))
+        return false;
+    *s = (struct mst_str){ s->p + strlen(prefix), s->n - strlen(prefix) };
+    return true;
+}
+
+/* Returns what follows the first slash, or the whole span if it has none. */
+static inline struct mst_str mst_str_after_slash(struct mst_str s)
+{
+    const char *slash = s.n ? memchr(s.p, '/', s.n) : NULL;
+    return slash ? (struct mst_str){ slash + 1, s.n - (size_t)(slash + 1 - s.p) } : s;
+}
+
 /* The first occurrence of `part`, or NULL. */
 static inline const char *mst_str_find(struct mst_str s, const char *part)
 {
@@ -74,6 +90,30 @@ static inline const char *mst_str_find(struct mst_str s, const char *part)
 static inline bool mst_str_contains(struct mst_str s, const char *part)
 {
     return mst_str_find(s, part) != NULL;
+}
+
+static inline bool mst_is_digit(char c)
+{
+    return c >= '0' && c <= '9';
+}
+
+/* Returns -1, 0 or 1, as a comparison for mst_sort does. */
+static inline int mst_order(int64_t a, int64_t b)
+{
+    return (a > b) - (a < b);
+}
+
+/* Any overflow gives INT64_MAX. */
+static inline int64_t mst_saturating_add(int64_t a, int64_t b)
+{
+    int64_t sum;
+    return __builtin_add_overflow(a, b, &sum) ? INT64_MAX : sum;
+}
+
+/* An overflow wraps around, as in Go. */
+static inline int64_t mst_wrapping_add(int64_t a, int64_t b)
+{
+    return (int64_t)((uint64_t)a + (uint64_t)b);
 }
 
 static inline const char *mst_plural(uint64_t n)

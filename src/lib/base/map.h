@@ -58,4 +58,10 @@ uint64_t mst_hash(const void *bytes, size_t n);
 void mst_hash_wide(const void *bytes, size_t n, uint64_t ret_halves[2]);
 uint64_t mst_hash_mix(uint64_t hash, uint64_t value);
 
+/* An empty or absent text has the hash 0. */
+static inline uint64_t mst_hash_text(struct mst_str text)
+{
+    return text.n ? mst_hash(text.p, text.n) : 0;
+}
+
 #endif

@@ -97,7 +97,7 @@ void mst_sort(void *base, size_t count, size_t size, mst_compare *compare, void 
         mst_free(scratch);
 }
 
-static int compare_strs(const void *a, const void *b, void *ctx)
+int mst_compare_strs(const void *a, const void *b, void *ctx)
 {
     (void)ctx;
     return mst_str_cmp(*(const struct mst_str *)a, *(const struct mst_str *)b);
@@ -105,5 +105,11 @@ static int compare_strs(const void *a, const void *b, void *ctx)
 
 void mst_sort_strs(struct mst_str *v, size_t count)
 {
-    mst_sort(v, count, sizeof(*v), compare_strs, NULL);
+    mst_sort(v, count, sizeof(*v), mst_compare_strs, NULL);
+}
+
+int mst_compare_i64s(const void *a, const void *b, void *ctx)
+{
+    (void)ctx;
+    return mst_order(*(const int64_t *)a, *(const int64_t *)b);
 }

@@ -55,6 +55,9 @@ const struct mst_value *mst_value_member(const struct mst_value *v, struct mst_s
 const struct mst_value *mst_value_at(const struct mst_value *v, const char *path);
 /* An absent span when the value is no string. */
 struct mst_str mst_value_text(const struct mst_value *v, const char *path);
+/* The annotation or label of a manifest or template, or an absent span. */
+struct mst_str mst_manifest_annotation(const struct mst_value *object, const char *key);
+struct mst_str mst_manifest_label(const struct mst_value *object, const char *key);
 /* The integer at the path, or `fallback` if there is none. */
 int64_t mst_value_int_at(const struct mst_value *v, const char *path, int64_t fallback);
 /* Whether two values are written alike, with members in the same order. */

@@ -41,6 +41,16 @@ struct mst_str mst_value_text(const struct mst_value *v, const char *path)
     return v && v->type == MST_STRING ? mst_value_str(v) : MST_STR_NONE;
 }
 
+struct mst_str mst_manifest_annotation(const struct mst_value *object, const char *key)
+{
+    return mst_value_text(mst_value_get(mst_value_at(object, "metadata.annotations"), key), "");
+}
+
+struct mst_str mst_manifest_label(const struct mst_value *object, const char *key)
+{
+    return mst_value_text(mst_value_get(mst_value_at(object, "metadata.labels"), key), "");
+}
+
 bool mst_value_equal(const struct mst_value *a, const struct mst_value *b)
 {
     if (!a || !b || a == b)

@@ -143,17 +143,6 @@ static bool widen(struct reader *r)
 
 /* ---- delivery ---- */
 
-static struct mst_str text_member(const struct mst_value *object, const char *key)
-{
-    const struct mst_value *v = mst_value_get(object, key);
-    return v && v->type == MST_STRING && v->n ? mst_value_str(v) : MST_STR_NONE;
-}
-
-static bool is_list_kind(struct mst_str kind)
-{
-    return kind.n >= 4 && memcmp(kind.p + kind.n - 4, "List", 4) == 0;
-}
-
 static struct mst_value text_at(const struct mst_value *place, struct mst_str text)
 {
     return (struct mst_value){ .p = text.p,
@@ -168,8 +157,8 @@ static struct mst_value text_at(const struct mst_value *place, struct mst_str te
 const struct mst_value *mst_item_typed(const struct mst_value *item, struct mst_str api_version,
                                        struct mst_str kind, struct mst_arena *arena)
 {
-    const bool adds_version = api_version.n && !text_member(item, "apiVersion").n;
-    const bool adds_kind = !text_member(item, "kind").n;
+    const bool adds_version = api_version.n && !mst_text_member(item, "apiVersion").n;
+    const bool adds_kind = !mst_text_member(item, "kind").n;
     if (item->type != MST_OBJECT || !kind.n || (!adds_version && !adds_kind))
         return item;
     struct mst_value *typed = mst_arena_alloc(arena, ((size_t)item->span + 4) * sizeof(*typed));
@@ -199,17 +188,17 @@ const struct mst_value *mst_item_typed(const struct mst_value *item, struct mst_
 /* `list` is NULL for a whole document. It may lack its kind, which kubectl prints last. */
 static struct mst_document describe(const struct mst_value *list, const struct mst_value *value)
 {
-    const struct mst_str list_kind = text_member(list, "kind");
+    const struct mst_str list_kind = mst_text_member(list, "kind");
     struct mst_document d = { .value = value,
-                              .api_version = text_member(value, "apiVersion"),
-                              .kind = text_member(value, "kind") };
-    if (!list || value->type != MST_OBJECT || (list_kind.n && !is_list_kind(list_kind)))
+                              .api_version = mst_text_member(value, "apiVersion"),
+                              .kind = mst_text_member(value, "kind") };
+    if (!list || value->type != MST_OBJECT || (list_kind.n && !mst_is_list_kind(list_kind)))
         return d;
     if (list_kind.n > 4 && !d.kind.n)
         d.kind = (struct mst_str){ list_kind.p, list_kind.n - 4 };
     if (list_kind.n > 4 && !d.api_version.n)
-        d.api_version = text_member(list, "apiVersion");
-    d.is_item = d.kind.n && d.api_version.n && !is_list_kind(d.kind);
+        d.api_version = mst_text_member(list, "apiVersion");
+    d.is_item = d.kind.n && d.api_version.n && !mst_is_list_kind(d.kind);
     return d;
 }
 
@@ -228,7 +217,7 @@ static void deliver(struct reader *r, struct mst_document document)
 static void deliver_document(struct reader *r, const struct mst_value *root)
 {
     const struct mst_value *items = mst_value_get(root, "items");
-    if (!is_list_kind(text_member(root, "kind")) || !items || items->type != MST_ARRAY) {
+    if (!mst_is_list_kind(mst_text_member(root, "kind")) || !items || items->type != MST_ARRAY) {
         deliver(r, describe(NULL, root));
         return;
     }

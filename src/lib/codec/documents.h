@@ -30,6 +30,18 @@ struct mst_documents_options {
     bool *ret_empty_list; /* set to true at a List without items; may be NULL */
 };
 
+/* The text of a member; absent when there is none, or when it is empty. */
+static inline struct mst_str mst_text_member(const struct mst_value *object, const char *key)
+{
+    const struct mst_value *v = mst_value_get(object, key);
+    return v && v->type == MST_STRING && v->n ? mst_value_str(v) : MST_STR_NONE;
+}
+
+static inline bool mst_is_list_kind(struct mst_str kind)
+{
+    return kind.n >= 4 && memcmp(kind.p + kind.n - 4, "List", 4) == 0;
+}
+
 /*
  * An API server leaves "apiVersion" and "kind" out of the items of a typed list. Every reader of
  * lists adds them with this function, so that an item is a manifest like any other.

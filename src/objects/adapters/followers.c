@@ -123,7 +123,7 @@ static void watch_leader(const struct mst_adapters *a, struct mst_followers *f,
                          const struct mst_gang_member *leader, const struct mst_condition *shared,
                          int64_t now_ns)
 {
-    const uint64_t uid = leader->meta.uid.n ? mst_hash(leader->meta.uid.p, leader->meta.uid.n) : 0;
+    const uint64_t uid = mst_hash_text(leader->meta.uid);
     if (f->leader != (uid | 1))
         *f = (struct mst_followers){ .leader = uid | 1,
                                      .seen_ns = now_ns,
@@ -226,7 +226,7 @@ static void expect(const struct mst_adapters *a, struct mst_followers *f, struct
         return;
     }
     if (expected.pod) {
-        const uint64_t own = rule->templates.n ? mst_hash(rule->templates.p, rule->templates.n) : 0;
+        const uint64_t own = mst_hash_text(rule->templates);
         const uint64_t model = mst_hash_mix(mst_hash(leader->leader->spec, leader->leader->spec_n),
                                             rule->role.n ? rule->siblings : own);
         expected.changed = !f->model || (f->model != (model | 1) && !leader->bound);

@@ -33,11 +33,6 @@ static int64_t count_at(const struct mst_value *v, const char *path, int64_t abs
     return given && mst_value_int(given, &n) && n >= 0 && n <= INT32_MAX ? n : absent;
 }
 
-static struct mst_str annotation_of(const struct mst_value *object, const char *key)
-{
-    return mst_value_text(mst_value_get(mst_value_at(object, "metadata.annotations"), key), "");
-}
-
 static int64_t capped(int64_t pods)
 {
     return MST_MIN(pods, (int64_t)INT32_MAX);
@@ -48,7 +43,7 @@ static int64_t members_of(struct reading *r, const struct mst_value *template, i
 {
     if (!pods || mst_template_names_gang(template) ||
         mst_value_at(template, "spec.schedulingGroup") ||
-        mst_str_is(annotation_of(template, MST_ANN_IGNORE_GROUP), "true"))
+        mst_str_is(mst_manifest_annotation(template, MST_ANN_IGNORE_GROUP), "true"))
         return 0;
     struct mst_str scheduler = mst_value_text(template, "spec.schedulerName");
     if (!scheduler.n || mst_str_is(scheduler, "default-scheduler"))
@@ -83,9 +78,9 @@ static bool can_follow(const struct reading *r, const struct mst_value *first,
                        const struct mst_value *late)
 {
     return (selects_slice(first) || !selects_slice(late)) &&
-           !annotation_of(r->manifest, MST_ANN_TOPOLOGY_KEY).p &&
-           !annotation_of(first, MST_ANN_TOPOLOGY_KEY).p &&
-           !annotation_of(late, MST_ANN_TOPOLOGY_KEY).p &&
+           !mst_manifest_annotation(r->manifest, MST_ANN_TOPOLOGY_KEY).p &&
+           !mst_manifest_annotation(first, MST_ANN_TOPOLOGY_KEY).p &&
+           !mst_manifest_annotation(late, MST_ANN_TOPOLOGY_KEY).p &&
            mst_str_eq(mst_value_text(first, "spec.priorityClassName"),
                       mst_value_text(late, "spec.priorityClassName"));
 }
@@ -200,7 +195,8 @@ static bool belongs_to(const struct mst_value *object, const char *kind)
 
 static bool job_has(const struct reading *r, const struct mst_value *job, const char *annotation)
 {
-    return annotation_of(job, annotation).p || annotation_of(r->manifest, annotation).p;
+    return mst_manifest_annotation(job, annotation).p ||
+           mst_manifest_annotation(r->manifest, annotation).p;
 }
 
 /* Maps each replicated job to the number of its Jobs that have succeeded. */
@@ -269,10 +265,10 @@ static const struct mst_value *add_waiting_role(struct reading *r, struct stages
 static bool may_have_late_roles(const struct reading *r, const struct mst_value *entries)
 {
     if (entries->n < 2 || r->out.per_job || mst_workload_has_ended(r->manifest) ||
-        annotation_of(r->manifest, MST_ANN_JOBSET_EXCLUSIVE).p)
+        mst_manifest_annotation(r->manifest, MST_ANN_JOBSET_EXCLUSIVE).p)
         return false;
     MST_EACH_ELEMENT (entry, entries)
-        if (annotation_of(mst_value_at(entry, "template"), MST_ANN_JOBSET_EXCLUSIVE).p)
+        if (mst_manifest_annotation(mst_value_at(entry, "template"), MST_ANN_JOBSET_EXCLUSIVE).p)
             return false;
     return true;
 }
@@ -287,7 +283,7 @@ static void read_job_set(struct reading *r)
         return;
     MST_AUTO(mst_map) successes = { 0 };
     read_successes(r, &successes);
-    r->out.per_job = mst_str_is(annotation_of(r->manifest, MST_ANN_GANG_PER_JOB), "true");
+    r->out.per_job = mst_str_is(mst_manifest_annotation(r->manifest, MST_ANN_GANG_PER_JOB), "true");
     r->out.restarts = count_at(r->manifest, "status.restarts", 0);
     r->out.later.v = MST_NEW_N(r->arena, struct mst_later_role, entries->n);
     r->out.exclusive.v = MST_NEW_N(r->arena, struct mst_later_role, entries->n);
@@ -343,7 +339,7 @@ static void read_leader_worker_set(struct reading *r)
     const int64_t size = MST_MAX(count_at(replica, "size", 1), (int64_t)1);
     const int64_t workers = members_of(r, worker, size - 1);
     r->out.min = workers + members_of(r, leader ? leader : worker, 1);
-    r->out.has_followers = annotation_of(r->manifest, MST_ANN_LWS_EXCLUSIVE).p ||
+    r->out.has_followers = mst_manifest_annotation(r->manifest, MST_ANN_LWS_EXCLUSIVE).p ||
                            mst_str_is(mst_value_text(r->spec, "startupPolicy"), "LeaderReady");
     r->out.leader_first = workers && r->out.has_followers;
     r->out.templates = r->out.leader_first && leader ? replica : NULL;
@@ -540,7 +536,7 @@ struct mst_inference mst_infer_with(mst_kind kind, const struct mst_value *manif
                                     struct mst_arena *arena)
 {
     struct reading r = { manifest, mst_value_at(manifest, "spec"), arena, .out.wanted = true };
-    const struct mst_str choice = annotation_of(manifest, MST_ANN_GANG);
+    const struct mst_str choice = mst_manifest_annotation(manifest, MST_ANN_GANG);
     mst_assert(manifest && readers[kind]);
     readers[kind](&r);
     r.out.declined = mst_gang_declined(manifest);
@@ -595,7 +591,7 @@ bool mst_inference_joins_jobs(const struct mst_inference *inference)
 
 bool mst_gang_declined(const struct mst_value *manifest)
 {
-    return manifest && mst_str_is(annotation_of(manifest, MST_ANN_GANG), "false");
+    return manifest && mst_str_is(mst_manifest_annotation(manifest, MST_ANN_GANG), "false");
 }
 
 mst_kind mst_owner_kind(struct mst_str api_version, struct mst_str kind)

@@ -172,7 +172,7 @@ static struct mst_str part_of(struct mst_adapters *a, const struct mst_known_own
 
 static uint64_t uid_hash(struct mst_str uid)
 {
-    return (uid.n ? mst_hash(uid.p, uid.n) : 0) | 1;
+    return mst_hash_text(uid) | 1;
 }
 
 bool mst_owner_needs_no_gang(const struct mst_adapters *a, const struct mst_foreign_gang *gang,
@@ -255,7 +255,7 @@ static void regroup(struct mst_adapters *a, const struct mst_known_owner *owner)
 static void keep(struct mst_known_owner *owner, struct mst_buf *to, struct mst_str text)
 {
     mst_buf_set(to, text);
-    owner->version = mst_hash_mix(owner->version, text.n ? mst_hash(text.p, text.n) : 0);
+    owner->version = mst_hash_mix(owner->version, mst_hash_text(text));
 }
 
 static void keep_roles(struct mst_known_owner *owner, struct mst_map *to,

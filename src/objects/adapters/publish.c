@@ -163,11 +163,6 @@ static struct mst_published *record_of(struct publishing *p, const struct mst_ga
     return &gang->published.v[gang->published.n - 1];
 }
 
-static uint64_t hash_text(struct mst_str text)
-{
-    return text.n ? mst_hash(text.p, text.n) : 0;
-}
-
 static void publish_part(struct publishing *p, uint32_t index)
 {
     const struct mst_layout *l = p->l;
@@ -179,10 +174,10 @@ static void publish_part(struct publishing *p, uint32_t index)
     const struct mst_str runtime =
         index || !l->annotations ? MST_STR_NONE
                                  : mst_value_text(mst_value_get(l->annotations, MAX_RUNTIME), "");
-    const uint64_t facts[] = {
-        hash_text(runtime), (uint64_t)part->min,       (uint64_t)p->common.priority, disruption,
-        hash_text(parent),  hash_text(part->required), hash_text(part->preferred),   p->split[index]
-    };
+    const uint64_t facts[] = { mst_hash_text(runtime),         (uint64_t)part->min,
+                               (uint64_t)p->common.priority,   disruption,
+                               mst_hash_text(parent),          mst_hash_text(part->required),
+                               mst_hash_text(part->preferred), p->split[index] };
     const uint64_t hash = mst_hash(facts, sizeof(facts)) | 1;
     struct mst_published *record = record_of(p, part);
     p->names[index] = qualified(p, p->gang->root, part->name);

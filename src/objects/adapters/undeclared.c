@@ -49,7 +49,7 @@ void mst_undeclared_set(struct mst_adapters *a, const struct mst_object *object,
         job = mst_calloc(1, sizeof(*job));
         mst_map_set(&a->undeclared, mst_buf_span(&a->key), (uintptr_t)job);
     }
-    const uint64_t uid_hash = meta->uid.n ? mst_hash(meta->uid.p, meta->uid.n) : 0;
+    const uint64_t uid_hash = mst_hash_text(meta->uid);
     if (job->uid_hash != uid_hash)
         *job = (struct mst_undeclared){ .uid_hash = uid_hash };
     job->min = min;

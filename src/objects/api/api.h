@@ -45,6 +45,8 @@ struct mst_api {
  */
 uint32_t mst_api_decode(struct mst_api *api, const struct mst_value *doc,
                         bool (*each)(void *ctx, struct mst_object *object), void *ctx);
+/* As `each`, puts the object where `ctx`, a struct mst_object **, points. */
+bool mst_keep_object(void *ctx, struct mst_object *object);
 
 /*
  * The same for one item of a list that is read piece by piece.

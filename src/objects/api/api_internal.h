@@ -155,4 +155,13 @@ bool mst_resource_is_pod_level(struct mst_str name);
 /* Returns false for swap and pid, which can only be limited. */
 bool mst_resource_is_requestable(struct mst_str name);
 
+/* Returns whether the list names the resource, even with an amount of 0. */
+static inline bool mst_resources_has(const mst_resources *list, mst_sym name)
+{
+    for (uint32_t i = 0; i < list->n; i++)
+        if (list->v[i].name == name)
+            return true;
+    return false;
+}
+
 #endif

@@ -412,12 +412,6 @@ struct walk {
     bool stopped;
 };
 
-static struct mst_str text_member(const struct mst_value *object, const char *name)
-{
-    const struct mst_value *v = mst_value_get(object, name);
-    return v && v->type == MST_STRING && v->n ? mst_value_str(v) : MST_STR_NONE;
-}
-
 static void decode_object(struct walk *walk, const struct mst_value *value,
                           struct mst_str api_version, struct mst_str kind, uint32_t item)
 {
@@ -464,8 +458,8 @@ static void decode_single(struct walk *walk, const struct mst_value *value, uint
     struct mst_decoder d = {
         .api = walk->api, .object = value, .kind = MST_STR("object"), .item = item
     };
-    struct mst_str kind = text_member(value, "kind");
-    struct mst_str api_version = text_member(value, "apiVersion");
+    struct mst_str kind = mst_text_member(value, "kind");
+    struct mst_str api_version = mst_text_member(value, "apiVersion");
     if (kind.p && item != UINT32_MAX)
         d.kind = kind;
     if (value->type != MST_OBJECT)
@@ -478,11 +472,6 @@ static void decode_single(struct walk *walk, const struct mst_value *value, uint
         decode_object(walk, value, api_version, kind, item);
 }
 
-static bool is_list_kind(struct mst_str kind)
-{
-    return kind.n >= 4 && memcmp(kind.p + kind.n - 4, "List", 4) == 0;
-}
-
 static void decode_items(struct walk *walk, const struct mst_value *list, struct mst_str list_kind)
 {
     struct mst_api *api = walk->api;
@@ -492,13 +481,13 @@ static void decode_items(struct walk *walk, const struct mst_value *list, struct
         return;
     if (!expect(&d, &MST_AT(NULL, "items"), items, MST_ARRAY, "array"))
         return;
-    struct mst_str api_version = text_member(list, "apiVersion");
+    struct mst_str api_version = mst_text_member(list, "apiVersion");
     struct mst_str item_kind = { list_kind.p, list_kind.n - 4 };
     uint32_t i = 0;
     MST_EACH_ELEMENT (item, items) {
-        struct mst_str kind = text_member(item, "kind");
+        struct mst_str kind = mst_text_member(item, "kind");
         api->diags->object = MST_STR_NONE;
-        if (is_list_kind(kind))
+        if (mst_is_list_kind(kind))
             mst_decode_report(&d, MST_DIAG_ERROR, &MST_AT_I(&MST_AT(NULL, "items"), i), item,
                               MST_STR("a list inside a list is not supported, "
                                       "write its items directly"));
@@ -516,9 +505,9 @@ uint32_t mst_api_decode(struct mst_api *api, const struct mst_value *doc,
     mst_assert(api->diags && api->arena && api->syms);
     struct walk walk = { .api = api, .each = each, .ctx = ctx };
     struct mst_str outer = api->diags->object;
-    struct mst_str kind = text_member(doc, "kind");
+    struct mst_str kind = mst_text_member(doc, "kind");
     api->diags->object = MST_STR_NONE;
-    if (is_list_kind(kind))
+    if (mst_is_list_kind(kind))
         decode_items(&walk, doc, kind);
     else
         decode_single(&walk, doc, UINT32_MAX);
@@ -535,4 +524,10 @@ uint32_t mst_api_decode_item(struct mst_api *api, const struct mst_value *item, 
     decode_single(&walk, item, item_i);
     api->diags->object = outer;
     return walk.count;
+}
+
+bool mst_keep_object(void *ctx, struct mst_object *object)
+{
+    *(struct mst_object **)ctx = object;
+    return true;
 }

@@ -191,7 +191,7 @@ static bool parse_fraction(const char **at, const char *end, int32_t *ret_nanos)
     if (*at == end || (**at != '.' && **at != ','))
         return true;
     const char *begin = ++*at;
-    for (; *at < end && **at >= '0' && **at <= '9'; ++*at, scale /= 10)
+    for (; *at < end && mst_is_digit(**at); ++*at, scale /= 10)
         nanos += (**at - '0') * scale;
     *ret_nanos = nanos;
     return *at > begin;

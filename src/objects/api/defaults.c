@@ -29,14 +29,6 @@ static void round_requirements(struct mst_requirements_resources *resources)
     round_resources(&resources->requests);
 }
 
-static bool has(const mst_resources *list, mst_sym name)
-{
-    for (uint32_t i = 0; i < list->n; i++)
-        if (list->v[i].name == name)
-            return true;
-    return false;
-}
-
 /* Appends those of `from` that `list` does not name and `wanted` (may be NULL) approves of. */
 static void add_missing(struct mst_api *api, mst_resources *list, const mst_resources *from,
                         bool (*wanted)(struct mst_str name))
@@ -46,7 +38,7 @@ static void add_missing(struct mst_api *api, mst_resources *list, const mst_reso
         memcpy(v, list->v, list->n * sizeof(*v));
     mst_resources result = { v, list->n };
     for (uint32_t i = 0; i < from->n; i++)
-        if (!has(list, from->v[i].name) &&
+        if (!mst_resources_has(list, from->v[i].name) &&
             (!wanted || wanted(mst_sym_str(api->syms, from->v[i].name))))
             v[result.n++] = from->v[i];
     if (result.n > list->n || list->v)
@@ -70,23 +62,18 @@ static void default_container(struct mst_api *api, struct mst_container *contain
     }
 }
 
-static bool is_hugepages(struct mst_str name)
-{
-    return mst_str_has_prefix(name, "hugepages-");
-}
-
 static bool is_shareable_pod_level(struct mst_str name)
 {
-    return mst_resource_is_pod_level(name) && !is_hugepages(name);
+    return mst_resource_is_pod_level(name) && !mst_is_hugepages(name);
 }
 
 static bool every_container_limits(const struct mst_pod_spec *spec, mst_sym name)
 {
     for (uint32_t i = 0; i < spec->containers.n; i++)
-        if (!has(&spec->containers.v[i].resources.limits, name))
+        if (!mst_resources_has(&spec->containers.v[i].resources.limits, name))
             return false;
     for (uint32_t i = 0; i < spec->init_containers.n; i++)
-        if (!has(&spec->init_containers.v[i].resources.limits, name))
+        if (!mst_resources_has(&spec->init_containers.v[i].resources.limits, name))
             return false;
     return true;
 }
@@ -126,9 +113,9 @@ static void default_pod_level(struct mst_api *api, struct mst_pod *pod)
     mst_resources limits = mst_pod_aggregate(api->syms, pod, true, api->arena);
     mst_resources pages = { MST_NEW_N(api->arena, struct mst_resource, limits.n), 0 };
     for (uint32_t i = 0; i < limits.n; i++)
-        if (!has(&resources->requests, limits.v[i].name))
+        if (!mst_resources_has(&resources->requests, limits.v[i].name))
             pages.v[pages.n++] = limits.v[i];
-    add_missing(api, &resources->limits, &pages, is_hugepages);
+    add_missing(api, &resources->limits, &pages, mst_is_hugepages);
     mst_resources requests = mst_pod_aggregate(api->syms, pod, false, api->arena);
     add_missing(api, &resources->requests, &requests, is_shareable_pod_level);
     add_missing(api, &resources->requests, &resources->limits, mst_resource_is_pod_level);

@@ -17,14 +17,6 @@ mst_sym mst_labels_get(mst_labels labels, mst_sym key)
     return MST_SYM_NONE;
 }
 
-static bool lists(const mst_sym_list *values, mst_sym value)
-{
-    for (uint32_t i = 0; i < values->n; i++)
-        if (values->v[i] == value)
-            return true;
-    return false;
-}
-
 /* ---- label selectors ---- */
 
 static bool requirement_ok(const struct mst_requirement *r)
@@ -45,8 +37,8 @@ static bool requirement_ok(const struct mst_requirement *r)
 static bool set_requirement_matches(const struct mst_requirement *r, mst_sym value)
 {
     switch (r->op) {
-    case MST_OP_IN: return value != MST_SYM_NONE && lists(&r->values, value);
-    case MST_OP_NOT_IN: return value == MST_SYM_NONE || !lists(&r->values, value);
+    case MST_OP_IN: return value != MST_SYM_NONE && mst_sym_list_has(&r->values, value);
+    case MST_OP_NOT_IN: return value == MST_SYM_NONE || !mst_sym_list_has(&r->values, value);
     case MST_OP_EXISTS: return value != MST_SYM_NONE;
     case MST_OP_DOES_NOT_EXIST: return value == MST_SYM_NONE;
     case MST_OP_GT:

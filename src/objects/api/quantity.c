@@ -25,11 +25,6 @@ struct pieces {
     struct mst_str num, denom, suffix;
 };
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 static bool is_suffix_letter(char c)
 {
     return c != '\0' && strchr("eEinumkKMGTP", c) != NULL;
@@ -46,13 +41,13 @@ static bool split(struct mst_str text, struct pieces *out)
     while (at < end && *at == '0')
         at++;
     s.num.p = at;
-    while (at < end && is_digit(*at))
+    while (at < end && mst_is_digit(*at))
         at++;
     s.num.n = (size_t)(at - s.num.p);
     s.any_digit = at > digits;
     if (at < end && *at == '.') {
         s.denom.p = ++at;
-        while (at < end && is_digit(*at))
+        while (at < end && mst_is_digit(*at))
             at++;
         s.denom.n = (size_t)(at - s.denom.p);
         s.any_digit |= s.denom.n > 0;
@@ -62,7 +57,7 @@ static bool split(struct mst_str text, struct pieces *out)
         at++;
     if (at < end && (*at == '-' || *at == '+'))
         at++;
-    while (at < end && is_digit(*at))
+    while (at < end && mst_is_digit(*at))
         at++;
     s.suffix.n = (size_t)(at - s.suffix.p);
     if (at < end)
@@ -84,7 +79,7 @@ static bool suffix_exponent(struct mst_str suffix, int32_t *ret_exponent)
         return false;
     uint64_t value = 0;
     for (; i < suffix.n; i++) {
-        if (!is_digit(suffix.p[i]))
+        if (!mst_is_digit(suffix.p[i]))
             return false;
         uint64_t digit = (uint64_t)(suffix.p[i] - '0');
         if (__builtin_mul_overflow(value, (uint64_t)10, &value) ||

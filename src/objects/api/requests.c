@@ -28,8 +28,7 @@ mst_resource_class mst_resource_classify(struct mst_str name)
     if (mst_name_is_extended(name))
         return MST_RESOURCE_EXTENDED;
     bool native = name.n && memmem(name.p, name.n, "kubernetes.io/", strlen("kubernetes.io/"));
-    if (native || mst_str_has_prefix(name, "hugepages-") ||
-        mst_str_has_prefix(name, "attachable-volumes-"))
+    if (native || mst_is_hugepages(name) || mst_str_has_prefix(name, "attachable-volumes-"))
         return MST_RESOURCE_OTHER_SCALAR;
     return MST_RESOURCE_DROPPED;
 }
@@ -131,24 +130,16 @@ static const mst_resources *container_requests(const struct context *c,
     return c->infeasible ? &nothing : &container->resources.requests;
 }
 
-static bool has(const mst_resources *list, mst_sym name)
-{
-    for (uint32_t i = 0; i < list->n; i++)
-        if (list->v[i].name == name)
-            return true;
-    return false;
-}
-
 /* Adds a container's requests, with the defaults for what it does not name. */
 static void add_container(const struct context *c, const struct mst_container *container,
                           source from, struct amounts *list)
 {
     const mst_resources *requests = container_requests(c, container, from);
     add_all(list, requests);
-    if (c->cpu_default && !has(requests, c->cpu))
+    if (c->cpu_default && !mst_resources_has(requests, c->cpu))
         add_one(list, c->cpu,
                 &(struct mst_quantity){ .nano = (mst_nano)CPU_DEFAULT_MILLI * 1000000 });
-    if (c->memory_default && !has(requests, c->memory))
+    if (c->memory_default && !mst_resources_has(requests, c->memory))
         add_one(list, c->memory,
                 &(struct mst_quantity){ .nano = (mst_nano)MEMORY_DEFAULT_BYTES * 1000000000 });
 }
@@ -218,8 +209,7 @@ static struct amounts aggregate_status(const struct context *c, mst_sym always)
 
 bool mst_resource_is_pod_level(struct mst_str name)
 {
-    return mst_str_is(name, "cpu") || mst_str_is(name, "memory") ||
-           mst_str_has_prefix(name, "hugepages-");
+    return mst_str_is(name, "cpu") || mst_str_is(name, "memory") || mst_is_hugepages(name);
 }
 
 bool mst_resource_is_requestable(struct mst_str name)

@@ -7,7 +7,6 @@
  */
 #include "api/stream.h"
 
-#include "api/stream_internal.h"
 #include "codec/documents.h"
 
 /* ---- documents ---- */
@@ -35,12 +34,6 @@ mst_rc mst_document_parse(mst_encoding encoding, struct mst_str body, struct mst
     return mst_json_parse(body, NULL, arena, NULL, out, err);
 }
 
-struct mst_str mst_text_member(const struct mst_value *object, const char *name)
-{
-    const struct mst_value *v = mst_value_get(object, name);
-    return v && v->type == MST_STRING && v->n ? mst_value_str(v) : MST_STR_NONE;
-}
-
 static int64_t int_member(const struct mst_value *object, const char *name, int64_t absent)
 {
     const struct mst_value *v = mst_value_get(object, name);
@@ -58,12 +51,6 @@ bool mst_status_answer_of(const struct mst_value *tape, struct mst_status_answer
         .message = mst_text_member(tape, "message"),
         .retry_after_s = int_member(mst_value_get(tape, "details"), "retryAfterSeconds", 0),
     };
-    return true;
-}
-
-bool mst_keep_object(void *ctx, struct mst_object *object)
-{
-    *(struct mst_object **)ctx = object;
     return true;
 }
 

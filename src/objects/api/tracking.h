@@ -9,6 +9,7 @@
 #include "api/conditions.h"
 #include "api/types.h"
 #include "api/unmodelled.h"
+#include "codec/json.h"
 
 #define MST_JOB_FINALIZER "batch.kubernetes.io/job-tracking"
 
@@ -37,6 +38,13 @@ static inline bool mst_is_untracked_victim(const struct mst_pod *pod)
     const struct mst_condition *c = mst_condition_find(&pod->status.conditions, "DisruptionTarget");
     return c && mst_str_is(c->status, "True") && mst_reason_returns(c->reason) &&
            !mst_is_tracked(&pod->meta);
+}
+
+/* Writes the member of a strategic merge patch's metadata that adds or removes a finalizer. */
+static inline void mst_put_finalizer_patch(struct mst_json_writer *w, struct mst_str name,
+                                           bool adds)
+{
+    mst_jw_put_strs(w, adds ? "finalizers" : "$deleteFromPrimitiveList/finalizers", &name, 1);
 }
 
 #endif

@@ -51,6 +51,23 @@ typedef MST_LIST(struct mst_label) mst_labels;
 typedef MST_LIST(struct mst_str) mst_strs;
 typedef MST_LIST(mst_sym) mst_sym_list;
 
+static inline bool mst_sym_list_has(const mst_sym_list *list, mst_sym sym)
+{
+    for (uint32_t i = 0; i < list->n; i++)
+        if (list->v[i] == sym)
+            return true;
+    return false;
+}
+
+/* Returns whether every symbol of `part` is in `list`. */
+static inline bool mst_sym_list_covers(const mst_sym_list *list, const mst_sym_list *part)
+{
+    for (uint32_t i = 0; i < part->n; i++)
+        if (!mst_sym_list_has(list, part->v[i]))
+            return false;
+    return true;
+}
+
 struct mst_meta {
     struct mst_str name, generate_name, uid, resource_version;
     mst_sym namespace_; /* MST_SYM_NONE for cluster-scoped kinds */
@@ -68,6 +85,11 @@ struct mst_resource {
     struct mst_quantity quantity;
 };
 typedef MST_LIST(struct mst_resource) mst_resources;
+
+static inline bool mst_is_hugepages(struct mst_str resource)
+{
+    return mst_str_has_prefix(resource, "hugepages-");
+}
 
 /* metav1.Condition and the pod's own form in one. */
 struct mst_condition {

@@ -15,11 +15,6 @@ static bool is_one_of(struct mst_str text, const char *const *names, size_t n)
     return false;
 }
 
-static bool is_hugepages(struct mst_str name)
-{
-    return mst_str_has_prefix(name, "hugepages-");
-}
-
 static bool is_native(struct mst_str name)
 {
     return !name.n || !memchr(name.p, '/', name.n) ||
@@ -28,7 +23,7 @@ static bool is_native(struct mst_str name)
 
 static bool is_overcommit_allowed(struct mst_str name)
 {
-    return is_native(name) && !is_hugepages(name);
+    return is_native(name) && !mst_is_hugepages(name);
 }
 
 static bool is_integer(struct mst_str name)
@@ -71,14 +66,14 @@ static bool is_standard(struct mst_str name)
         "services.nodeports",
         "services.loadbalancers",
     };
-    return is_one_of(name, names, MST_COUNT(names)) || is_hugepages(name) ||
+    return is_one_of(name, names, MST_COUNT(names)) || mst_is_hugepages(name) ||
            mst_str_has_prefix(name, "requests.hugepages-");
 }
 
 static bool is_standard_of_container(struct mst_str name)
 {
     static const char *const names[] = { "cpu", "memory", "ephemeral-storage" };
-    return is_one_of(name, names, MST_COUNT(names)) || is_hugepages(name);
+    return is_one_of(name, names, MST_COUNT(names)) || mst_is_hugepages(name);
 }
 
 static struct mst_str text_of(const struct mst_validator *v, const struct mst_quantity *q)
@@ -136,7 +131,7 @@ static void validate_hugepages(struct mst_validator *v, const struct mst_path *p
 {
     struct mst_str name = mst_v_sym(v, resource->name);
     struct mst_quantity page;
-    if (!is_hugepages(name))
+    if (!mst_is_hugepages(name))
         return;
     struct mst_str size = { name.p + strlen("hugepages-"), name.n - strlen("hugepages-") };
     bool ok = mst_quantity_parse(size, &page, NULL) == MST_OK;
@@ -220,7 +215,7 @@ static void validate_requirements(struct mst_validator *v, const struct mst_path
             if (k)
                 validate_request(v, path, resource, &resources->limits);
             validate_hugepages(v, &at, resource);
-            pages |= is_hugepages(name);
+            pages |= mst_is_hugepages(name);
             compute |= mst_str_is(name, "cpu") || mst_str_is(name, "memory");
         }
     }
@@ -290,7 +285,7 @@ static void validate_consistency(struct mst_validator *v, const struct mst_path 
             struct mst_str name = mst_v_sym(v, sums.v[i].name);
             const struct mst_quantity *own =
                 find(k ? &level->limits : &level->requests, sums.v[i].name);
-            if (!own || (k && !is_hugepages(name)) ||
+            if (!own || (k && !mst_is_hugepages(name)) ||
                 mst_quantity_cmp(&sums.v[i].quantity, own) <= 0)
                 continue;
             struct mst_str detail =

@@ -132,14 +132,6 @@ static void validate_node_affinity(struct mst_validator *v, const struct mst_pat
 
 /* ---- pod affinity and spreading ---- */
 
-static bool lists(const mst_sym_list *list, mst_sym key)
-{
-    for (uint32_t i = 0; i < list->n; i++)
-        if (list->v[i] == key)
-            return true;
-    return false;
-}
-
 static void validate_keys(struct mst_validator *v, const struct mst_path *path,
                           const mst_sym_list *keys, const struct mst_label_selector *selector)
 {
@@ -171,7 +163,7 @@ static void validate_match_keys(struct mst_validator *v, const struct mst_path *
         }
     }
     for (uint32_t i = 0; i < match->n; i++)
-        if (lists(mismatch, match->v[i]))
+        if (mst_sym_list_has(mismatch, match->v[i]))
             mst_v_invalid_str(v, &MST_AT_I(&match_path, i), mst_v_sym(v, match->v[i]),
                               "exists in both matchLabelKeys and mismatchLabelKeys");
 }

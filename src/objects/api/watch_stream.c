@@ -6,7 +6,7 @@
  *             that an event that comes in n pieces costs no more than one in one piece.
  */
 #include "api/stream.h"
-#include "api/stream_internal.h"
+#include "codec/documents.h"
 
 enum { LENGTH_BYTES = 4 };
 

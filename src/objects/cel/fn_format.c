@@ -255,9 +255,9 @@ static bool next_clause(struct printer *p, struct mst_str *rest, bool has_argume
         return false;
     at++;
     *out = (struct clause){ .precision = PRECISION_DEFAULT };
-    if (end - at > 1 && *at == '.' && at[1] >= '0' && at[1] <= '9') {
+    if (end - at > 1 && *at == '.' && mst_is_digit(at[1])) {
         out->precision = 0;
-        for (at++; at < end && *at >= '0' && *at <= '9'; at++)
+        for (at++; at < end && mst_is_digit(*at); at++)
             out->precision = MST_MIN(out->precision * 10 + (*at - '0'), PRECISION_MAX + 1);
     }
     if (at < end)

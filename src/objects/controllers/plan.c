@@ -166,16 +166,6 @@ struct mst_str mst_plan_choice(struct mst_planner *p, const struct mst_value *v,
     return text;
 }
 
-struct mst_str mst_plan_annotation(const struct mst_value *object, const char *key)
-{
-    return mst_value_text(mst_value_get(mst_value_at(object, "metadata.annotations"), key), "");
-}
-
-struct mst_str mst_plan_label_of(const struct mst_value *object, const char *key)
-{
-    return mst_value_text(mst_value_get(mst_value_at(object, "metadata.labels"), key), "");
-}
-
 bool mst_plan_within_limit(struct mst_planner *p, const struct mst_value *at, uint64_t pods)
 {
     if (pods > MST_EXPANSION_PODS_MAX)
@@ -245,8 +235,8 @@ static void inherit_annotations(struct mst_planner *p, struct mst_draft *draft)
     static const char *const keys[] = { "simulate.muster/run-for", "simulate.muster/fail-bind",
                                         "simulate.muster/follow-peers-after" };
     for (size_t i = 0; i < MST_COUNT(keys); i++) {
-        const struct mst_str value = mst_plan_annotation(p->plan->source, keys[i]);
-        if (value.p && !mst_plan_annotation(draft->set.template, keys[i]).p)
+        const struct mst_str value = mst_manifest_annotation(p->plan->source, keys[i]);
+        if (value.p && !mst_manifest_annotation(draft->set.template, keys[i]).p)
             mst_doc_set_str(&p->scratch,
                             mst_doc_at(&p->scratch, draft->pod, "metadata.annotations", MST_OBJECT),
                             keys[i], value);

@@ -141,9 +141,9 @@ static void plan_delegated(struct mst_planner *p, const struct mst_job *job,
     struct mst_doc *group = instantiate(p, job, mst_plan_text(p, workload, "metadata.name"),
                                         template, o->group_owned_jobs ? job->id.uid : MST_STR(""));
     const struct mst_str parent =
-        mst_plan_annotation(job->manifest, "scheduling.k8s.io/parent-compositepodgroup");
+        mst_manifest_annotation(job->manifest, "scheduling.k8s.io/parent-compositepodgroup");
     const struct mst_str alias =
-        mst_plan_annotation(job->manifest, "scheduling.k8s.io/parent-composite-podgroup");
+        mst_manifest_annotation(job->manifest, "scheduling.k8s.io/parent-composite-podgroup");
     if (o->group_owned_jobs && (parent.n || alias.n)) {
         if (parent.n && alias.n && !mst_str_eq(parent, alias))
             mst_plan_fail(p, job->manifest, "metadata.annotations",
@@ -176,7 +176,7 @@ void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct
     const struct mst_value *scheduling =
         mst_plan_get(p, job->manifest, "spec.scheduling", MST_OBJECT);
     const struct mst_str template =
-        mst_plan_annotation(job->manifest, "scheduling.k8s.io/group-template-name");
+        mst_manifest_annotation(job->manifest, "scheduling.k8s.io/group-template-name");
     /* No valid PodGroup exists for such a Job; it runs on every cluster without the alpha gate. */
     const bool ungroupable = memchr(job->id.name.p, '.', job->id.name.n) ||
                              mst_str_has_prefix(priority_class(p, draft), "system-");
@@ -368,10 +368,10 @@ void mst_plan_kai_annotation(struct mst_planner *p)
         mst_owner_kind(p->self.api_version, p->self.kind) != MST_KIND_JOB)
         return;
     const struct mst_value *job = p->plan->source, *template = p->drafts.v[0]->set.template;
-    const struct mst_str text = mst_plan_annotation(job, MST_ANN_KAI_MINIMUM);
+    const struct mst_str text = mst_manifest_annotation(job, MST_ANN_KAI_MINIMUM);
     int64_t min;
     if (!text.n || !mst_str_is(mst_value_text(template, "spec.schedulerName"), "kai-scheduler") ||
-        mst_plan_annotation(template, systems[MST_GROUP_KAI].annotation).n)
+        mst_manifest_annotation(template, systems[MST_GROUP_KAI].annotation).n)
         return;
     if (!mst_str_int64(text, &min) || min < 1 || min > INT32_MAX) {
         mst_plan_warn(p, mst_value_at(job, "metadata.annotations"),

@@ -79,10 +79,6 @@ bool mst_plan_either(struct mst_planner *p, const struct mst_value *v, const cha
 /* Returns a required string, which must be one of the `words`. `path` may be "". */
 struct mst_str mst_plan_choice(struct mst_planner *p, const struct mst_value *v, const char *path,
                                const char *words);
-/* The annotation of a manifest or template, or an absent span. */
-struct mst_str mst_plan_annotation(const struct mst_value *object, const char *key);
-/* The same for a label. */
-struct mst_str mst_plan_label_of(const struct mst_value *object, const char *key);
 /* False, with an error at `at`, when that many pods exceed the limit. */
 bool mst_plan_within_limit(struct mst_planner *p, const struct mst_value *at, uint64_t pods);
 

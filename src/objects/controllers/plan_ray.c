@@ -41,7 +41,7 @@ struct ray_cluster {
 
 static struct mst_str own_label(const struct mst_planner *p, const char *key)
 {
-    return mst_plan_label_of(p->plan->source, key);
+    return mst_manifest_label(p->plan->source, key);
 }
 
 /* ---- pods ---- */

@@ -219,15 +219,15 @@ static void place_job(struct mst_planner *p, const struct job_set *js, const str
                       struct mst_draft *draft)
 {
     const struct mst_value *asks = job->manifest;
-    if (!mst_plan_annotation(asks, JOBSET_ALPHA "exclusive-topology").n)
+    if (!mst_manifest_annotation(asks, JOBSET_ALPHA "exclusive-topology").n)
         asks = js->given.manifest;
-    const struct exclusive x = { mst_plan_annotation(asks, JOBSET_ALPHA "exclusive-topology"),
+    const struct exclusive x = { mst_manifest_annotation(asks, JOBSET_ALPHA "exclusive-topology"),
                                  JOB_KEY, job->id.uid, true, priority_label(p, draft) };
     const struct mst_var vars[] = { { "topology", x.topology }, { "priority", x.priority }, { 0 } };
     if (x.topology.n)
         mst_plan_annotate(p, draft, JOBSET_ALPHA "exclusive-topology={topology}", vars);
-    if (x.topology.n && (mst_plan_annotation(job->manifest, JOBSET_ALPHA "node-selector").p ||
-                         mst_plan_annotation(asks, JOBSET_ALPHA "node-selector").p)) {
+    if (x.topology.n && (mst_manifest_annotation(job->manifest, JOBSET_ALPHA "node-selector").p ||
+                         mst_manifest_annotation(asks, JOBSET_ALPHA "node-selector").p)) {
         mst_plan_annotate(p, draft, JOBSET_ALPHA "node-selector=true", NULL);
         select_labelled_nodes(p, draft, job->id.name);
         return;
@@ -419,7 +419,7 @@ void mst_plan_leader_worker_set(struct mst_planner *p)
     uint32_t replicas = mst_plan_count(p, p->spec, "replicas", 1);
     struct leader_worker lws = {
         .leaders = mst_plan_child(p, "apps/v1", "StatefulSet", p->self.name),
-        .topology = mst_plan_annotation(p->plan->source, MST_LWS_PREFIX "exclusive-topology"),
+        .topology = mst_manifest_annotation(p->plan->source, MST_LWS_PREFIX "exclusive-topology"),
     };
     mst_plan_fields(p, t,
                     "leaderTemplate workerTemplate size restartPolicy subGroupPolicy "

@@ -260,8 +260,8 @@ static void size_job(struct mst_planner *p, struct trainer *t, const struct mst_
     struct mst_arena *a = &p->scratch;
     const struct mst_str name = mst_plan_text(p, job, "name");
     const bool is_trainer =
-        mst_str_is(mst_plan_label_of(mst_value_get(job, "template"),
-                                     MST_TRAINER_GROUP "/trainjob-ancestor-step"),
+        mst_str_is(mst_manifest_label(mst_value_get(job, "template"),
+                                      MST_TRAINER_GROUP "/trainjob-ancestor-step"),
                    "trainer");
     const bool is_mpi_node = t->mpi && mst_str_is(name, "node");
     const uint64_t pods = pods_of(p, t, job, is_trainer, is_mpi_node);
@@ -354,7 +354,7 @@ static void train_job_gang(struct mst_planner *p, const struct mst_value *job_se
     }
     if (volcano) {
         mst_plan_foreign_text(p, &group, "queue",
-                              mst_plan_annotation(job_set, "scheduling.volcano.sh/queue-name"));
+                              mst_manifest_annotation(job_set, "scheduling.volcano.sh/queue-name"));
         mst_doc_put(&p->scratch, group.spec, "networkTopology",
                     mst_value_at(p->spec, "podGroupPolicy.volcano.networkTopology"));
     }

@@ -126,8 +126,8 @@ static void add_task(struct mst_planner *p, const struct volcano_job *job, const
         { "task", task->name },
         { "queue", job->queue },
         { "ns", p->ns },
-        { "annotation", mst_plan_annotation(p->plan->source, V "preemptable") },
-        { "label", mst_plan_label_of(p->plan->source, V "preemptable") },
+        { "annotation", mst_manifest_annotation(p->plan->source, V "preemptable") },
+        { "label", mst_manifest_label(p->plan->source, V "preemptable") },
         { 0 },
     };
     struct mst_draft *draft =
@@ -136,9 +136,9 @@ static void add_task(struct mst_planner *p, const struct volcano_job *job, const
     mst_plan_role(p, draft, task->name);
     mst_plan_label(p, draft, COMMON "," V "job-namespace={ns}", vars);
     mst_plan_annotate(p, draft, COMMON, vars);
-    if (mst_plan_annotation(p->plan->source, V "preemptable").p)
+    if (mst_manifest_annotation(p->plan->source, V "preemptable").p)
         mst_plan_annotate(p, draft, V "preemptable={annotation}", vars);
-    if (mst_plan_label_of(p->plan->source, V "preemptable").p)
+    if (mst_manifest_label(p->plan->source, V "preemptable").p)
         mst_plan_label(p, draft, V "preemptable={label}", vars);
     default_field(p, draft, "spec.schedulerName", job->scheduler);
     default_field(p, draft, "spec.priorityClassName",
@@ -341,9 +341,9 @@ void mst_plan_volcano_annotation(struct mst_planner *p)
     const struct mst_value *template = p->drafts.v[0]->set.template;
     const struct mst_value *job = mst_value_at(p->spec, "jobTemplate");
     const struct mst_value *owner = job ? job : p->plan->source;
-    const struct mst_str text = mst_plan_annotation(owner, MST_ANN_VOLCANO_MINIMUM);
+    const struct mst_str text = mst_manifest_annotation(owner, MST_ANN_VOLCANO_MINIMUM);
     if (!text.p || !mst_str_is(mst_value_text(template, "spec.schedulerName"), "volcano") ||
-        mst_plan_annotation(template, "scheduling.k8s.io/group-name").n)
+        mst_manifest_annotation(template, "scheduling.k8s.io/group-name").n)
         return;
     const char *digits = mst_arena_str(&p->scratch, text).p;
     char *end;
@@ -358,6 +358,6 @@ void mst_plan_volcano_annotation(struct mst_planner *p)
                                mst_arena_printf(p->arena, "podgroup-%.*s", MST_ARG(p->self.uid)),
                                (uint64_t)min);
     mst_plan_foreign_text(p, &group, "queue",
-                          mst_plan_annotation(template, "scheduling." V "queue-name"));
+                          mst_manifest_annotation(template, "scheduling." V "queue-name"));
     mst_plan_foreign_join(p, &group);
 }

@@ -226,14 +226,6 @@ static void replace(struct mst_quotas *q, mst_sym ns, bool hold, struct mst_str 
 
 /* ---- quotas ---- */
 
-static bool cut_prefix(struct mst_str *text, const char *prefix)
-{
-    if (!mst_str_has_prefix(*text, prefix))
-        return false;
-    *text = (struct mst_str){ text->p + strlen(prefix), text->n - strlen(prefix) };
-    return true;
-}
-
 static mst_sym class_resource(struct mst_quotas *q, struct mst_str class)
 {
     return mst_sym_of(q->syms,
@@ -251,12 +243,11 @@ static bool read_key(struct mst_quotas *q, struct limit *limit)
         limit->resource = class_resource(q, (struct mst_str){ key.p, key.n - suffix_n });
         return true;
     }
-    const bool of_requests = cut_prefix(&key, "requests.");
-    limit->of_limits = !of_requests && cut_prefix(&key, "limits.");
+    const bool of_requests = mst_str_cut_prefix(&key, "requests.");
+    limit->of_limits = !of_requests && mst_str_cut_prefix(&key, "limits.");
     limit->resource = mst_sym_of(q->syms, mst_arena_str(&q->scratch, key));
     return of_requests || mst_str_is(key, "cpu") || mst_str_is(key, "memory") ||
-           mst_str_is(key, "ephemeral-storage") ||
-           (!limit->of_limits && mst_str_has_prefix(key, "hugepages-"));
+           mst_str_is(key, "ephemeral-storage") || (!limit->of_limits && mst_is_hugepages(key));
 }
 
 static void add_scope(struct quota *quota, struct mst_str name, const struct mst_requirement *scope)

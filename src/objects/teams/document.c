@@ -54,12 +54,6 @@ static void read_namespaces(struct mst_team_input in)
     }
 }
 
-static struct mst_team_input field(struct mst_team_drafts *drafts, struct mst_team_draft *draft,
-                                   const char *name)
-{
-    return (struct mst_team_input){ drafts, draft, name, mst_value_at(draft->at, name) };
-}
-
 static void read_queue(struct mst_team_drafts *drafts, const struct mst_value *queue)
 {
     if (queue->type != MST_OBJECT) {
@@ -69,7 +63,7 @@ static void read_queue(struct mst_team_drafts *drafts, const struct mst_value *q
     }
     const struct mst_str name = mst_value_text(queue, "name");
     struct mst_team_draft *draft = mst_team_draft_add(drafts, name.n ? name : MST_STR(""), queue);
-    const struct mst_team_input given = field(drafts, draft, "name");
+    const struct mst_team_input given = mst_team_input_at(drafts, draft, "name");
     if (!given.value)
         mst_team_fault(drafts, draft, queue, "name: required");
     else
@@ -78,20 +72,20 @@ static void read_queue(struct mst_team_drafts *drafts, const struct mst_value *q
     MST_EACH_MEMBER (key, queue)
         check_field(drafts, draft, key);
     bool reclaimable = true;
-    (void)mst_team_read_parent(field(drafts, draft, "parent"));
-    mst_team_read_amounts(field(drafts, draft, "guarantee"), MST_GUARANTEE);
-    mst_team_read_amounts(field(drafts, draft, "unlent"), MST_UNLENT);
-    mst_team_read_amounts(field(drafts, draft, "limit"), MST_LIMIT);
-    mst_team_read_amounts(field(drafts, draft, "userLimit"), MST_USER_LIMIT);
-    (void)mst_team_read_weight(field(drafts, draft, "weight"), &draft->weight);
-    (void)mst_team_read_priority(field(drafts, draft, "priority"));
-    (void)mst_team_read_min_runtime(field(drafts, draft, "minRuntime"));
-    mst_team_read_max_runtime(field(drafts, draft, "maxRuntime"));
-    mst_team_read_max_running_jobs(field(drafts, draft, "maxRunningJobs"));
-    (void)mst_team_read_bool(field(drafts, draft, "reclaimable"), &reclaimable);
-    (void)mst_team_read_bool(field(drafts, draft, "closed"), &draft->closed);
-    read_namespaces(field(drafts, draft, "namespaces"));
-    mst_team_read_pools(field(drafts, draft, "pools"), true);
+    (void)mst_team_read_parent(mst_team_input_at(drafts, draft, "parent"));
+    mst_team_read_amounts(mst_team_input_at(drafts, draft, "guarantee"), MST_GUARANTEE);
+    mst_team_read_amounts(mst_team_input_at(drafts, draft, "unlent"), MST_UNLENT);
+    mst_team_read_amounts(mst_team_input_at(drafts, draft, "limit"), MST_LIMIT);
+    mst_team_read_amounts(mst_team_input_at(drafts, draft, "userLimit"), MST_USER_LIMIT);
+    (void)mst_team_read_weight(mst_team_input_at(drafts, draft, "weight"), &draft->weight);
+    (void)mst_team_read_priority(mst_team_input_at(drafts, draft, "priority"));
+    (void)mst_team_read_min_runtime(mst_team_input_at(drafts, draft, "minRuntime"));
+    mst_team_read_max_runtime(mst_team_input_at(drafts, draft, "maxRuntime"));
+    mst_team_read_max_running_jobs(mst_team_input_at(drafts, draft, "maxRunningJobs"));
+    (void)mst_team_read_bool(mst_team_input_at(drafts, draft, "reclaimable"), &reclaimable);
+    (void)mst_team_read_bool(mst_team_input_at(drafts, draft, "closed"), &draft->closed);
+    read_namespaces(mst_team_input_at(drafts, draft, "namespaces"));
+    mst_team_read_pools(mst_team_input_at(drafts, draft, "pools"), true);
     draft->protected_ = !reclaimable;
 }
 

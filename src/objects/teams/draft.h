@@ -62,6 +62,14 @@ struct mst_team_input {
     const char *field; /* for messages */
     const struct mst_value *value;
 };
+
+static inline struct mst_team_input mst_team_input_at(struct mst_team_drafts *drafts,
+                                                      struct mst_team_draft *draft,
+                                                      const char *path)
+{
+    return (struct mst_team_input){ drafts, draft, path, mst_value_at(draft->at, path) };
+}
+
 /* The readers return false if the value is absent, or after a fault. */
 bool mst_team_expect(struct mst_team_input in, bool ok, const char *wanted);
 bool mst_team_read_bool(struct mst_team_input in, bool *out);

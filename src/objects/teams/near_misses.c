@@ -56,7 +56,7 @@ static bool is_other_device(struct mst_str given, struct mst_str known)
     if (word.n < 3 || !mst_typos_between(word, before(known, '.'), 0))
         return false;
     const char last = word.p[word.n - 1];
-    return (last >= '0' && last <= '9') ||
+    return mst_is_digit(last) ||
            !mst_typos_between((struct mst_str){ word.p + word.n - 2, 2 }, MST_STR("pu"), 0);
 }
 

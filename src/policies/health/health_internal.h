@@ -120,7 +120,7 @@ static inline bool must_store_minimum(struct mst_engine *engine, uint32_t group)
 static inline uint64_t key_of_losses(struct mst_str message)
 {
     const struct mst_str lost = mst_message_after(message, MST_SAYS_LOST);
-    return lost.n ? mst_hash(lost.p, lost.n) : 0;
+    return mst_hash_text(lost);
 }
 
 #endif

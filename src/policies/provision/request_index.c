@@ -36,8 +36,7 @@ uint32_t mst_request_parse_name(struct mst_str name, struct mst_str *ret_id)
     size_t end = name.n;
     if (!mst_str_has_prefix(name, MST_REQUEST_PREFIX))
         return 0;
-    for (uint32_t unit = 1; unit < TRY_MAX && name.p[end - 1] >= '0' && name.p[end - 1] <= '9';
-         unit *= 10)
+    for (uint32_t unit = 1; unit < TRY_MAX && mst_is_digit(name.p[end - 1]); unit *= 10)
         number += unit * (uint32_t)(name.p[--end] - '0');
     if (end <= prefix + 1 || name.p[end - 1] != '-')
         return 0;

@@ -103,7 +103,7 @@ static void count_failure(struct mst_engine *engine, const struct mst_pod *pod,
     failed.gang = mst_gang_key(&engine->cluster, mst_health_group_of_finished(engine, pod));
     if (!failed.gang && engine->adapters) {
         const struct mst_str root = mst_adapters_past_root_of(engine->adapters, &pod->meta);
-        failed.gang = root.n ? mst_hash(root.p, root.n) : 0;
+        failed.gang = mst_hash_text(root);
     }
     failed.first = mst_hash(pod->meta.uid.p, pod->meta.uid.n);
     struct mst_refusal *s = note_leaving(engine, &failed, pod->meta.created);

@@ -106,7 +106,7 @@ static void note_failure(struct mst_engine *engine, const struct mst_meta *pod, 
 {
     const struct mst_restarts *s = engine->restarts;
     const uint32_t row = mst_cluster_pod(&engine->cluster, pod->namespace_, pod->name);
-    const uint64_t uid = mst_restart_hash(pod->uid);
+    const uint64_t uid = mst_hash_text(pod->uid);
     if (stays && row < s->members.n && s->members.v[row].gang &&
         mst_str_eq(engine->cluster.pods.v[row].uid, pod->uid))
         set_failed(s->members.v[row].gang, pod->name, pod->uid);
@@ -114,7 +114,7 @@ static void note_failure(struct mst_engine *engine, const struct mst_meta *pod, 
         if (!stays && gang->ns == pod->namespace_ && mst_str_eq(gang->failed_name, pod->name))
             set_failed(gang, MST_STR_NONE, MST_STR_NONE);
         MST_EACH_RESTART_HOLD (h, gang)
-            if (stays && h->uid == uid && gang->carrier != mst_restart_hash(gang->failed_uid) + 1)
+            if (stays && h->uid == uid && gang->carrier != mst_hash_text(gang->failed_uid) + 1)
                 set_failed(gang, pod->name, pod->uid);
     }
 }
@@ -209,7 +209,7 @@ static void publish(struct mst_engine *engine, struct mst_restart_gang *gang)
     MST_AUTO(mst_buf) message = { 0 };
     if (!on.name.n || !mst_restart_describe(engine, gang, &message))
         return;
-    const uint64_t carrier = mst_restart_hash(on.uid) + 1, written = mst_hash(message.p, message.n);
+    const uint64_t carrier = mst_hash_text(on.uid) + 1, written = mst_hash(message.p, message.n);
     if (carrier != gang->carrier || written != gang->written)
         patch(engine, on, mst_buf_span(&message));
     gang->carrier = carrier;
@@ -247,14 +247,14 @@ static uint64_t state_of(const struct mst_engine *engine)
     uint64_t state = 0;
     MST_EACH_OPEN_GANG (gang, engine) {
         if (gang->holds.n)
-            state += mst_hash_mix(mst_restart_hash(carrier_of(engine, gang).uid) + gang->members +
+            state += mst_hash_mix(mst_hash_text(carrier_of(engine, gang).uid) + gang->members +
                                       !gang->carrier,
                                   (uint64_t)mst_restart_end(gang));
         MST_EACH_RESTART_HOLD (h, gang)
             state += mst_hash_mix(mst_hash_mix(h->uid, c->pods.v[h->stand_in.row].follows > 0),
                                   h->stand_in.node == MST_SYM_NONE
                                       ? 0
-                                      : mst_restart_hash(mst_sym_str(c->syms, h->stand_in.node)));
+                                      : mst_hash_text(mst_sym_str(c->syms, h->stand_in.node)));
     }
     return state;
 }
@@ -276,7 +276,7 @@ static void poll(struct mst_engine *engine)
         const struct carrier on = s->copies.v[i].on;
         const struct mst_restart_gang *gang =
             mst_restart_gang_find(engine, on.ns, s->copies.v[i].gang);
-        if (gang && gang->carrier == mst_restart_hash(on.uid) + 1)
+        if (gang && gang->carrier == mst_hash_text(on.uid) + 1)
             continue;
         patch(engine, on, MST_STR(""));
         drop(s, i);
@@ -317,8 +317,8 @@ static void restore(struct mst_engine *engine)
         gang = mst_restart_gang_find(engine, x->on.ns, x->gang);
         if (!gang || !gang->holds.n)
             continue;
-        gang->carrier = mst_restart_hash(x->on.uid) + 1;
-        gang->written = mst_restart_hash(x->message);
+        gang->carrier = mst_hash_text(x->on.uid) + 1;
+        gang->written = mst_hash_text(x->message);
         if (x->on.kind == MST_KIND_FAILED_POD)
             set_failed(gang, x->on.name, x->on.uid);
     }

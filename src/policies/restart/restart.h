@@ -155,11 +155,6 @@ struct mst_restarts {
     for (struct mst_restart_hold *h = (gang)->holds.v; h && h < (gang)->holds.v + (gang)->holds.n; \
          h++)
 
-static inline uint64_t mst_restart_hash(struct mst_str text)
-{
-    return text.n ? mst_hash(text.p, text.n) : 0;
-}
-
 static inline bool mst_restart_is_pending(const struct mst_pod_row *p)
 {
     return !p->assigned && !p->assumed && !p->deleting;

@@ -67,7 +67,7 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
 static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
 {
     const uint32_t row = mst_cluster_pod(&engine->cluster, pod->meta.namespace_, pod->meta.name);
-    const uint64_t uid = mst_restart_hash(pod->meta.uid);
+    const uint64_t uid = mst_hash_text(pod->meta.uid);
     const bool succeeded =
         mst_member_classify(mst_pod_facts(engine->syms, pod)) == MST_STATE_SUCCEEDED;
     const bool refused = mst_pod_was_refused(engine->syms, pod);

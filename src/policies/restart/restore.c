@@ -262,7 +262,7 @@ static void restore_hold(const struct restoring *r)
     if (is_replaced(r, part, node))
         return;
     gang->parts.v[part].minimum = s->minimum;
-    if (like != MST_ROW_NONE && mst_restart_hash(c->pods.v[like].uid) == (uint64_t)s->uid &&
+    if (like != MST_ROW_NONE && mst_hash_text(c->pods.v[like].uid) == (uint64_t)s->uid &&
         mst_restart_adopt(engine, gang, part, like))
         mst_restart_hold_add(engine, like);
     else if (runs_in(engine, gang, part, like) &&

@@ -75,7 +75,7 @@ static void adopt_gang(struct mst_engine *engine, uint32_t root)
     for (uint32_t pod = mst_tree_first_pod(c, root); pod != MST_ROW_NONE;
          pod = mst_tree_next_pod(c, root, pod)) {
         const uint32_t part =
-            mst_restart_part_of(gang, mst_restart_hash(c->groups.v[c->pods.v[pod].group].name));
+            mst_restart_part_of(gang, mst_hash_text(c->groups.v[c->pods.v[pod].group].name));
         if (!is_being_drained(engine, pod) ||
             gang->parts.v[part].count >= gang->parts.v[part].minimum ||
             !mst_restart_adopt(engine, gang, part, pod))

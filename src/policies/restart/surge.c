@@ -224,7 +224,7 @@ static void hold(struct review *r, uint32_t pod, struct mst_young_node node)
 {
     struct mst_engine *engine = r->engine;
     struct mst_cluster *c = &engine->cluster;
-    const uint64_t key = mst_hash_mix(mst_restart_hash(c->pods.v[pod].uid), node.name);
+    const uint64_t key = mst_hash_mix(mst_hash_text(c->pods.v[pod].uid), node.name);
     if (!mst_map_set(&r->wanted, MST_KEY(key), true))
         return;
     const struct mst_stand_in s =

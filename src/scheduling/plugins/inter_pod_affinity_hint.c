@@ -11,14 +11,6 @@
 
 typedef enum { NO, YES, UNKNOWN } answer;
 
-static bool lists(const mst_sym_list *list, mst_sym sym)
-{
-    for (uint32_t i = 0; i < list->n; i++)
-        if (list->v[i] == sym)
-            return true;
-    return false;
-}
-
 /* Does the term of a pod in `owner_ns` mean a pod with these labels? */
 static answer means(const struct mst_view *view, const struct mst_pod_affinity_term *term,
                     mst_sym owner_ns, uint32_t labels)
@@ -28,7 +20,7 @@ static answer means(const struct mst_view *view, const struct mst_pod_affinity_t
     const bool own_only = term->namespaces.n == 0 && !by_labels->set;
     if (!mst_selector_means(view->cluster, &term->label_selector, labels))
         return NO;
-    if (own_only ? other->ns == owner_ns : lists(&term->namespaces, other->ns))
+    if (own_only ? other->ns == owner_ns : mst_sym_list_has(&term->namespaces, other->ns))
         return YES;
     if (!by_labels->set)
         return NO;

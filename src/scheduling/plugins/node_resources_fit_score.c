@@ -162,11 +162,6 @@ static int64_t percent_of(int64_t part, int64_t whole)
     return (int64_t)((uint64_t)part * 100) / whole;
 }
 
-static int64_t wrapping_sum(int64_t a, int64_t b)
-{
-    return (int64_t)((uint64_t)a + (uint64_t)b);
-}
-
 static int64_t resource_score(const struct mst_fit_args *args, int64_t alloc, int64_t want)
 {
     switch (args->strategy) {
@@ -190,7 +185,7 @@ static int64_t row_score(const struct mst_nodes *nodes, const struct mst_fit_arg
         if (c.allocatable[row] == 0)
             continue;
         const int64_t score =
-            resource_score(args, c.allocatable[row], wrapping_sum(c.used[row], in->request));
+            resource_score(args, c.allocatable[row], mst_wrapping_add(c.used[row], in->request));
         if (ratio && score <= 0)
             continue;
         sum += score * in->weight;

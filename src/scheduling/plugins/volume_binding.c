@@ -199,12 +199,6 @@ static void pre_filter(const struct mst_view *view, const void *instance,
     };
 }
 
-static uint64_t generation(const struct mst_view *view, const struct mst_class *klass)
-{
-    const struct mst_pod_volumes *volumes = mst_cluster_volumes(view->cluster, klass->volumes);
-    return volumes && volumes->claim_count ? mst_volumes_generation(view->cluster) : 0;
-}
-
 /* ---- Filter ---- */
 
 static void filter(const struct mst_view *view, const void *instance, void *state, uint32_t begin,
@@ -291,7 +285,7 @@ const struct mst_plugin mst_plugin_volume_binding = {
     .explain = explain,
     .pre_score = pre_score,
     .score = score,
-    .generation = generation,
+    .generation = mst_claims_generation,
     .reserve = mst_binding_reserve,
     .unreserve = mst_binding_unreserve,
     .pre_bind = mst_binding_pre_bind,

@@ -14,11 +14,6 @@ struct class_sum {
     int64_t requested, capacity;
 };
 
-static int64_t add(int64_t a, int64_t b)
-{
-    return (int64_t)((uint64_t)a + (uint64_t)b);
-}
-
 static int64_t storage_of(const struct mst_view *view, const mst_resources *list)
 {
     const struct mst_quantity q = mst_storage_amount(view->cluster, list, NULL);
@@ -42,8 +37,10 @@ static bool sum_bindings(const struct mst_view *view, const struct mst_node_volu
         if (k < i)
             return false;
         const struct mst_static_binding *b = &found->bindings.v[k];
-        out->requested = add(out->requested, storage_of(view, &b->pvc->object.u.pvc.requests));
-        out->capacity = add(out->capacity, storage_of(view, &b->pv->object.u.pv.capacity));
+        out->requested =
+            mst_wrapping_add(out->requested, storage_of(view, &b->pvc->object.u.pvc.requests));
+        out->capacity =
+            mst_wrapping_add(out->capacity, storage_of(view, &b->pv->object.u.pv.capacity));
     }
     return true;
 }
@@ -66,7 +63,7 @@ static bool sum_provisions(const struct mst_view *view, const struct mst_node_vo
         /* Not added up: two claims of one class share the pool. */
         out->capacity =
             mst_quantity_value(c->capacity.set ? &c->capacity.value : &c->maximum.value);
-        out->requested = add(out->requested, storage_of(view, &pvc->requests));
+        out->requested = mst_wrapping_add(out->requested, storage_of(view, &pvc->requests));
     }
     return true;
 }

@@ -26,3 +26,9 @@ mst_kinds mst_volume_lists(const struct mst_view *view, const void *instance,
     }
     return kinds;
 }
+
+uint64_t mst_claims_generation(const struct mst_view *view, const struct mst_class *klass)
+{
+    const struct mst_pod_volumes *volumes = mst_cluster_volumes(view->cluster, klass->volumes);
+    return volumes && volumes->claim_count ? mst_volumes_generation(view->cluster) : 0;
+}

@@ -1,5 +1,5 @@
 /*
- * volume_lists.h - the `needs_lists` hook that the four volume plugins share.
+ * volume_lists.h - the hooks that the volume plugins share.
  */
 #ifndef MST_VOLUME_LISTS_H
 #define MST_VOLUME_LISTS_H
@@ -8,5 +8,6 @@
 
 mst_kinds mst_volume_lists(const struct mst_view *view, const void *instance,
                            const struct mst_class *klass);
+uint64_t mst_claims_generation(const struct mst_view *view, const struct mst_class *klass);
 
 #endif

@@ -142,12 +142,6 @@ static void pre_filter(const struct mst_view *view, const void *instance,
         *out = (struct mst_pre_filter){ .code = MST_SUCCESS, .state = state };
 }
 
-static uint64_t generation(const struct mst_view *view, const struct mst_class *klass)
-{
-    const struct mst_pod_volumes *volumes = mst_cluster_volumes(view->cluster, klass->volumes);
-    return volumes && volumes->claim_count ? mst_volumes_generation(view->cluster) : 0;
-}
-
 /* ---- Filter ---- */
 
 static bool has_zone(mst_sym *const column[ZONE_KEYS], uint32_t row,
@@ -223,19 +217,6 @@ static mst_hint claim_changed(const struct mst_view *view, const void *instance,
     return mst_volumes_use(want, &event->object->u.meta, false) ? MST_HINT_QUEUE : MST_HINT_SKIP;
 }
 
-/* Every value of `b` is one of `a`. */
-static bool covers(const mst_sym_list *a, const mst_sym_list *b)
-{
-    for (uint32_t i = 0; i < b->n; i++) {
-        bool found = false;
-        for (uint32_t j = 0; j < a->n && !found; j++)
-            found = a->v[j] == b->v[i];
-        if (!found)
-            return false;
-    }
-    return true;
-}
-
 static mst_hint pv_changed(const struct mst_view *view, const void *instance, uint32_t pod,
                            const struct mst_class *klass, const struct mst_cluster_event *event)
 {
@@ -251,8 +232,8 @@ static mst_hint pv_changed(const struct mst_view *view, const void *instance, ui
     const uint32_t new_n = demands_of(view, now, &arena, new);
     bool same = old_n == new_n;
     for (uint32_t i = 0; same && i < old_n; i++)
-        same = old[i].key == new[i].key &&covers(&old[i].values, &new[i].values) &&
-               covers(&new[i].values, &old[i].values);
+        same = old[i].key == new[i].key &&mst_sym_list_covers(&old[i].values, &new[i].values) &&
+               mst_sym_list_covers(&new[i].values, &old[i].values);
     return same ? MST_HINT_SKIP : MST_HINT_QUEUE;
 }
 
@@ -271,7 +252,7 @@ const struct mst_plugin mst_plugin_volume_zone = {
     .pre_filter = pre_filter,
     .filter = filter,
     .explain = explain,
-    .generation = generation,
+    .generation = mst_claims_generation,
     .events = events,
     .event_count = MST_COUNT(events),
 };

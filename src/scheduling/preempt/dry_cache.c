@@ -10,6 +10,7 @@
  *             nothing left open by the budget of steps.
  */
 #include "cluster/budgets.h"
+#include "cluster/copy.h"
 #include "cluster/node_index.h"
 #include "dra/devices.h"
 #include "preempt/preempt_internal.h"
@@ -108,14 +109,6 @@ bool mst_dry_cache_begin(struct mst_dry_cache *cache, const struct mst_preempt *
     return true;
 }
 
-static void *copy(struct mst_arena *arena, const void *from, size_t bytes)
-{
-    void *to = mst_arena_alloc(arena, bytes);
-    if (bytes)
-        memcpy(to, from, bytes);
-    return to;
-}
-
 void mst_dry_cache_put(struct mst_dry_cache *cache, const struct mst_preempt *x, uint32_t pod,
                        uint32_t row, const struct mst_dry_run *run, const struct mst_run_cost *cost)
 {
@@ -125,13 +118,14 @@ void mst_dry_cache_put(struct mst_dry_cache *cache, const struct mst_preempt *x,
         return;
     mst_assert(!run->victims.groups); /* a gang's spare members depend on other nodes */
     struct mst_arena *arena = &cache->arena;
-    struct mst_dry_run *kept = copy(arena, run, sizeof(*run));
-    kept->victims.pods = copy(arena, run->victims.pods, run->victims.n * sizeof(uint32_t));
-    kept->units = copy(arena, run->units, run->unit_count * sizeof(*run->units));
+    struct mst_dry_run *kept = mst_copy_bytes(arena, run, sizeof(*run));
+    kept->victims.pods =
+        mst_copy_bytes(arena, run->victims.pods, run->victims.n * sizeof(uint32_t));
+    kept->units = mst_copy_bytes(arena, run->units, run->unit_count * sizeof(*run->units));
     for (uint32_t i = 0; i < run->unit_count; i++) {
         struct mst_unit *unit = &kept->units[i];
-        unit->pods = copy(arena, unit->pods, unit->n * sizeof(uint32_t));
-        unit->rows = copy(arena, unit->rows, unit->n * sizeof(uint32_t));
+        unit->pods = mst_copy_bytes(arena, unit->pods, unit->n * sizeof(uint32_t));
+        unit->rows = mst_copy_bytes(arena, unit->rows, unit->n * sizeof(uint32_t));
     }
     for (uint32_t i = 0; i < run->reasons.n; i++)
         kept->reasons.v[i] = mst_arena_str(arena, run->reasons.v[i]);

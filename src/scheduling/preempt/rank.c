@@ -95,11 +95,6 @@ static struct summary summary_of(const struct mst_ranking *r, uint32_t row)
     return s;
 }
 
-static int order(int64_t a, int64_t b)
-{
-    return (a > b) - (a < b);
-}
-
 /* Per level from the top: the lower level, then the fewer pods on it. */
 static int compare_levels(const struct mst_ranking *r, uint32_t a, uint32_t b)
 {
@@ -109,9 +104,9 @@ static int compare_levels(const struct mst_ranking *r, uint32_t a, uint32_t b)
         uint64_t n = 0, m = 0;
         const bool more_u = next_level(&u, &p, &n), more_v = next_level(&v, &q, &m);
         if (!more_u || !more_v)
-            return order(more_u, more_v);
+            return mst_order(more_u, more_v);
         if (p != q || n != m)
-            return p != q ? order(p, q) : order((int64_t)n, (int64_t)m);
+            return p != q ? mst_order(p, q) : mst_order((int64_t)n, (int64_t)m);
     }
 }
 
@@ -122,9 +117,9 @@ static int compare_units(const struct mst_ranking *r, uint32_t a, uint32_t b)
     for (;;) {
         const struct mst_unit *x = next(&u), *y = next(&v);
         if (!x || !y)
-            return order(x != NULL, y != NULL);
+            return mst_order(x != NULL, y != NULL);
         if (x->rank != y->rank || x->n != y->n)
-            return x->rank != y->rank ? order(x->rank, y->rank) : order(x->n, y->n);
+            return x->rank != y->rank ? mst_order(x->rank, y->rank) : mst_order(x->n, y->n);
     }
 }
 
@@ -133,15 +128,15 @@ static int compare(void *ctx, uint32_t a, uint32_t b)
     const struct mst_ranking *r = ctx;
     const struct summary *s = &r->summary[a], *t = &r->summary[b];
     if (!s->units || !t->units)
-        return order(s->units > 0, t->units > 0);
+        return mst_order(s->units > 0, t->units > 0);
     if (s->violations != t->violations)
-        return order(s->violations, t->violations);
+        return mst_order(s->violations, t->violations);
     if (s->top != t->top)
-        return order(s->top, t->top);
+        return mst_order(s->top, t->top);
     if (s->top_pods != t->top_pods)
-        return order((int64_t)s->top_pods, (int64_t)t->top_pods);
+        return mst_order((int64_t)s->top_pods, (int64_t)t->top_pods);
     if (s->simple && t->simple)
-        return s->rank != t->rank ? order(s->rank, t->rank) : order(s->units, t->units);
+        return s->rank != t->rank ? mst_order(s->rank, t->rank) : mst_order(s->units, t->units);
     const int c = compare_levels(r, a, b);
     return c ? c : compare_units(r, a, b);
 }

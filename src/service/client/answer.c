@@ -8,6 +8,7 @@
  */
 #include "client/answer.h"
 
+#include "codec/doc.h"
 #include "codec/json.h"
 #include "codec/url_secrets.h"
 
@@ -110,12 +111,6 @@ static void read_proto(struct mst_str body, struct found *out)
 
 /* ---- JSON ---- */
 
-static struct mst_str text_of(const struct mst_value *object, const char *key)
-{
-    const struct mst_value *v = mst_value_get(object, key);
-    return v && v->type == MST_STRING ? mst_value_str(v) : MST_STR_NONE;
-}
-
 static void read_json(struct mst_str body, struct mst_arena *arena, struct found *out)
 {
     const struct mst_json_options options = { 0 };
@@ -124,9 +119,9 @@ static void read_json(struct mst_str body, struct mst_arena *arena, struct found
     int64_t n;
     if (mst_json_parse(body, &options, arena, NULL, &root, &ignored))
         return;
-    out->kind = text_of(root, "kind");
-    out->message = text_of(root, "message");
-    out->reason = text_of(root, "reason");
+    out->kind = mst_value_text(root, "kind");
+    out->message = mst_value_text(root, "message");
+    out->reason = mst_value_text(root, "reason");
     details = mst_value_get(root, "details");
     seconds = details ? mst_value_get(details, "retryAfterSeconds") : NULL;
     if (seconds && mst_value_int(seconds, &n) && n > 0)

@@ -6,19 +6,14 @@
  */
 #include <event2/event.h>
 
+#include "codec/doc.h"
 #include "daemon/authn_internal.h"
-
-static struct mst_str text_in(const struct mst_value *data, const char *key)
-{
-    const struct mst_value *v = mst_value_get(data, key);
-    return v && v->type == MST_STRING ? mst_value_str(v) : MST_STR_NONE;
-}
 
 /* A list of strings, written as JSON within a string. */
 static bool list_in(const struct mst_value *data, const char *key, struct mst_arena *arena,
                     mst_strs *out, struct mst_err *err)
 {
-    const struct mst_str text = mst_arena_str(arena, text_in(data, key));
+    const struct mst_str text = mst_arena_str(arena, mst_value_text(data, key));
     const struct mst_value *list;
     *out = (mst_strs){ 0 };
     if (!text.n)
@@ -49,7 +44,7 @@ static bool take_proxy(struct mst_access *access, const struct mst_value *data,
         !list_in(data, "requestheader-extra-headers-prefix", arena, &proxy.extra_prefixes, err) ||
         !list_in(data, "requestheader-allowed-names", arena, &proxy.allowed_names, err))
         return false;
-    const struct mst_str pem = text_in(data, "requestheader-client-ca-file");
+    const struct mst_str pem = mst_value_text(data, "requestheader-client-ca-file");
     if (!pem.n)
         return (void)mst_fail(err, MST_EINVAL, "requestheader-client-ca-file: there is none"),
                false;
@@ -68,7 +63,7 @@ static bool take(struct mst_access *access, struct mst_str body, struct mst_err 
     bool ok = !mst_json_parse(kept, NULL, &arena, NULL, &root, err);
     const struct mst_value *data = ok ? mst_value_get(root, "data") : NULL;
     if (ok && !access->o.has_client_ca) {
-        const struct mst_str pem = text_in(data, "client-ca-file");
+        const struct mst_str pem = mst_value_text(data, "client-ca-file");
         ok = !pem.n || !access->o.server ||
              !mst_https_set_cas(access->o.server, pem, MST_STR_NONE, err);
     }

@@ -72,7 +72,7 @@ static const char *unit_of(struct mst_str resource)
     if (mst_str_is(resource, "cpu"))
         return "cores";
     if (mst_str_is(resource, "memory") || mst_str_is(resource, "storage") ||
-        mst_str_is(resource, "ephemeral-storage") || mst_str_has_prefix(resource, "hugepages-"))
+        mst_str_is(resource, "ephemeral-storage") || mst_is_hugepages(resource))
         return "bytes";
     return mst_str_has_prefix(resource, "attachable-volumes-") ? "integer" : "";
 }

@@ -9,7 +9,7 @@ enum { UUID_TEXT = 36 };
 
 static int nibble(char c)
 {
-    if (c >= '0' && c <= '9')
+    if (mst_is_digit(c))
         return c - '0';
     if (c >= 'a' && c <= 'f')
         return c - 'a' + 10;
@@ -94,7 +94,7 @@ uint64_t mst_known_version(struct mst_str rv)
     bool number = rv.n && rv.n <= DIGITS_MAX && rv.p[0] != '0';
     uint64_t x = 0;
     for (size_t i = 0; number && i < rv.n; i++) {
-        number = rv.p[i] >= '0' && rv.p[i] <= '9';
+        number = mst_is_digit(rv.p[i]);
         x = x * 10 + (uint64_t)(rv.p[i] - '0');
     }
     return number ? x : mst_hash(rv.p, rv.n) | UINT64_C(1) << 63;

@@ -14,7 +14,7 @@ enum {
 
 static uint64_t mix(uint64_t hash, struct mst_str text)
 {
-    return mst_hash_mix(hash, text.n ? mst_hash(text.p, text.n) : 0);
+    return mst_hash_mix(hash, mst_hash_text(text));
 }
 
 static uint64_t identity_of(const struct mst_effect *e)

@@ -45,7 +45,7 @@ struct mst_lane *mst_lane_of(struct mst_lanes *lanes, const struct mst_effect *e
 {
     const mst_queue_line line = mst_effect_line(effect);
     const uint64_t key[] = { mst_write_class_of(effect), effect->object_kind, line,
-                             effect->ns.n ? mst_hash(effect->ns.p, effect->ns.n) : 0 };
+                             mst_hash_text(effect->ns) };
     struct mst_lane *lane = mst_map_get_ptr(&lanes->by_key, MST_KEY(key));
     if (lane)
         return lane;

@@ -13,19 +13,12 @@
 
 /* ---- labels ---- */
 
-static int compare_keys(const void *a, const void *b, void *ctx)
-{
-    (void)ctx;
-    mst_sym x = ((const struct mst_label *)a)->key, y = ((const struct mst_label *)b)->key;
-    return (x > y) - (x < y);
-}
-
 /* Most pods have a handful of labels: too few for a sort that takes memory. */
 static void sort_labels(struct mst_label *v, uint32_t n)
 {
     enum { FEW = 24 };
     if (n > FEW) {
-        mst_sort(v, n, sizeof(*v), compare_keys, NULL);
+        mst_sort(v, n, sizeof(*v), mst_compare_labels, NULL);
         return;
     }
     for (uint32_t i = 1; i < n; i++) {

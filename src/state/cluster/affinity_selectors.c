@@ -65,11 +65,6 @@ struct drawer_key {
 };
 _Static_assert(sizeof(struct drawer_key) == 3 * sizeof(mst_sym), "drawer keys have padding");
 
-static struct mst_str drawer_span(const struct drawer_key *key)
-{
-    return (struct mst_str){ (const char *)key, sizeof(*key) };
-}
-
 /* A Service without labels to select by selects nothing that anybody would add. */
 static bool in_drawer(const struct stored *s)
 {
@@ -83,9 +78,9 @@ static void drawer_add(struct mst_selector_store *store, uint32_t at)
         return;
     const struct drawer_key key = { s->ns, s->selector.match_labels.v[0] };
     uint64_t first = 0;
-    (void)mst_map_get(&store->drawers, drawer_span(&key), &first);
+    (void)mst_map_get(&store->drawers, MST_KEY(key), &first);
     s->next = (uint32_t)first;
-    mst_map_set(&store->drawers, drawer_span(&key), at + 1);
+    mst_map_set(&store->drawers, MST_KEY(key), at + 1);
 }
 
 static void drawer_remove(struct mst_selector_store *store, uint32_t at)
@@ -95,12 +90,12 @@ static void drawer_remove(struct mst_selector_store *store, uint32_t at)
         return;
     const struct drawer_key key = { s->ns, s->selector.match_labels.v[0] };
     uint64_t first = 0;
-    (void)mst_map_get(&store->drawers, drawer_span(&key), &first);
+    (void)mst_map_get(&store->drawers, MST_KEY(key), &first);
     if (first == at + 1) {
         if (s->next)
-            mst_map_set(&store->drawers, drawer_span(&key), s->next);
+            mst_map_set(&store->drawers, MST_KEY(key), s->next);
         else
-            mst_map_delete(&store->drawers, drawer_span(&key));
+            mst_map_delete(&store->drawers, MST_KEY(key));
         return;
     }
     uint32_t before = (uint32_t)first - 1;
@@ -139,7 +134,7 @@ static void merge_services(const struct mst_selector_store *store, const struct 
     for (uint32_t i = 0; i < pod->labels.n; i++) {
         const struct drawer_key key = { pod->ns, pod->labels.v[i] };
         uint64_t at = 0;
-        (void)mst_map_get(&store->drawers, drawer_span(&key), &at);
+        (void)mst_map_get(&store->drawers, MST_KEY(key), &at);
         while (at) {
             const struct stored *s = &store->list.v[at - 1];
             if (means(&s->selector, pod->labels))
@@ -147,13 +142,6 @@ static void merge_services(const struct mst_selector_store *store, const struct 
             at = s->next;
         }
     }
-}
-
-static int compare_labels(const void *a, const void *b, void *ctx)
-{
-    (void)ctx;
-    mst_sym x = ((const struct mst_label *)a)->key, y = ((const struct mst_label *)b)->key;
-    return (x > y) - (x < y);
 }
 
 /* A selector of a ReplicaSet or StatefulSet comes on top; an invalid one is left out. */
@@ -199,7 +187,7 @@ void mst_default_selector_for(const struct mst_cluster *cluster, const struct ms
         merge(&selected, owner->selector.match_labels);
     else if (owner && owner->selector.set)
         add_requirements(arena, &owner->selector, out);
-    mst_sort(selected.v, selected.n, sizeof(*selected.v), compare_labels, NULL);
+    mst_sort(selected.v, selected.n, sizeof(*selected.v), mst_compare_labels, NULL);
     out->match_labels = selected;
     out->set = out->match_labels.n || out->match_expressions.n;
 }

@@ -112,6 +112,12 @@ struct mst_spread_constraint *mst_copy_spread(struct mst_arena *arena,
 
 /* ---- keys ---- */
 
+int mst_compare_labels(const void *a, const void *b, void *ctx)
+{
+    (void)ctx;
+    return mst_order(((const struct mst_label *)a)->key, ((const struct mst_label *)b)->key);
+}
+
 void mst_put_u32(struct mst_buf *key, uint32_t v)
 {
     mst_buf_add(key, &v, sizeof(v));

@@ -28,6 +28,8 @@ struct mst_spread_constraint *mst_copy_spread(struct mst_arena *arena,
 
 /* ---- keys ---- */
 
+/* For mst_sort: orders labels by the symbols of their keys. */
+int mst_compare_labels(const void *a, const void *b, void *ctx);
 void mst_put_u32(struct mst_buf *key, uint32_t v);
 void mst_put_i64(struct mst_buf *key, int64_t v);
 void mst_put_syms(struct mst_buf *key, mst_sym_list list);

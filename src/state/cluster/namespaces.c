@@ -6,15 +6,10 @@
 #include "cluster/affinity.h"
 #include "cluster/cluster_internal.h"
 
-static struct mst_str key_of(const mst_sym *name)
-{
-    return (struct mst_str){ (const char *)name, sizeof(*name) };
-}
-
 static struct mst_namespace_row *find(const struct mst_cluster *cluster, mst_sym name)
 {
     uint64_t at;
-    return mst_map_get(&cluster->namespace_labels, key_of(&name), &at) ? &cluster->namespaces.v[at]
+    return mst_map_get(&cluster->namespace_labels, MST_KEY(name), &at) ? &cluster->namespaces.v[at]
                                                                        : NULL;
 }
 
@@ -39,7 +34,7 @@ void mst_cluster_namespace_set(struct mst_cluster *cluster, const struct mst_nam
     if (row && same_labels(&row->labels, &ns->meta.labels))
         return;
     if (!row) {
-        mst_map_set(&cluster->namespace_labels, key_of(&name), cluster->namespaces.n);
+        mst_map_set(&cluster->namespace_labels, MST_KEY(name), cluster->namespaces.n);
         mst_vec_push(&cluster->namespaces, (struct mst_namespace_row){ .name = name });
         row = &cluster->namespaces.v[cluster->namespaces.n - 1];
     }
@@ -54,9 +49,9 @@ void mst_cluster_namespace_remove(struct mst_cluster *cluster, mst_sym name)
         return;
     mst_free(row->labels.v);
     *row = cluster->namespaces.v[--cluster->namespaces.n];
-    mst_map_set(&cluster->namespace_labels, key_of(&row->name),
+    mst_map_set(&cluster->namespace_labels, MST_KEY(row->name),
                 (uint64_t)(row - cluster->namespaces.v));
-    mst_map_delete(&cluster->namespace_labels, key_of(&name));
+    mst_map_delete(&cluster->namespace_labels, MST_KEY(name));
     cluster->namespace_generation++;
 }
 

@@ -8,16 +8,11 @@
  */
 #include "cluster/nodes_internal.h"
 
-static struct mst_str key_of(const mst_sym *name)
-{
-    return (struct mst_str){ (const char *)name, sizeof(*name) };
-}
-
 /* Counts one more row; the first one records its size. Returns the size that counts. */
 static int64_t take_state(struct mst_nodes *nodes, mst_sym name, int64_t own_bytes)
 {
     uint64_t id;
-    if (!mst_map_get(&nodes->image_ids, key_of(&name), &id)) {
+    if (!mst_map_get(&nodes->image_ids, MST_KEY(name), &id)) {
         struct mst_image_state fresh = { .bytes = own_bytes };
         if (nodes->free_image_states.n) {
             id = nodes->free_image_states.v[--nodes->free_image_states.n];
@@ -26,7 +21,7 @@ static int64_t take_state(struct mst_nodes *nodes, mst_sym name, int64_t own_byt
             id = nodes->image_states.n;
             mst_vec_push(&nodes->image_states, fresh);
         }
-        mst_map_set(&nodes->image_ids, key_of(&name), id);
+        mst_map_set(&nodes->image_ids, MST_KEY(name), id);
     }
     nodes->image_states.v[id].node_count++;
     return nodes->image_states.v[id].bytes;
@@ -35,11 +30,11 @@ static int64_t take_state(struct mst_nodes *nodes, mst_sym name, int64_t own_byt
 static void drop_state(struct mst_nodes *nodes, mst_sym name)
 {
     uint64_t id = 0;
-    bool known = mst_map_get(&nodes->image_ids, key_of(&name), &id);
+    bool known = mst_map_get(&nodes->image_ids, MST_KEY(name), &id);
     mst_assert(known);
     if (--nodes->image_states.v[id].node_count)
         return;
-    mst_map_delete(&nodes->image_ids, key_of(&name));
+    mst_map_delete(&nodes->image_ids, MST_KEY(name));
     mst_vec_push(&nodes->free_image_states, (uint32_t)id);
 }
 
@@ -66,7 +61,7 @@ static struct mst_image_list said_by(const struct mst_node *node)
     for (uint32_t i = 0; i < node->images.n; i++)
         for (uint32_t k = 0; k < node->images.v[i].names.n; k++) {
             mst_sym name = node->images.v[i].names.v[k];
-            if (mst_map_set(&seen, key_of(&name), 0))
+            if (mst_map_set(&seen, MST_KEY(name), 0))
                 list.v[list.n++] =
                     (struct mst_node_image){ .name = name, .own_bytes = node->images.v[i].bytes };
         }

@@ -67,20 +67,13 @@ uint32_t mst_nodes_intern_features(struct mst_nodes *nodes, const mst_sym_list *
     return (uint32_t)id;
 }
 
-static int compare_labels(const void *a, const void *b, void *ctx)
-{
-    (void)ctx;
-    mst_sym x = ((const struct mst_label *)a)->key, y = ((const struct mst_label *)b)->key;
-    return (x > y) - (x < y);
-}
-
 static uint32_t intern_labels(struct mst_nodes *nodes, const mst_labels *labels)
 {
     size_t bytes = labels->n * sizeof(struct mst_label);
     struct mst_label *sorted = mst_calloc(MST_MAX(1u, labels->n), sizeof(*sorted));
     if (bytes)
         memcpy(sorted, labels->v, bytes);
-    mst_sort(sorted, labels->n, sizeof(*sorted), compare_labels, NULL);
+    mst_sort(sorted, labels->n, sizeof(*sorted), mst_compare_labels, NULL);
     struct mst_str key = { (const char *)sorted, bytes };
     uint64_t id;
     if (!mst_map_get(&nodes->label_set_ids, key, &id)) {

@@ -169,12 +169,6 @@ struct mst_domain_memo *mst_domain_memo(const struct mst_nodes *nodes, struct ms
     return oldest;
 }
 
-static int64_t saturating_add(int64_t a, int64_t b)
-{
-    int64_t sum;
-    return __builtin_add_overflow(a, b, &sum) ? INT64_MAX : sum;
-}
-
 struct mst_domain_usage mst_domain_usage(const struct mst_nodes *nodes, struct mst_domain *domain,
                                          uint32_t resource, const struct mst_class *user)
 {
@@ -192,8 +186,8 @@ struct mst_domain_usage mst_domain_usage(const struct mst_nodes *nodes, struct m
         if (user && (nodes->unschedulable[row] || !mst_class_selects(user, nodes, row) ||
                      !mst_class_tolerates(user, nodes, row, true)))
             continue;
-        memo->sum[0] = saturating_add(memo->sum[0], nodes->allocatable[resource][row]);
-        memo->sum[1] = saturating_add(memo->sum[1], requested[row]);
+        memo->sum[0] = mst_saturating_add(memo->sum[0], nodes->allocatable[resource][row]);
+        memo->sum[1] = mst_saturating_add(memo->sum[1], requested[row]);
     }
     return (struct mst_domain_usage){ memo->sum[0], memo->sum[1] };
 }
