@@ -81,8 +81,7 @@ void mst_engine_group_set(struct mst_engine *engine, const struct mst_object *ob
 {
     struct mst_cluster *c = &engine->cluster;
     const struct mst_pod_group *group = &object->u.group;
-    const bool trees = c->trees_enabled && !engine->config->behaviour.replays_version_2;
-    if (!c->groups_enabled || (group->composite && !trees))
+    if (!c->groups_enabled || (group->composite && !c->trees_enabled))
         return;
     uint32_t row = known_row(c, object);
     const bool known = row != MST_ROW_NONE && !is_replaced(c, &c->groups.v[row], group);

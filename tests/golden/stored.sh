@@ -10,6 +10,26 @@ stored=$PWD/tests/golden/stored
 # With team queues, each write of muster-queue-usage also differs, because it lacked protectCovered.
 for recording in "$stored"/*.jsonl; do
     case $recording in
+    *upstream-composite*) # Its engine ignored trees of groups.
+        expect 1 "replayed to the end: 2 of 2 steps differ" simulate --replay "$recording" ;;
+    *upstream-dra*) # Its engine refused pods with claims, and did not record the claims.
+        expect 1 "replayed to the end: 2 of 3 steps differ" simulate --replay "$recording" ;;
+    *upstream-gang-one-rack*) # Its engine refused topology constraints.
+        expect 1 "replayed to the end: 2 of 2 steps differ" simulate --replay "$recording" ;;
+    *v3-failed-branch*) # Its preemption did not check the seats of a failed branch.
+        expect 1 "replayed to the end: 3 of 13 steps differ" simulate --replay "$recording" ;;
+    *v3-nominated-member*) # Its spreading counted a member on its nominated node as a nominee.
+        expect 1 "replayed to the end: 3 of 4 steps differ" simulate --replay "$recording" ;;
+    *v3-nominee-claim*) # Its reasons were worded without the nominated pods.
+        expect 1 "replayed to the end: 2 of 5 steps differ" simulate --replay "$recording" ;;
+    *v3-nominee-resource*) # So were these.
+        expect 1 "replayed to the end: 1 of 4 steps differ" simulate --replay "$recording" ;;
+    *v3-once-per-pod-twice*) # Its engine gave one ReadWriteOncePod claim to two pods.
+        expect 1 "replayed to the end: 4 of 11 steps differ" simulate --replay "$recording" ;;
+    *v3-two-zone-labels*) # Its order of nodes preferred the current zone label to the deprecated one.
+        expect 1 "replayed to the end: 2 of 7 steps differ" simulate --replay "$recording" ;;
+    *v3-volume-timeout*) # After a failed binding, its engine tried the next pod twice.
+        expect 1 "replayed to the end: 1 of 7 steps differ" simulate --replay "$recording" ;;
     *muster-v3-two-gangs*) # Its messages called a member that would fit scheduled, and each had an Event.
         expect 1 "replayed to the end: 3 of 15 steps differ" simulate --replay "$recording" ;;
     *v4-queues*) # Its Event of a reclaim gave the preemptor's UID, workloads had none, and no facts were stored.

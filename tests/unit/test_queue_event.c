@@ -233,19 +233,16 @@ static void test_late_ticks(struct mst_test *t)
 /* Its gate is a rejector of the first member, so a label change is no reason to requeue. */
 static void test_upstream_marks_every_gated_member(struct mst_test *t)
 {
-    for (int version = 2; version <= 3; version++) {
-        struct world w;
-        world_init(&w, true);
-        w.config.behaviour.replays_version_2 = version == 2;
-        uint32_t a = add(&w, (struct pod_spec){ .name = "a", .group = "g" });
-        (void)add(&w, (struct pod_spec){ .name = "b", .group = "g" });
-        (void)add_group(&w, (struct group_spec){ .name = "g", .min_count = 3 });
-        (void)cluster_group(&w, (struct group_spec){ .name = "g", .min_count = 2 });
-        struct mst_cluster_event label = pod_event(MST_ON_TARGET_POD, MST_ACT_UPDATE_POD_LABEL, a);
-        mst_queue_pod_updated(w.queue, a, &label, 1, w.now);
-        t_bool(t, gated(&w, a), version != 2);
-        world_done(&w);
-    }
+    struct world w;
+    world_init(&w, true);
+    uint32_t a = add(&w, (struct pod_spec){ .name = "a", .group = "g" });
+    (void)add(&w, (struct pod_spec){ .name = "b", .group = "g" });
+    (void)add_group(&w, (struct group_spec){ .name = "g", .min_count = 3 });
+    (void)cluster_group(&w, (struct group_spec){ .name = "g", .min_count = 2 });
+    struct mst_cluster_event label = pod_event(MST_ON_TARGET_POD, MST_ACT_UPDATE_POD_LABEL, a);
+    mst_queue_pod_updated(w.queue, a, &label, 1, w.now);
+    t_ok(t, gated(&w, a));
+    world_done(&w);
 }
 
 static void test_rejectors_leave_with_their_member(struct mst_test *t)

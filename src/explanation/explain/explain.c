@@ -39,7 +39,7 @@ static void collect(struct mst_trial *t, const struct mst_popped *popped)
         return;
     }
     t->attempt = mst_group_try_of(t->engine, popped);
-    const struct mst_str refusal = mst_group_refusal(t->engine, &t->attempt, &t->refusal_is_error);
+    const struct mst_str refusal = mst_group_refusal(t->engine, &t->attempt);
     if (refusal.p)
         t->refusal = mst_arena_str(t->arena, refusal);
     mst_group_leave_out_deleting(t->engine, &t->attempt);

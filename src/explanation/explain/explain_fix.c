@@ -118,7 +118,7 @@ void mst_explain_fixes(const struct mst_trial *t, struct mst_preview *preview,
     const bool settled = out->feasible && of_group.entity.kind == t->entity.kind;
     if (!out->fixes.n && out->queued && !settled && !t->attempt.waits)
         find_remedies(t, preview, subject, out);
-    if (!out->fixes.n && t->refusal_is_error)
+    if (!out->fixes.n && t->refusal.p)
         out->fixes.v[out->fixes.n++] = (struct mst_fix){
             MST_FIX_TREE,
             .text = mst_arena_printf(t->arena, "correct the %s: %.*s",

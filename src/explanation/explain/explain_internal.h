@@ -11,10 +11,9 @@
 /* One trial of everything that waits, without stopping at the first "no". */
 struct mst_trial {
     struct mst_engine *engine;
-    struct mst_placer placer;     /* with the explanation's arena */
-    struct mst_group_try attempt; /* of a group */
-    struct mst_str refusal;       /* why the group is not tried at all; absent if it is */
-    bool refusal_is_error;
+    struct mst_placer placer;          /* with the explanation's arena */
+    struct mst_group_try attempt;      /* of a group */
+    struct mst_str refusal;            /* why the group is not tried at all; absent if it is */
     bool remedies;                     /* search for them */
     bool cause_only;                   /* See mst_explain_cause_only. */
     bool brief;                        /* See struct mst_question. */

@@ -25,9 +25,8 @@ mst_fitting mst_place_job(struct mst_preview *preview, struct mst_ref job)
     mst_add_pending(c, job.row, &pods);
     const struct mst_popped popped = { .entity = job, .pods = pods.v, .pod_count = pods.n };
     struct mst_group_try t = mst_group_try_of(preview->engine, &popped);
-    bool error;
-    const bool valid = t.member_count && c->groups.v[job.row].known &&
-                       !mst_group_refusal(preview->engine, &t, &error).p;
+    const bool valid =
+        t.member_count && c->groups.v[job.row].known && !mst_group_refusal(preview->engine, &t).p;
     if (valid)
         mst_place(&preview->placer, &t, (struct mst_scope){ 0 });
     mst_vec_done(&pods);

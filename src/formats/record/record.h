@@ -24,11 +24,7 @@
 #include "base/log.h"
 #include "engine/engine.h"
 
-/*
- * Older versions have the same lines. The engine of version 3 parked neither standalone pods nor
- * for shared devices, and had the defects that `replays_before_4` marks; that of version 2 also
- * lacked topology, trees and devices.
- */
+/* Older versions have the same lines, and come from engines that decided otherwise. */
 enum { MST_RECORD_VERSION = 4, MST_RECORD_VERSION_MIN = 2 };
 
 enum { MST_RECORD_MODE = 0600 };

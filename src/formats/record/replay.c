@@ -318,10 +318,6 @@ static mst_rc make_engine(struct replaying *r, const struct mst_value *head, str
     mst_rc rc = make_config(r, head, err);
     if (rc)
         return rc;
-    r->config.behaviour.replays_version_2 = version == 2;
-    r->config.behaviour.replays_before_4 = version < 4;
-    r->config.behaviour.pods_wait_like_gangs &= version > 3;
-    r->config.behaviour.park_for_shares &= version > 3;
     const struct mst_value *timeout = mst_value_get(head, "unschedulableSeconds");
     if (timeout && !read_seconds(timeout, &r->config.unschedulable_timeout_s))
         return damaged(r, err, "\"unschedulableSeconds\" is no duration");

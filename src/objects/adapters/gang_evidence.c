@@ -549,9 +549,6 @@ bool mst_job_pods_meet(const struct mst_value *manifest)
     const struct mst_value *pod = mst_value_at(manifest, "spec.template.spec");
     if (kept.n)
         return mst_str_is(kept, "true");
-    /* Recordings of 0.9.0 have neither containers nor a verdict. A doubt must not cost rank 0. */
-    if (!list_in(pod, "containers", MST_ARRAY)->n)
-        return true;
     struct search s = { 0 };
     read_commands(&s, pod);
     if (s.one_node || s.more_nodes)

@@ -98,10 +98,9 @@ static struct mst_group_try place_group(struct mst_mover *m, const struct mst_po
     struct mst_group_try t = mst_group_try_of(m->engine, group);
     struct mst_placer placer = m->placer;
     int64_t steps = PLACEMENT_STEPS;
-    bool error;
     placer.fw = t.fw;
     placer.steps = &steps;
-    if (mst_group_refusal(m->engine, &t, &error).p)
+    if (mst_group_refusal(m->engine, &t).p)
         t.code = MST_ERROR;
     else
         mst_place(&placer, &t, scope);
@@ -456,8 +455,7 @@ static bool is_refused(struct mst_engine *engine, const struct mst_popped *job)
     if (!mst_ref_is_group(job->entity))
         return false;
     const struct mst_group_try t = mst_group_try_of(engine, job);
-    bool error;
-    return mst_group_refusal(engine, &t, &error).p != NULL;
+    return mst_group_refusal(engine, &t).p != NULL;
 }
 
 struct mst_move_plan mst_plan_moves(const struct mst_preview *preview,

@@ -47,11 +47,11 @@ static bool fits_in_pool(struct mst_engine *engine, uint32_t root, mst_vacate *v
     MST_AUTO(mst_effects) calls = { 0 };
     struct mst_preview preview;
     const struct mst_scope scope = { .required_only = true };
-    bool fits = false, error;
+    bool fits = false;
     mst_preview_begin(&preview, engine, mst_group_ref(c, root));
     mst_preview_rewind(&preview);
     struct mst_group_try t = mst_group_try_of(engine, &preview.popped);
-    bool valid = preview.ready && !mst_group_refusal(engine, &t, &error).p;
+    bool valid = preview.ready && !mst_group_refusal(engine, &t).p;
     for (uint32_t i = 0; i < t.member_count; i++) /* Room does not help a refused binding. */
         valid &= !mst_str_is(c->pods.v[t.members[i].pod].scheduled.reason, "SchedulerError");
     if (valid) {

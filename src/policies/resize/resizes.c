@@ -43,8 +43,7 @@ struct mst_resizes {
 
 static bool gate_is_on(const struct mst_engine *engine)
 {
-    return engine->config->gates.on[MST_GATE_InPlacePodVerticalScalingSchedulerPreemption] &&
-           !engine->config->behaviour.replays_version_2;
+    return engine->config->gates.on[MST_GATE_InPlacePodVerticalScalingSchedulerPreemption];
 }
 
 static uint32_t index_of(const struct mst_resizes *resizes, uint32_t pod)

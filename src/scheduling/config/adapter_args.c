@@ -197,8 +197,7 @@ struct mst_adapter_settings mst_profile_adapters(const struct mst_config *config
 uint32_t mst_config_adapters(const struct mst_config *config, struct mst_syms *syms)
 {
     uint32_t enabled = 0;
-    if (!config->behaviour.adapt_foreign_gangs || config->behaviour.replays_version_2 ||
-        !config->gates.on[MST_GATE_GenericWorkload])
+    if (!config->behaviour.adapt_foreign_gangs || !config->gates.on[MST_GATE_GenericWorkload])
         return 0;
     for (uint32_t i = 0; i < config->profiles.n; i++)
         enabled |= ~mst_profile_adapters(config, i, syms).disabled;

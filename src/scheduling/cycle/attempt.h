@@ -18,10 +18,9 @@ void mst_group_leave_out_deleting(struct mst_engine *engine, struct mst_group_tr
 
 /*
  * Why the members are not even tried, in the engine's arena, or an absent span: the first rule that
- * they break (scheduling.md 2.2), which is an error, or something that nobody here can judge.
+ * they break (scheduling.md 2.2), which is an error.
  */
-struct mst_str mst_group_refusal(struct mst_engine *engine, const struct mst_group_try *t,
-                                 bool *ret_error);
+struct mst_str mst_group_refusal(struct mst_engine *engine, const struct mst_group_try *t);
 
 /* What becomes of the members' nominations when nobody makes room. */
 void mst_group_nominations(const struct mst_engine *engine, struct mst_group_try *t);

@@ -138,48 +138,29 @@ static struct mst_str check_members(struct mst_engine *engine, const struct mst_
     return MST_STR_NONE;
 }
 
-/* Recordings of version 2 come from a release without topology placement. */
-static struct mst_str refuse_unsupported(const struct mst_engine *engine, uint32_t group,
-                                         const struct mst_framework *fw)
-{
-    const struct mst_group_row *g = &engine->cluster.groups.v[group];
-    if (g->topology_keys.n && fw->generator_slot != MST_ROW_NONE &&
-        engine->config->behaviour.replays_version_2)
-        return MST_STR(
-            "this version of muster does not support topology constraints of pod groups; "
-            "the group stays pending");
-    return MST_STR_NONE;
-}
-
 static struct mst_str check_layout(struct mst_engine *engine, uint32_t group)
 {
     return engine->cluster.groups.v[group].composite ? mst_tree_refusal(engine, group)
                                                      : MST_STR_NONE;
 }
 
-struct mst_str mst_group_refusal(struct mst_engine *engine, const struct mst_group_try *t,
-                                 bool *ret_error)
+struct mst_str mst_group_refusal(struct mst_engine *engine, const struct mst_group_try *t)
 {
-    struct mst_str text = check_layout(engine, t->group);
-    if (!text.p)
-        text = check_members(engine, t);
-    *ret_error = text.p != NULL;
-    return text.p ? text : refuse_unsupported(engine, t->group, t->fw);
+    const struct mst_str text = check_layout(engine, t->group);
+    return text.p ? text : check_members(engine, t);
 }
 
-/* Every member and the group get the same words; nothing was tried. */
-static void refuse_all(struct mst_engine *engine, const struct mst_group_try *t, bool error,
+/* Every member and the group get the same error; nothing was tried. */
+static void refuse_all(struct mst_engine *engine, const struct mst_group_try *t,
                        struct mst_str text)
 {
     for (uint32_t i = 0; i < t->member_count; i++)
         mst_engine_fail_pod(engine, t->members[i].pod, true,
                             &(struct mst_failure){
-                                .error = error, .message = text, .nominated = MST_NNN_CLEAR });
-    const char *reason = error ? "SchedulerError" : "Unschedulable";
-    mst_tree_fail_groups(engine, t->group, check_layout(engine, t->group).p ? "Invalid" : reason,
-                         text);
-    mst_queue_group_done(engine->queue, t->group, error ? MST_GROUP_ERROR : MST_GROUP_REJECTED,
-                         engine->now_ns);
+                                .error = true, .message = text, .nominated = MST_NNN_CLEAR });
+    const char *reason = check_layout(engine, t->group).p ? "Invalid" : "SchedulerError";
+    mst_tree_fail_groups(engine, t->group, reason, text);
+    mst_queue_group_done(engine->queue, t->group, MST_GROUP_ERROR, engine->now_ns);
 }
 
 /* ---- submit (2.6) ---- */
@@ -438,11 +419,10 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
 {
     mst_assert(popped->pod_count > 0 && engine->cluster.groups.v[popped->entity.row].known);
     struct mst_group_try t = mst_group_try_of(engine, popped);
-    bool error;
-    struct mst_str text = mst_group_refusal(engine, &t, &error);
+    struct mst_str text = mst_group_refusal(engine, &t);
     if (text.p) {
         MST_CALL_HOOKS(group_decided, engine, &t, text);
-        refuse_all(engine, &t, error, text);
+        refuse_all(engine, &t, text);
         mst_engine_release_claims(engine, popped->pods, popped->pod_count);
         return true;
     }
@@ -475,7 +455,7 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
         mst_work_give_up(engine);
         mst_count_group(engine, t.fw->profile, MST_RESULT_ERROR);
         MST_CALL_HOOKS(group_decided, engine, &t, MST_STR(MST_DEVICE_BUDGET_TEXT));
-        refuse_all(engine, &t, true, MST_STR(MST_DEVICE_BUDGET_TEXT));
+        refuse_all(engine, &t, MST_STR(MST_DEVICE_BUDGET_TEXT));
         return true;
     }
     MST_CALL_HOOKS(group_decided, engine, &t, MST_STR_NONE);

@@ -97,9 +97,8 @@ static void rehearse_group(struct mst_preview *preview, struct mst_rehearsal *ou
     struct mst_engine *engine = preview->engine;
     struct mst_group_try *t = &out->group;
     struct mst_preemption *found = &out->no.preemption;
-    bool error;
     *t = mst_group_try_of(engine, &preview->popped);
-    out->refusal = mst_group_refusal(engine, t, &error);
+    out->refusal = mst_group_refusal(engine, t);
     if (out->refusal.p)
         return;
     mst_group_leave_out_deleting(engine, t);

@@ -123,8 +123,7 @@ struct mst_eval *mst_eval_of(struct mst_evals *evals, const struct mst_framework
     struct mst_eval *eval = evals->by_class.v[class_id];
     if (!eval && evals->seen.v[class_id] == serial)
         eval = place_for(evals, fw->view.nodes, class_id,
-                         current(evals->probation, fw, class_id, serial) &&
-                             !fw->view.behaviour.replays_before_4); /* they compiled anew */
+                         current(evals->probation, fw, class_id, serial));
     else if (!eval)
         eval = evals->probation;
     evals->seen.v[class_id] = serial;

@@ -62,7 +62,7 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
     if (rc)
         return rc;
     *ret_instance = mst_packer_new(view->cluster, names);
-    if (view->cluster->devices && !view->behaviour.replays_version_2)
+    if (view->cluster->devices)
         mst_devices_tighten(view->cluster->devices, view->profile,
                             (struct mst_tightening){ mst_packer_packs_driver, *ret_instance });
     return MST_OK;
@@ -75,7 +75,8 @@ static void done(void *instance)
 
 static bool observe(const struct mst_view *view, void *instance, bool afresh)
 {
-    return !view->behaviour.replays_version_2 && mst_packer_observe(instance, afresh);
+    (void)view;
+    return mst_packer_observe(instance, afresh);
 }
 
 static mst_sym_list accelerators(const void *instance)

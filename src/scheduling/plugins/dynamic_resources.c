@@ -65,7 +65,7 @@ static mst_rc init(const struct mst_view *view, const struct mst_value *args, vo
     const int64_t steps = t.filter_ns ? t.filter_ns / step_ns : STEPS_MAX;
     struct mst_device_profile *settings = mst_calloc(1, sizeof(*settings));
     *settings = (struct mst_device_profile){
-        .enabled = !view->behaviour.replays_version_2,
+        .enabled = true,
         .search_steps = MST_MAX(MST_MIN(steps, (int64_t)STEPS_MAX), (int64_t)STEPS_MIN),
         .binding_timeout_ns = t.binding_ns,
     };

@@ -97,8 +97,6 @@ void mst_dynamic_resources_post_filter(const struct mst_view *view, const void *
                                        const struct mst_post_filter *in, struct mst_status *out)
 {
     (void)instance;
-    if (view->behaviour.replays_version_2)
-        return;
     const mst_unplaced_pods pods = { MST_NEW_N(in->arena, struct mst_unplaced_pod, in->pod_count),
                                      in->pod_count };
     for (uint32_t i = 0; i < pods.n; i++)

@@ -230,29 +230,19 @@ static const uint64_t *matches_of(const struct mst_view *view, struct spread_sta
 }
 
 /*
- * A pod that is put on its nominated node for a trial: upstream adds it to the finished counts of
+ * A nominee is put on its nominated node for a trial. Upstream adds it to the finished counts of
  * Filter without asking whether it is terminating or the selector is empty. A member of the same
- * gang that has been given its nominated node is no such pod.
+ * gang that has been given its nominated node is no nominee.
  */
-static bool is_nominated_trial(const struct mst_view *view, const struct mst_pod_row *pod,
-                               uint32_t row)
-{
-    if (!view->behaviour.replays_before_4)
-        return pod->as_nominee;
-    return !pod->assigned && !pod->assumed && pod->nominated != MST_SYM_NONE &&
-           pod->nominated == view->nodes->name[row];
-}
-
 static void count_pod(const struct mst_view *view, struct spread_state *state,
-                      const struct mst_pod_row *pod, uint32_t row)
+                      const struct mst_pod_row *pod)
 {
-    const bool trial = is_nominated_trial(view, pod, row);
     const uint64_t *bits = matches_of(view, state, pod->labels);
     for (uint32_t i = 0; i < state->hard.n; i++) {
         const struct spread_constraint *c = &state->hard.v[i];
         if (!(bits[c->bit / 64] >> c->bit % 64 & 1))
             continue;
-        if (trial || (!pod->deleting && !c->counts_nothing))
+        if (pod->as_nominee || (!pod->deleting && !c->counts_nothing))
             state->now[c->bit]++;
         else if (pod->assigned || pod->assumed)
             state->uncounted_now[c->bit]++;
@@ -282,7 +272,7 @@ static void count_row(const struct mst_view *view, struct spread_state *state, u
     uint32_t pod = may_count(view, state, row) ? view->nodes->first_pod[row] : MST_ROW_NONE;
     for (; pod != MST_ROW_NONE; pod = cluster->pods.v[pod].node_next)
         if (cluster->pods.v[pod].ns == state->ns)
-            count_pod(view, state, &cluster->pods.v[pod], row);
+            count_pod(view, state, &cluster->pods.v[pod]);
     for (uint32_t i = 0; state->dry && i < state->hard.n; i++)
         state->now[i] += state->uncounted_now[i] - state->hard.v[i].uncounted[row];
 }
@@ -290,7 +280,7 @@ static void count_row(const struct mst_view *view, struct spread_state *state, u
 void mst_spread_dry_begin(const struct mst_view *view, void *state_)
 {
     struct spread_state *state = state_;
-    if (state->dry || !state->hard.n || view->behaviour.replays_before_4)
+    if (state->dry || !state->hard.n)
         return;
     for (uint32_t i = 0; i < state->hard.n; i++)
         if (!state->hard.v[i].uncounted)

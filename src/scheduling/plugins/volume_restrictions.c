@@ -129,8 +129,6 @@ static bool is_taken(const struct mst_view *view, const struct mst_pod_volume *v
 {
     if (v->source != MST_VOLUME_PVC || !mst_claim_uses(view->cluster, v->claim_key))
         return false;
-    if (view->behaviour.replays_before_4)
-        return true;
     const struct mst_stored *pvc = mst_volumes_get(view->cluster, MST_VOL_PVC, v->claim_key);
     return pvc && is_once_per_pod(view, &pvc->object.u.pvc);
 }

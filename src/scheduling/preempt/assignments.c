@@ -34,7 +34,7 @@ uint32_t mst_assignments_of(const struct mst_view *view, const struct mst_group_
                                               .skips = m->pick.skips,
                                               .nodes = m->nodes,
                                               .devices = m->pick.devices };
-    if (failed_too && !t->waits && t->code == MST_SUCCESS && !view->behaviour.replays_before_4) {
+    if (failed_too && !t->waits && t->code == MST_SUCCESS) {
         const uint32_t end = count_unseen(t, v, 0, &unseen);
         mst_assert(end == n);
     }

@@ -144,8 +144,8 @@ static mst_requeue judge_group(struct mst_queue *queue, uint32_t group,
     if (g->e.gate_pod != MST_ROW_NONE)
         best = ask_hints(queue, g->e.gate_pod, event);
     if (best == MST_REQUEUE_SKIP &&
-        (mst_q_asks_every_member(queue) ? has_member(queue, g, false)
-                                        : g->e.gate_pod == MST_ROW_NONE))
+        (queue->o.config->behaviour.gate_by_first_member ? g->e.gate_pod == MST_ROW_NONE
+                                                         : has_member(queue, g, false)))
         best = MST_REQUEUE_AFTER_BACKOFF;
     if (best == MST_REQUEUE_NOW || (best == MST_REQUEUE_AFTER_BACKOFF && !g->any_pending))
         return best;

@@ -103,7 +103,6 @@ struct mst_nodes {
     uint64_t image_generation;    /* some node's images changed */
     uint64_t extended_generation; /* some node's allocatable extended resources changed */
     bool images_hidden;
-    bool replays_before_4; /* as in struct mst_behaviour */
 
     mst_sym *name;
     struct mst_str *uid; /* heap */

@@ -48,8 +48,6 @@ static mst_sym label_or(const struct mst_nodes *nodes, uint32_t row, mst_sym key
 {
     const mst_sym value = mst_nodes_label_of(nodes, row, key);
     const mst_sym old = mst_nodes_label_of(nodes, row, old_key);
-    if (nodes->replays_before_4)
-        return value != MST_SYM_NONE ? value : old;
     if (old != MST_SYM_NONE)
         return old;
     return value != MST_SYM_NONE ? value : MST_SYM_EMPTY;
