@@ -30,6 +30,9 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 2 of 7 steps differ" simulate --replay "$recording" ;;
     *v3-volume-timeout*) # After a failed binding, its engine tried the next pod twice.
         expect 1 "replayed to the end: 1 of 7 steps differ" simulate --replay "$recording" ;;
+    *v3-live-adapters*) # Its message said "the scheduler". It has the kind AdapterAPI, in all three phases.
+        expect 1 "replayed to the end: 1 of 18 steps differ" simulate --replay "$recording"
+        check "the forbidden kind holds its pod" grep -q 'muster may not list podgroups.scheduling.x-k8s.io' out ;;
     *muster-v3-two-gangs*) # Its messages called a member that would fit scheduled, and each had an Event.
         expect 1 "replayed to the end: 3 of 15 steps differ" simulate --replay "$recording" ;;
     *v4-queues*) # Its Event of a reclaim gave the preemptor's UID, workloads had none, and no facts were stored.

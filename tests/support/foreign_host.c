@@ -65,8 +65,8 @@ int foreign_placeholders(struct host *h)
 void foreign_api(struct host *h, const char *phase)
 {
     host_apply(h, TEXT(h,
-                       "{apiVersion: internal.muster/v1, kind: AdapterAPI, "
-                       "metadata: {name: coscheduling}, status: {phase: %s}}",
+                       "{apiVersion: internal.muster/v1, kind: APIAvailability, "
+                       "metadata: {name: podgroups.scheduling.x-k8s.io}, status: {phase: %s}}",
                        phase));
 }
 

@@ -44,7 +44,7 @@ static void test_crd_installed_later(struct mst_test *t)
     foreign_pods(h, "abcd", COSCHEDULED, "");
     t_str(t, foreign_after(h, 5), "ab");
     t_int(t, host_count(h, "does not serve podgroups.scheduling.x-k8s.io"), 1);
-    foreign_api(h, "Served");
+    foreign_api(h, "Available");
     foreign_group(h, COSCHEDULING, "{minMember: 4}");
     foreign_node(h, "n1", 1);
     t_str(t, foreign_after(h, 30), "ab");

@@ -156,6 +156,8 @@ static void test_replay_refuses_damage(struct mst_test *t)
           "line 2: \"remove\" needs kind and name" },
         { "{\"muster\":\"recording\",\"version\":2}\n{\"at\":1,\"set\":{\"kind\":\"Pod\"}}",
           "line 2: set: " },
+        { "{\"muster\":\"recording\",\"version\":3}\n{\"at\":1,\"set\":{\"kind\":\"AdapterAPI\"}}",
+          "line 2: an AdapterAPI needs the name" },
         { "{\"muster\":\"recording\",\"version\":2}\n{\"end\":true,\"hash\":\"x\"}",
           "line 2: the hash at the end" },
     };

@@ -325,7 +325,6 @@ static show_hook *const show_hooks[MST_KIND_COUNT] = {
     [MST_KIND_POD_GROUP] = show_group,
     [MST_KIND_COMPOSITE_POD_GROUP] = show_group,
     [MST_KIND_VOLCANO_GROUP] = show_foreign,
-    [MST_KIND_ADAPTER_API] = show_foreign,
     [MST_KIND_API_AVAILABILITY] = show_foreign,
     [MST_KIND_PV] = show_pv,
     [MST_KIND_PVC] = show_pvc,

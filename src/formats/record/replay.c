@@ -1,9 +1,12 @@
 /*
  * replay.c - a recording is fed to a new engine; the first step that does something else is told.
  */
+#include "adapters/adapters.h"
 #include "api/admit.h"
+#include "api/availability.h"
 #include "api/kinds.h"
 #include "cluster/aside.h"
+#include "codec/doc.h"
 #include "manifest/scenario.h"
 #include "record/effect_lines.h"
 #include "record/record.h"
@@ -69,9 +72,30 @@ static bool take_object(void *ctx, struct mst_object *object)
     return true;
 }
 
+/* Release 0.1.0 recorded an APIAvailability as an AdapterAPI, with the name of the adapter. */
+static mst_rc feed_adapter_api(struct replaying *r, const struct mst_value *object, int64_t at_ns,
+                               struct mst_err *err)
+{
+    mst_kind kind = MST_KIND_UNKNOWN;
+    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
+        if (mst_str_is(mst_value_text(object, "metadata.name"), mst_adapter_name(i)))
+            kind = mst_adapter_kind(i);
+    if (kind == MST_KIND_UNKNOWN)
+        return damaged(r, err, "an AdapterAPI needs the name of an adapter with a group object");
+    const struct mst_str phase = mst_value_text(object, "status.phase");
+    const mst_api_state state = mst_str_is(phase, "NotServed")   ? MST_API_NOT_SERVED
+                                : mst_str_is(phase, "Forbidden") ? MST_API_FORBIDDEN
+                                                                 : MST_API_AVAILABLE;
+    const struct mst_object report = mst_api_report(kind, state, &r->arena);
+    mst_engine_event(r->engine, &(struct mst_event){ MST_EVENT_SET, .object = &report }, at_ns);
+    return MST_OK;
+}
+
 static mst_rc feed_set(struct replaying *r, const struct mst_value *object, int64_t at_ns,
                        struct mst_err *err)
 {
+    if (mst_str_is(mst_value_text(object, "kind"), "AdapterAPI"))
+        return feed_adapter_api(r, object, at_ns, err);
     struct taking t = { .r = r, .at_ns = at_ns };
     t.api = mst_scenario_api(r->syms, &r->config.gates, r->config.upstream, &r->arena, &r->diags);
     mst_api_decode(&t.api, object, take_object, &t);

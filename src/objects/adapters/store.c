@@ -243,18 +243,6 @@ static void set_class(struct mst_adapters *a, const struct mst_priority_class *c
     mst_gangs_touch_all(a);
 }
 
-/* Only older recordings have this kind. */
-static void set_adapter_api(struct mst_adapters *a, const struct mst_foreign_group *api)
-{
-    const mst_api_state state = mst_str_is(api->phase, "NotServed")   ? MST_API_NOT_SERVED
-                                : mst_str_is(api->phase, "Forbidden") ? MST_API_FORBIDDEN
-                                                                      : MST_API_AVAILABLE;
-    for (uint32_t i = 0; i < MST_ADAPTER_COUNT; i++)
-        if (mst_str_is(api->meta.name, mst_adapter_name(i)))
-            (void)mst_apis_set(&a->apis, mst_adapter_kind(i), state);
-    mst_gangs_touch_all(a);
-}
-
 static void set_availability(struct mst_adapters *a, const struct mst_object *report, bool exists)
 {
     if (mst_apis_take(&a->apis, report, exists))
@@ -273,8 +261,6 @@ void mst_adapters_object(struct mst_adapters *a, const struct mst_object *object
         set_native(a, &object->u.group, exists);
     else if (object->kind == MST_KIND_PRIORITY_CLASS)
         set_class(a, &object->u.priority_class, exists);
-    else if (object->kind == MST_KIND_ADAPTER_API)
-        set_adapter_api(a, &object->u.foreign);
     else if (object->kind == MST_KIND_API_AVAILABILITY)
         set_availability(a, object, exists);
     else if (object->kind == MST_KIND_HYPER_NODE || object->kind == MST_KIND_NETWORK_TOPOLOGY)

@@ -290,15 +290,6 @@ const struct mst_kind_info mst_kind_api_availability = {
     .schema = &internal,
 };
 
-/* The same in older recordings: named after an adapter; Served, NotServed or Forbidden. */
-const struct mst_kind_info mst_kind_adapter_api = {
-    .group = "internal.muster",
-    .name = "AdapterAPI",
-    .plural = "adapterapis",
-    .versions = { "v1" },
-    .schema = &internal,
-};
-
 /* A pod's metadata from the watch of succeeded pods, which is not ordered with the main watch. */
 const struct mst_kind_info mst_kind_succeeded_pod = {
     .group = "internal.muster",
