@@ -199,10 +199,6 @@ static void inspect_queues(struct session *s)
     inspect_config_map(s, "queues", mst_preflight_lease_namespace(p), MST_STR(MST_QUEUES_NAME));
     if (s->status == 404 && !mst_str_eq(p->own_ns, mst_preflight_lease_namespace(p)))
         inspect_config_map(s, "queues", p->own_ns, MST_STR(MST_QUEUES_NAME)); /* no --identity */
-    if (!mst_preflight_counts_gpus(p))
-        return;
-    inspect_list(s, "queues", "/apis/resource.k8s.io/v1/deviceclasses?limit=500", "DeviceClass");
-    inspect_list(s, "queues", "/apis/resource.k8s.io/v1/resourceclaims?limit=500", "ResourceClaim");
 }
 
 /* These workloads may have no pod now, and the other checks do not need them. */
