@@ -358,25 +358,10 @@ class Warnings(Case):
 
 
 class Preflight(Case):
-    def listed(self, run):
-        Path("end.yaml").write_text(run.at(3600, "-o", "yaml"))
-        files = ["-f", "end.yaml", "-f", "config.yaml", "--scheduler-name", "default-scheduler"]
-        findings = json.loads(muster("preflight", *files, "-o", "json"))["findings"]
-        return [f["object"] for f in findings if f["check"] == "queues" and f["level"] == "warning"]
-
     def test_an_invalid_queue_file_is_named(self):
         for text, line in ("- name: a\n\tnamespaces: [a]", 2), ("- name: a b", 1):
             Path("q.json").write_text(json.dumps(make("ConfigMap", "muster-queues", data={"queues.yaml": text})))
             assert f"queues.yaml is invalid in line {line}: " in muster("preflight", "-f", "q.json", "-o", "json")
-
-    def test_jobs_that_were_not_counted(self):
-        jobs = claiming("a/second", ask("any")) + claiming("a/waits", ask("any", 9)) + claiming("a/known", ask())
-        jobs += [requesting("a/half", {HALF: 1}), pod("a/plain", 1), pod("a/cpu", 0)]
-        parts = (PROVIDING, whole("n0"), plugin("n1", {HALF: 2, GPU: 1}), jobs)
-        assert sorted(self.listed(Run(*parts, teams=[team("a", 1)]))) == ["Pod a/half", "Pod a/second", "Pod a/waits"]
-        assert self.listed(by_name(*parts, teams=[team("a", 1)])) == []
-        assert self.listed(Run(*parts, teams=[team("a", {"cpu": 1})])) == []
-        assert self.listed(Run(*parts)) == []
 
 
 if __name__ == "__main__":

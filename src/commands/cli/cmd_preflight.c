@@ -160,7 +160,6 @@ static int run(const struct mst_args *args)
     mst_vec_done(&p.daemons);
     mst_map_done(&p.adopted);
     mst_vec_done(&p.queues);
-    mst_vec_done(&p.gpu_uses);
     mst_vec_done(&p.volcano.groups);
     mst_map_done(&p.volcano.group_ids);
     mst_map_done(&p.volcano.classes);

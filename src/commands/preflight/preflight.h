@@ -53,13 +53,6 @@ struct mst_defined_queue {
     struct mst_str object, rules;
 };
 
-/* An extended resource, or else the claim "ns/name", of one of muster's pods. */
-struct mst_gpu_use {
-    struct mst_str job;
-    mst_sym resource;
-    struct mst_str claim;
-};
-
 struct mst_daemon {
     struct mst_str object;
     const struct mst_pod_spec *spec;
@@ -103,8 +96,6 @@ struct mst_preflight {
     struct mst_str own_ns, own_config_map; /* with the --config of a muster pod; may be empty */
     uint32_t queue_sources;                /* bit i: a configuration has mst_team_source i */
     MST_VEC(struct mst_defined_queue) queues;
-    bool gpus_settled; /* countGPUs is set, or the queues do not count nvidia.com/gpu */
-    MST_VEC(struct mst_gpu_use) gpu_uses;
     struct mst_limit_facts limits;
     struct mst_volcano_facts volcano;
     struct mst_cluster cluster; /* It has only nodes and their devices. */
@@ -150,20 +141,11 @@ void mst_preflight_limit_values(struct mst_preflight *p, const struct mst_value 
 void mst_preflight_check_limits(struct mst_preflight *p);
 void mst_preflight_limits_done(struct mst_preflight *p);
 
-static inline bool mst_preflight_counts_gpus(const struct mst_preflight *p)
-{
-    return p->queue_sources && !p->gpus_settled;
-}
-/* Fills p->gpu_uses from one of muster's pods. */
-void mst_preflight_note_gpus(struct mst_preflight *p, const struct mst_pod *pod);
-/* Reports the jobs that queues count more of than before, after all of the input. */
-void mst_preflight_check_gpus(struct mst_preflight *p);
-
 void mst_preflight_levels_init(struct mst_preflight *p);
 void mst_preflight_levels_done(struct mst_preflight *p);
 /* Reads the arguments of muster's scheduler profile that decide the levels. */
 void mst_preflight_level_args(struct mst_preflight *p, const struct mst_value *profile);
-/* Adds a Node or an object of DRA to p->cluster, and a Pod to p->gpu_uses, if it can be decoded. */
+/* Adds a Node, a ResourceSlice or a DeviceClass to p->cluster, if it can be decoded. */
 void mst_preflight_inspect_hardware(struct mst_preflight *p, const struct mst_document *document);
 /* Reports the levels, after all of the input. */
 void mst_preflight_check_levels(struct mst_preflight *p);

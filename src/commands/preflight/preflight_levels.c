@@ -66,10 +66,6 @@ void mst_preflight_inspect_hardware(struct mst_preflight *p, const struct mst_do
         (void)mst_cluster_node_set(&p->cluster, &object->u.node);
     else if (object->kind == MST_KIND_RESOURCE_SLICE || object->kind == MST_KIND_DEVICE_CLASS)
         (void)mst_inventory_set(p->cluster.devices, object);
-    else if (object->kind == MST_KIND_RESOURCE_CLAIM)
-        (void)mst_claim_set(p->cluster.devices, &object->u.claim);
-    else if (object->kind == MST_KIND_POD)
-        mst_preflight_note_gpus(p, &object->u.pod);
 }
 
 static void check_key(struct mst_preflight *p, mst_sym key)

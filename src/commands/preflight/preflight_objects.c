@@ -211,8 +211,6 @@ static void inspect_pod(const struct inspection *in, const struct mst_document *
         if (runs(container, "muster")) /* It cannot place its own pods. */
             return;
     const bool ours = mst_str_eq(name.n ? name : MST_STR("default-scheduler"), p->scheduler_name);
-    if (ours)
-        mst_preflight_inspect_hardware(p, d);
     if (!node.n || is_per_node(pod))
         return;
     uint64_t users = 0;

@@ -5,22 +5,9 @@
  */
 #include "api/queue_objects.h"
 #include "config/queue_args.h"
-#include "dra/gpus.h"
 #include "inspect/volcano.h"
 #include "preflight/preflight.h"
 #include "teams/document.h"
-
-/* Whether the queues guarantee other resources, and set no amount of GPUs. */
-static bool ignores_gpus(const struct mst_syms *syms, const struct mst_team_tree *tree)
-{
-    bool guarantees = false, names_gpus = false;
-    MST_EACH_ITEM (resource, tree->resources) {
-        const struct mst_str name = mst_amount_resource(mst_sym_str(syms, resource->name));
-        guarantees |= resource->guaranteed;
-        names_gpus |= mst_str_is(name, MST_GPU_RESOURCE);
-    }
-    return guarantees && !names_gpus;
-}
 
 static void report_first_error(struct mst_preflight *p, const struct mst_diags *diags)
 {
@@ -43,11 +30,8 @@ static void report_first_error(struct mst_preflight *p, const struct mst_diags *
 static void inspect_document(struct mst_preflight *p, struct mst_str document)
 {
     MST_AUTO(mst_diags) diags = { 0 };
-    struct mst_syms *syms = p->cluster.syms;
-    struct mst_team_tree *tree = mst_team_document_read(syms, document, &diags);
-    if (tree)
-        p->gpus_settled |= ignores_gpus(syms, tree);
-    else
+    struct mst_team_tree *tree = mst_team_document_read(p->cluster.syms, document, &diags);
+    if (!tree)
         report_first_error(p, &diags);
     mst_team_tree_free(p->limits.tree);
     p->limits.tree = tree;
@@ -60,7 +44,6 @@ void mst_preflight_queue_source(struct mst_preflight *p, const struct mst_value 
         if (!mst_str_is(mst_value_text(plugin, "name"), "GangScheduling") ||
             !mst_value_at(plugin, "args.queues"))
             continue;
-        p->gpus_settled |= mst_value_text(plugin, "args.queues.countGPUs").n > 0;
         const struct mst_str name = mst_value_text(plugin, "args.queues.source");
         for (mst_team_source source = MST_TEAMS_CONFIG_MAP; source <= MST_TEAMS_KAI; source++)
             if (name.n ? mst_str_is(name, mst_team_source_name(source))

@@ -224,7 +224,6 @@ void mst_preflight_conclude(struct mst_preflight *p)
     mst_preflight_check_levels(p);
     mst_preflight_check_queues(p);
     mst_preflight_check_limits(p);
-    mst_preflight_check_gpus(p);
     mst_preflight_check_volcano(p);
     describe_order(p);
     close_checks(p);

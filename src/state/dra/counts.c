@@ -140,13 +140,6 @@ static int64_t devices_in(const struct mst_devices *d, const struct mst_device_r
     return sum;
 }
 
-int64_t mst_devices_of_claim(const struct mst_devices *d, const struct mst_device_rule *rule,
-                             struct mst_str key)
-{
-    const struct mst_claim *claim = mst_map_get_ptr(&d->claims, key);
-    return claim && claim->plan ? devices_in(d, rule, claim) : 0;
-}
-
 static bool is_declared(const struct mst_use *use)
 {
     return use->claim && !use->extended && use->claim->plan;

@@ -30,9 +30,6 @@ int64_t mst_devices_weight(const struct mst_devices *devices, const struct mst_d
 /* Likewise for any one device of a class. */
 int64_t mst_devices_class_weight(const struct mst_devices *devices,
                                  const struct mst_device_rule *rule, mst_sym class_name);
-/* As below, for the claim "ns/name". */
-int64_t mst_devices_of_claim(const struct mst_devices *devices, const struct mst_device_rule *rule,
-                             struct mst_str key);
 
 /*
  * The devices in the pod's claims: those allocated, else the least that could be. Admin access is
