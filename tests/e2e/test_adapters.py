@@ -136,7 +136,7 @@ def check_commands(env):
 
 
 def check_without_permission(env):
-    """The role of an earlier release lacks the foreign kinds."""
+    """The role lacks the foreign kinds."""
     role = "/apis/rbac.authorization.k8s.io/v1/clusterroles/muster"
     env.api.patch(role, {"rules": [
         rule for rule in env.api.get(role)["rules"]
@@ -223,7 +223,7 @@ def gang_state_on_an_older_server(outer):
         explanation = ask(env, "explain", "pg/big")
         outer.note(explanation)
         assert "for this job" in explanation and request["metadata"]["name"] in explanation, explanation
-        assert "estimatedStart" in json.loads(ask(env, "status", "-o", "json"))["groups"][0]
+        assert "nodes are reserved for it" in json.loads(ask(env, "status", "-o", "json"))["groups"][0]["message"]
         env.api.delete(f"{pods}/done-0", grace=0)
         add_pod(env, "big", "late", {})
         recording = env.plane.path("recording")

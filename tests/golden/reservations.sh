@@ -9,9 +9,7 @@ expect 3 'scheduling.muster/Reserved' simulate -f "$root/examples/backfill" --no
 grep -v simulate.muster/ out >snapshot.yaml
 expect 3 'nodes are reserved for it; capacity for 1 of 2 pods' status -f snapshot.yaml
 absent 'estimated start'
-for key in estimatedStart expectedStart; do
-    expect 3 "\"$key\": \"2026-06-01T00:40:00Z\"" status -f snapshot.yaml -o json
-done
+expect 3 '"expectedStart": "2026-06-01T00:40:00Z"' status -f snapshot.yaml -o json
 expect 3 'at 2026-06-01T00:40:00Z, when job/tune ends' explain -f snapshot.yaml podgroup/train
 expect 3 'for default/train' explain -f snapshot.yaml job/sweep
 expect 3 '"waitsFor"' explain -f snapshot.yaml podgroup/train -o json

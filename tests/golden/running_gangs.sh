@@ -293,7 +293,7 @@ for form in labels coscheduling volcano; do
     run "$form: a reservation whose carrier is replaced"
     saw 'muster/Reserved' '300 485 1200'
     state 10m
-    expect 3 estimatedStart status -f state.yaml -o json
+    expect 3 'nodes are reserved for it' status -f state.yaml -o json
     expect 3 'for this job' explain -f state.yaml
 
     args 'provisioningClassName: atomic.example.com, provisioningTimeout: 1h'

@@ -233,11 +233,12 @@ static void judge_waiting(struct mst_status_list *list, struct mst_group_status 
         mst_report_condition(&group->object->u.group.conditions, MST_COND_RESERVED);
     struct mst_str message =
         said ? mst_shown_refusal(list->diagnosis, said->message) : MST_STR_NONE;
+    bool has_estimate = false;
     if (reserved && mst_str_is(reserved->status, "True") && group->quorum_bound < minimum) {
         message = mst_without_facts(reserved->message, &list->arena);
-        group->estimated_start = mst_reservation_estimate(message);
+        has_estimate = mst_reservation_estimate(message).n > 0;
     }
-    if (group->estimated_start.n) { /* The plan leaves out what the forecast knows. */
+    if (has_estimate) { /* The plan leaves out what the forecast knows. */
         const char *rest = memchr(message.p, ';', message.n);
         message =
             mst_arena_printf(&list->arena, "nodes are reserved for it%.*s",
@@ -618,8 +619,6 @@ static void collect_starts(struct mst_status_list *list, const struct mst_ns_sco
                          group->name);
         if (start && !mst_start_blocker(list->diagnosis, start))
             group->expected_start = mst_start_time(start, &list->arena);
-        if (group->estimated_start.n && group->expected_start.n)
-            group->estimated_start = group->expected_start;
     }
 }
 

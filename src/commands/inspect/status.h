@@ -35,8 +35,7 @@ struct mst_group_status {
     const struct mst_pod *waiter; /* its first member without a node */
     const char *health;           /* of a gang that has started, else NULL */
     struct mst_str health_message;
-    struct mst_str estimated_start; /* RFC 3339; absent without a reservation */
-    struct mst_str expected_start;  /* RFC 3339; absent without a forecast */
+    struct mst_str expected_start; /* RFC 3339; absent without a forecast */
     const char *state;
     mst_style style;
     struct mst_str message;

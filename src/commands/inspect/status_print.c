@@ -340,8 +340,6 @@ static void group_json(struct mst_status_list *list, const struct mst_group_stat
     mst_jw_put_nonempty(w, "message", group->message);
     if (group->blocker)
         mst_jw_put_nonempty(w, "layer", mst_str_of(mst_layer_name(group->blocker->layer)));
-    if (group->estimated_start.n)
-        mst_jw_put_nonempty(w, "estimatedStart", group->estimated_start);
     mst_jw_put_nonempty(w, "expectedStart", group->expected_start);
     if (group->health) {
         mst_jw_put_nonempty(w, "health", mst_str_of(group->health));

@@ -413,14 +413,10 @@ static void class_json(const struct mst_class_explanation *c, struct mst_json_wr
     mst_jw_object_end(w);
 }
 
-static void reservations_json(const mst_reservation_views *all, struct mst_str expected,
-                              struct mst_json_writer *w)
+static void reservations_json(const mst_reservation_views *all, struct mst_json_writer *w)
 {
     if (!all->n)
         return;
-    for (uint32_t i = 0; i < all->n; i++)
-        if (all->v[i].own && !all->v[i].awaits_nodes)
-            mst_jw_put_str(w, "estimatedStart", expected.n ? expected : all->v[i].start);
     mst_jw_put_array(w, "reservations");
     for (uint32_t i = 0; i < all->n; i++) {
         const struct mst_reservation_view *r = &all->v[i];
@@ -488,7 +484,7 @@ void mst_explanation_json(const struct mst_explanation *e, struct mst_json_write
     }
     mst_situation_json(&e->situation, w);
     mst_explanation_queue_json(e, w);
-    reservations_json(&e->reservations, e->situation.start.time, w);
+    reservations_json(&e->reservations, w);
     mst_explanation_held_json(e, w);
     if (e->request.name.n)
         request_json(&e->request, w);
