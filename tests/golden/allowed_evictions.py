@@ -239,11 +239,12 @@ class Configuration(Case):
             self.assertIn(says, text)
 
     def test_the_printed_configuration_keeps_the_list(self):
-        for value in [], ["Reclaim"]:
-            Path("values.yaml").write_text(json.dumps({"scheduling": {"evictions": value}}))
+        default = ["Priority", "Reclaim", "TimeLimit", "Move", "Release", "Restart"]
+        for given in {"evictions": []}, {"evictions": ["Reclaim"]}, {"maxMovesPerHour": 3}:
+            Path("values.yaml").write_text(json.dumps({"scheduling": given}))
             printed = json.loads(muster("config", "show", "--config", "values.yaml", "-o", "json"))
             args = [p["args"] for p in printed["profiles"][0]["pluginConfig"] if p["name"] == "GangScheduling"]
-            self.assertEqual(args[0]["evictions"], value)
+            self.assertEqual(args[0]["evictions"], given.get("evictions", default))
 
 
 class Commands(Case):

@@ -56,10 +56,11 @@ void mst_evictions_print(const struct mst_args_reader *r, const struct mst_value
                          struct mst_json_writer *w)
 {
     const struct mst_eviction_list list = mst_evictions_read(r, args);
-    if (!list.forbidden) /* Earlier releases can then read the printed configuration. */
-        return;
-    mst_jw_key(w, MST_EVICTIONS_FIELD);
-    mst_jw_value(w, value_of(args));
+    mst_jw_put_array(w, MST_EVICTIONS_FIELD);
+    for (mst_eviction_reason reason = 0; reason < MST_EVICTED_REST; reason++)
+        if (mst_evicts_for_reason(list, reason))
+            mst_jw_str(w, mst_str_of(mst_eviction_reasons[reason]));
+    mst_jw_array_end(w);
 }
 
 struct mst_eviction_list mst_config_evictions(const struct mst_config *config)
