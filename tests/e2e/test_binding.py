@@ -67,7 +67,7 @@ def binding_refused(env):
             assert event["regarding"]["kind"] == "PodGroup", event
             assert "quarantined" in event["note"], event
             assert "quarantined" in env.pod_condition("g-3")[2], env.pod_condition("g-3")
-            assert scheduler.gauges(GAUGE) == scheduler.gauges("muster_gangs_below_min_count") == {"": 1}
+            assert scheduler.gauges(GAUGE) == {"": 1}
         env.wait_bound(4, "g-")
         procs.until("the gauge is 0", 10, lambda: scheduler.gauges(GAUGE) == {})
         assert not env.bound("other")

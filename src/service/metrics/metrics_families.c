@@ -219,9 +219,6 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
         { .name = "muster_gangs_partly_bound", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "Number of gangs that have been partly bound, with members pending, for at "
                   "least 10 seconds." },
-    [MST_FAM_INCOMPLETE_GANGS_DEPRECATED] =
-        { .name = "muster_gangs_below_min_count", .stability = "ALPHA", .type = MST_GAUGE,
-          .help = "(Deprecated) Use muster_gangs_partly_bound, which has the same value." },
     [MST_FAM_GANGS] =
         { .name = "muster_gangs", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "Number of gangs that have started, by health: Running, Completing, NotReady, "
