@@ -29,7 +29,6 @@ def planted_secret(env):
     recording, applied = Path(env.plane.path("planted.jsonl")), Path(env.plane.path("planted.json"))
     with env.scheduler(flags=("--record", str(recording))):
         pass
-    recording.chmod(0o644)  # as an earlier release has left it
     applied.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": list(manifests(env.ns))}))
     with env.scheduler(flags=("--record", str(recording), "-v=6")) as scheduler:
         env.plane.kubectl("apply", "-f", str(applied))

@@ -175,28 +175,6 @@ static void test_a_crash_on_a_kin_that_is_aside_hides_its_pods(struct mst_test *
                 .aside.unread);
 }
 
-/* muster 0.10.0 has written this note, and was not restarted after the second crash. */
-static void test_a_note_of_an_earlier_release(struct mst_test *t)
-{
-    static const char text[] =
-        "muster crash note 1, version 0.10.0, scheduler muster\n"
-        "fe61b1ef8a37842a 781c56abe0113c60 4c833d58f1853193 000000006b3c243c "
-        "0000000000000001 0000000000000000 Job a/lr-0\n"
-        "5b0e5045f6b271f2 1f74d43531b8597f 7bf8716d66494ebb 0000000000000000 "
-        "0000000000000000 0000000000000000 Job a/lr-1\n";
-    const struct mst_note_owner owner = { "0.10.0", MST_STR("muster") };
-    const int64_t now_ns = 1799102648 * MST_NS_PER_S;
-    MST_AUTO(mst_crash_note) note = { 0 };
-    struct mst_err err;
-    t_int(t, mst_crash_note_read(mst_str_of(text), owner, now_ns, &note, &err), MST_OK);
-    t_int(t, note.jobs.n, 2);
-    for (uint32_t i = 0; i < note.jobs.n; i++) {
-        t_str(t, mst_str_of(note.jobs.v[i].title), i ? "Job a/lr-1" : "Job a/lr-0");
-        t_int(t, note.jobs.v[i].crashes, 1);
-        t_int(t, note.jobs.v[i].aside.until_ns, now_ns + 15 * MINUTE);
-    }
-}
-
 static void test_a_name_adds_no_line(struct mst_test *t)
 {
     MST_AUTO(mst_buf) file = { 0 };
@@ -283,5 +261,4 @@ MST_TEST_MAIN(T(test_the_time_doubles_up_to_a_day), T(test_either_key_identifies
               T(test_a_full_note_drops_the_first_to_end), T(test_a_name_adds_no_line),
               T(test_a_second_sibling_sets_the_kin_aside), T(test_one_job_does_not_stop_its_kin),
               T(test_a_crash_on_a_kin_that_is_aside_hides_its_pods),
-              T(test_a_note_of_an_earlier_release), T(test_damaged_and_foreign_notes),
-              T(test_each_problem_costs_one_line))
+              T(test_damaged_and_foreign_notes), T(test_each_problem_costs_one_line))

@@ -171,10 +171,7 @@ static void test_update_is_refused(struct mst_test *t)
         rig_reply(&r, 0, 422, "invalid");
         serve(t, &r, 1, (struct claim){ 0 });
         rig_reply(&r, 2, forbidden ? 403 : 422, "no");
-        t_answers(t, &r,
-                  forbidden ? "failed 1: invalid; an update, which would keep the bytes of driver "
-                              "parameters, was refused: no\n"
-                            : "failed 1: no\n");
+        t_answers(t, &r, "failed 1: no\n");
         rig_stop(&r, t);
     }
 }

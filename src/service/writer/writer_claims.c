@@ -2,7 +2,7 @@
  * writer_claims.c - what responses mean for writes with a JSON payload, those to claims above all.
  *
  * These writes are idempotent, so a lost response needs no check. A patch comes first, because
- * older roles allow no update. If the server finds it invalid, perhaps for bytes that it would
+ * an update needs a read. If the server finds it invalid, perhaps for bytes that it would
  * change, a read and an update (claim_update.h) take its place.
  */
 #include "codec/doc.h"
@@ -182,18 +182,11 @@ static struct mst_work_verdict judge_update(struct mst_work *work, const struct 
     case MST_REPLY_CONFLICT:
         return ++work->conflicts <= CONFLICTS_MAX ? mst_work_go_to(work, MST_STAGE_READ)
                                                   : mst_work_failed(reply->problem);
-    case MST_REPLY_REFUSED:
-        if (reply->status != 403)
-            break;
-        mst_buf_printf(&work->problem,
-                       "; an update, which would keep the bytes of driver parameters, was "
-                       "refused: %.*s",
-                       MST_ARG(reply->problem));
-        return mst_work_failed(mst_buf_span(&work->problem));
     case MST_REPLY_DONE:
         if (work->stage == MST_STAGE_READ)
             return prepare_update(work, reply->body);
         break;
+    case MST_REPLY_REFUSED:
     case MST_REPLY_GONE:
     case MST_REPLY_ANOTHER: break;
     }
