@@ -1,4 +1,4 @@
-# `make docs` builds this site. Released messages name pages of docs/, so list one that moves in docs/moved.md.
+# `make docs` builds this site.
 site_name: muster
 site_description: A gang scheduler for Kubernetes
 site_dir: build/site
@@ -49,7 +49,7 @@ nav:
   - guide/kueue.md
   - guide/switch.md
 - Reference:
-  - Lists: [arguments.md, labels.md, metrics.md, alerts.md, moved.md]
+  - Lists: [arguments.md, labels.md, metrics.md, alerts.md]
   - Gangs: [inferred-gangs.md, adapters.md, gang-health.md, restarts.md]
   - Placement: [packing.md, topology.md, devices.md, faulty-nodes.md, extenders.md]
   - Full clusters: [queues.md, node-pools.md, preemption.md, reservations.md, consolidation.md, autoscalers.md]

@@ -1,8 +1,7 @@
-"""Hooks for MkDocs that add the man pages and the linked files outside docs/, and redirect moved pages.
+"""Hooks for MkDocs that add the man pages and the linked files outside docs/.
 
 The pages are written to be read in a checkout, so their links lead to deploy/README.md, examples and manifests.
-On the site, those files are under repository/. The redirects come from docs/moved.md, so the build checks their
-targets as it does any link. The text `man muster-COMMAND` becomes a link to that man page.
+On the site, those files are under repository/. The text `man muster-COMMAND` becomes a link to that man page.
 """
 import os
 import re
@@ -14,15 +13,6 @@ ROOT = Path(__file__).resolve().parent.parent
 DOCS = ROOT / "docs"
 LINK = re.compile(r"(?<=\]\()[^():#\s]+(?=[#)])")
 MAN_COMMAND = re.compile(r"(?<!\[)`man (muster[\w-]*)`")
-MOVE = re.compile(r"- `(?P<old>[\w/-]+)\.md` is now in \[.*\]\((?P<new>[\w/-]+)\.md(?P<anchor>#[\w-]+|)\)\.")
-# An old address with an anchor keeps it, since the sections have moved with their titles.
-REDIRECT = """<!doctype html>
-<title>Moved</title>
-<link rel="canonical" href="{page}">
-<script>location.replace("{page}" + (location.hash || "{anchor}"))</script>
-<noscript><meta http-equiv="refresh" content="0; url={page}{anchor}"></noscript>
-<a href="{page}{anchor}">This page has moved.</a>
-"""
 sources: dict[str, Path] = {}  # The key is the path of a page within the site.
 
 
@@ -61,24 +51,10 @@ def man_page(path: Path) -> str:
     return f"# {path.stem}(1)\n{body}"
 
 
-def redirects() -> dict[str, str]:
-    """The HTML for each old address."""
-    found = {}
-    for line in re.findall(r"^- .*", (DOCS / "moved.md").read_text(), re.M):
-        move = MOVE.fullmatch(line)
-        if not move or (DOCS / f"{move['old']}.md").exists():
-            raise ValueError(f"docs/moved.md: expected a page that is gone, and a link to its new place: {line}")
-        page = os.path.relpath(f"{move['new']}.html", Path(move["old"]).parent)
-        found[f"{move['old']}.html"] = REDIRECT.format(page=page, anchor=move["anchor"])
-    return found
-
-
 def on_files(files: Any, config: Any) -> None:
     sources.clear()
     sources.update({file.src_uri: DOCS / file.src_uri for file in files.documentation_pages()})
     generated = files.documentation_pages()[0].generated
-    for address, html in redirects().items():
-        files.append(generated(config, address, content=html))
     unread = list(sources.values())
     while unread:
         page = unread.pop()

@@ -86,7 +86,7 @@ def commands(block: str) -> Iterator[tuple[str, str]]:
 
 def anchors(page: Path) -> set[str]:
     seen: Counter[str] = Counter()
-    found = set(re.findall(r'<a id="([\w-]+)">', page.read_text()))  # These keep old addresses working.
+    found = set()
     for title in re.findall(r"^#+ (.*)", split(page)[1], re.M):
         anchor = re.sub(r"[^\w -]", "", re.sub(r"\]\(.*?\)", "", title).lower()).replace(" ", "-")
         found.add(f"{anchor}-{seen[anchor]}" if seen[anchor] else anchor)
