@@ -40,7 +40,7 @@ jobs:
     - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with:
-        fetch-depth: 0 # upgrade-test builds an earlier release
+        fetch-depth: 0 # upgrade-test builds a release from the history
         persist-credentials: false
     - uses: ./.github/actions/tools
     - run: make --keep-going ${{ matrix.targets }} FUZZ_SECONDS=300 SEED=${{ github.run_number }}00000

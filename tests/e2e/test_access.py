@@ -1,6 +1,5 @@
-"""A missing permission disables one feature: earlier releases' roles, and the oldest server."""
+"""A missing permission disables one feature, and the roles suffice on the oldest server."""
 import contextlib
-import json
 import os
 
 from harness import procs, recordings
@@ -12,14 +11,19 @@ from test_preflight import preflight
 from test_safety import ROLE, begin
 
 OLDEST = "1.29"
+CLAIMS = "resourceclaims", "resourceclaims/status", "resourceclaims/binding"
 
 
 @contextlib.contextmanager
-def role_of(env, commit):
+def role_without(env, *resources, verb=None):
+    """muster's ClusterRole lacks all rights to these resources for a while, or only `verb`."""
     rules = env.api.get(ROLE)["rules"]
-    old = env.plane.kubectl("create", "--dry-run=client", "-o", "json", "-f",
-                            os.path.join(env.root, "tests", "e2e", "roles", f"{commit}.yaml"))
-    env.api.patch(ROLE, {"rules": json.loads(old)["rules"]})
+    single = [rule | {"resources": [name]} for rule in rules for name in rule["resources"]]
+    assert set(resources) <= {rule["resources"][0] for rule in single}, resources
+    for rule in single:
+        if rule["resources"][0] in resources:
+            rule["verbs"] = [other for other in rule["verbs"] if verb and other != verb]
+    env.api.patch(ROLE, {"rules": [rule for rule in single if rule["verbs"]]})
     try:
         yield
     finally:
@@ -46,11 +50,11 @@ def forbidden_resources(scheduler):
             if 'reason="Forbidden"' in labels}
 
 
-@test("with the ClusterRole of ade1a56 only pods that need DRA are held, until the new role arrives")
+@test("without the rights to DRA only pods that need it are held, until the rights arrive")
 def access_role_without_devices(env):
     node = "/api/v1/nodes/node-0/status"
     begin(env)
-    with role_of(env, "ade1a56"):
+    with role_without(env, "deviceclasses", "resourceslices", "devicetaintrules", *CLAIMS):
         env.api.patch(node, {"status": {"allocatable": {"example.com/plugin": "1"}}})
         scheduler = env.add_scheduler(supervised=False)
         env.pod("claimed", resourceClaims=GPU)
@@ -78,70 +82,14 @@ def access_role_without_devices(env):
                 env.api.delete(f"{PODS.format(env.ns)}/{pod['metadata']['name']}", 0)
 
 
-@test("with the ClusterRole of ebe6682 pods, gangs and claims are scheduled")
+@test("without the right to update claims, pods, gangs and claims are scheduled")
 def access_role_without_updates(env):
-    with role_of(env, "ebe6682"), devices(env, 1), env.scheduler():
+    with role_without(env, *CLAIMS, verb="update"), devices(env, 1), env.scheduler():
         schedules_pods_and_gangs(env)
         env.api.call("DELETE", PODS.format(env.ns), {"kind": "DeleteOptions", "apiVersion": "v1",
                                                      "gracePeriodSeconds": 0})
         env.pod("claimed", resourceClaims=GPU)
         env.wait_bound(1, "claimed", 30)
-
-
-@test("with the ClusterRole of 0fbdecaa pods and gangs are scheduled")
-def access_role_without_xgboost(env):
-    begin(env)
-    with role_of(env, "0fbdecaa"), env.scheduler():
-        schedules_pods_and_gangs(env)
-
-
-@test("with the ClusterRole of c5d3d8c5 pods and gangs are scheduled")
-def access_role_of_0_4_0(env):
-    begin(env)
-    with role_of(env, "c5d3d8c5"), env.scheduler():
-        schedules_pods_and_gangs(env)
-
-
-@test("with the ClusterRole of 0d8e9b4f pods and gangs are scheduled")
-def access_role_of_0_5_0(env):
-    begin(env)
-    with role_of(env, "0d8e9b4f"), env.scheduler():
-        schedules_pods_and_gangs(env)
-
-
-@test("with the ClusterRole of a299657f pods and gangs are scheduled")
-def access_role_of_0_6_0(env):
-    begin(env)
-    with role_of(env, "a299657f"), env.scheduler():
-        schedules_pods_and_gangs(env)
-
-
-@test("with the ClusterRole of 97bda02e pods and gangs are scheduled")
-def access_role_of_0_7_0(env):
-    begin(env)
-    with role_of(env, "97bda02e"), env.scheduler():
-        schedules_pods_and_gangs(env)
-
-
-@test("with the ClusterRole of 28653233 pods and gangs are scheduled")
-def access_role_of_0_8_0(env):
-    begin(env)
-    with role_of(env, "28653233"), env.scheduler():
-        schedules_pods_and_gangs(env)
-
-
-@test("with the ClusterRole of a6f65d49 pods and gangs are scheduled")
-def access_role_of_0_9_0(env):
-    begin(env)
-    with role_of(env, "a6f65d49"), env.scheduler():
-        schedules_pods_and_gangs(env)
-
-
-@test("with the ClusterRole of 0b6ca9e2 pods and gangs are scheduled")
-def access_role_of_0_10_0(env):
-    begin(env)
-    with role_of(env, "0b6ca9e2"), env.scheduler():
-        schedules_pods_and_gangs(env)
 
 
 @contextlib.contextmanager

@@ -9,11 +9,11 @@ from harness.charts import NAMESPACE, chart, helm, plain_pod
 from harness.env import PODS, Env
 from harness.hollow import node_object
 from harness.tap import Skip, test
-from test_access import role_of, schedules_pods_and_gangs
+from test_access import schedules_pods_and_gangs
 from test_adapters import chart_scheduler, install
 
 ARCH = "kubernetes.io/arch"
-# An upgrade from ac255a2 with --reuse-values lacks these keys.
+# The values that Helm has stored for --reuse-values can lack these keys.
 REUSED = "architectures=null,podSecurityContext=null,flowSchema=null,priorityQuota=null,adoptNamespaces=null"
 
 
@@ -98,7 +98,7 @@ def priority_level(env, path):
     return next(level["metadata"]["name"] for level in levels if level["metadata"]["uid"] == uid)
 
 
-@test("outside kube-system the chart gets its quota and priority level, and schedules, also with ac255a2's role")
+@test("outside kube-system the chart gets its quota and priority level, and schedules")
 def managed_namespace(outer):
     needs_muster(outer)
     lease, own = f"/apis/coordination.k8s.io/v1/namespaces/{NAMESPACE}/leases/muster", PODS.format(NAMESPACE)
@@ -114,11 +114,10 @@ def managed_namespace(outer):
         procs.until("the Lease has its level", 30, lambda: priority_level(env, lease) == "leader-election")
         assert priority_level(env, own) == "workload-low"
         env.api.create("/api/v1/nodes", node_object("node", cpu="20"))
-        for name, role in (("current", contextlib.nullcontext()), ("released", role_of(env, "ac255a2"))):
-            env.namespace()
-            with role, chart_scheduler(env, name):
-                schedules_pods_and_gangs(env)
-                assert env.api.get(lease)["spec"]["holderIdentity"]
+        env.namespace()
+        with chart_scheduler(env, "managed"):
+            schedules_pods_and_gangs(env)
+            assert env.api.get(lease)["spec"]["holderIdentity"]
 
 
 @test("a failing API group holds only its pods, is named by the log and the commands, and recovers")

@@ -193,7 +193,7 @@ class Recordings(Case):
         Path("part").write_text(text)
         return muster("simulate", "--replay", "part")
 
-    def test_it_replays_wherever_it_breaks_off(self):
+    def test_the_replay_works_wherever_it_breaks_off(self):
         text = self.record()
         for size in range(text.index("\n"), len(text) - 2, 1999):
             answer = self.replay(text[:size])

@@ -134,7 +134,7 @@ class Figures(unittest.TestCase):
             line = simulated.simulate(Path(os.environ["MUSTER"]), loads.blocked_claim(for_days=True), side)
             self.assertEqual((line["evictions"], round(line["owed_gpu_hours"])), (evictions, owed))
 
-    def test_tables_weight_replays_by_their_jobs(self):
+    def test_tables_weight_each_replay_by_its_jobs(self):
         lines = [{"jobs": {"all": 1}, "total_wait_h": {"all": 8}}, {"jobs": {"all": 3}, "total_wait_h": {"all": 0}}]
         self.assertEqual(layouts.mean_wait(lines, "all"), "2.00")
 

@@ -179,7 +179,7 @@ sim 0 'pods: 3 bound, 0 pending, 1 deleted' 3 --no-expand --until 5m
 sim 0 'pods: 2 bound, 0 pending, 1 finished, 1 deleted' 3 --no-expand
 { spark w "$ON" 'spark.executor.memory: much' && driver; } >in.yaml
 sim 0 'not scheduled as a gang: its spec is too large, or invalid' 1 --no-expand -o effects
-# No pod waits with a ClusterRole of an earlier version, nor in an application that is no gang.
+# No pod waits if the ClusterRole lacks the kind, nor in an application that is no gang.
 api() { object internal.muster/v1 APIAvailability 'name: sparkapplications.sparkoperator.k8s.io' "status: {phase: $1}"; }
 { api Forbidden && driver && executor 1 1s; } >in.yaml
 sim 0 'pods: 2 bound' 3 --no-expand --until 2s

@@ -60,10 +60,9 @@ cp "$root/deploy/base/rbac.yaml" in.yaml
 finds 0 'has the required permissions'
 finds 0 'lack its ClusterRoleBinding' --identity other/account
 finds 3 'lacks leases in coordination.k8s.io (get, update)' --scheduler-name default-scheduler
-cp "$root/tests/e2e/roles/ade1a56.yaml" old.yaml
-sed -n '/^---/,$p' in.yaml >>old.yaml
+sed '/^- apiGroups: \[resource.k8s.io\]/,+2d' in.yaml >no-devices.yaml
 expect 0 'resourceclaims in resource.k8s.io (list, watch), so pods that need DRA devices are held' \
-    preflight -o json -f old.yaml
+    preflight -o json -f no-devices.yaml
 rules() { sed -n '/^---/q; /^rules:/,$p' "$root/deploy/$1/rbac.yaml"; }
 check "the static pod has the rules of deploy/base" [ "$(rules static-pod)" = "$(rules base)" ]
 cp in.yaml whole.yaml
