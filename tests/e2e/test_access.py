@@ -8,26 +8,10 @@ from harness.tap import test
 from test_adapters import LABEL, all_fit, chart_scheduler, install_chart, old_cluster, two_of_three_fit
 from test_devices import GPU, devices
 from test_preflight import preflight
-from test_safety import ROLE, begin
+from test_safety import begin, forbidden
 
 OLDEST = "1.29"
 CLAIMS = "resourceclaims", "resourceclaims/status", "resourceclaims/binding"
-
-
-@contextlib.contextmanager
-def role_without(env, *resources, verb=None):
-    """muster's ClusterRole lacks all rights to these resources for a while, or only `verb`."""
-    rules = env.api.get(ROLE)["rules"]
-    single = [rule | {"resources": [name]} for rule in rules for name in rule["resources"]]
-    assert set(resources) <= {rule["resources"][0] for rule in single}, resources
-    for rule in single:
-        if rule["resources"][0] in resources:
-            rule["verbs"] = [other for other in rule["verbs"] if verb and other != verb]
-    env.api.patch(ROLE, {"rules": [rule for rule in single if rule["verbs"]]})
-    try:
-        yield
-    finally:
-        env.api.patch(ROLE, {"rules": rules})
 
 
 def label_gang(name, size):
@@ -54,7 +38,7 @@ def forbidden_resources(scheduler):
 def access_role_without_devices(env):
     node = "/api/v1/nodes/node-0/status"
     begin(env)
-    with role_without(env, "deviceclasses", "resourceslices", "devicetaintrules", *CLAIMS):
+    with forbidden(env, "deviceclasses", "resourceslices", "devicetaintrules", *CLAIMS):
         env.api.patch(node, {"status": {"allocatable": {"example.com/plugin": "1"}}})
         scheduler = env.add_scheduler(supervised=False)
         env.pod("claimed", resourceClaims=GPU)
@@ -84,7 +68,7 @@ def access_role_without_devices(env):
 
 @test("without the right to update claims, pods, gangs and claims are scheduled")
 def access_role_without_updates(env):
-    with role_without(env, *CLAIMS, verb="update"), devices(env, 1), env.scheduler():
+    with forbidden(env, *CLAIMS, verb="update"), devices(env, 1), env.scheduler():
         schedules_pods_and_gangs(env)
         env.api.call("DELETE", PODS.format(env.ns), {"kind": "DeleteOptions", "apiVersion": "v1",
                                                      "gracePeriodSeconds": 0})

@@ -6,10 +6,10 @@ from harness import procs
 from harness.env import PODS, SCHEDULER
 from harness.plane import V138
 from harness.tap import test
-from test_access import CLAIMS, role_without
+from test_access import CLAIMS
 from test_adapters import add_node, chart_scheduler, install_chart, old_cluster
 from test_devices import RESOURCE, allocated, claims_path, devices
-from test_safety import ROLE, priority_class
+from test_safety import ROLE, forbidden, priority_class
 
 # The server stores these bytes, and would encode each of them differently after a patch.
 PARAMETERS = {"space": '{"a": 1}', "order": '{"b":1,"a":2}', "float": '{"a":1.0}', "ampersand": '{"a":"&"}',
@@ -67,7 +67,7 @@ def claim_parameters_are_kept(env):
 def claim_write_failure_stops_preemption(env):
     node = {"kubernetes.io/hostname": "node-0"}
     high = priority_class(env, "claim-writes")
-    with role_without(env, *CLAIMS, verb="update"), devices(env, 1, check=False), env.scheduler() as scheduler:
+    with forbidden(env, *CLAIMS, verb="update"), devices(env, 1, check=False), env.scheduler() as scheduler:
         if V138:  # This server accepts a patch of such a claim, so the role must lack that verb too.
             rules = env.api.get(ROLE)["rules"]
             env.api.patch(ROLE, {"rules": [r for r in rules if "resourceclaims/status" not in r.get("resources", [])]})

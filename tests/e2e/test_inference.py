@@ -1,9 +1,9 @@
 """Gangs inferred from the owner, with minimal CRDs and pods created in their operators' order."""
 from harness import procs
 from harness.tap import test
-from test_access import role_without
 from test_adapters import add_node, add_pod, all_fit, install
 from test_preflight import preflight
+from test_safety import forbidden
 
 JOBSET = "jobset.sigs.k8s.io/"
 TEMPLATE = {"spec": {"schedulerName": "muster", "containers": [{"name": "c", "image": "pause"}]}}
@@ -97,7 +97,7 @@ def inference_siblings(env):
                 kubeflow_job(env, paths[name], name, kind, f"{name}ReplicaSpecs")
                 none_then_all(env, name)
         env.check_permissions()
-        with role_without(env, "xgboostjobs", "paddlejobs"), env.scheduler():
+        with forbidden(env, "xgboostjobs", "paddlejobs"), env.scheduler():
             for name, kind in kinds.items():
                 kubeflow_job(env, paths[name], f"old-{name}", kind, f"{name}ReplicaSpecs")
                 env.wait_bound(2, f"old-{name}")
@@ -131,7 +131,7 @@ def inference(env):
             assert "pytorchjob/torch gang 3 3 3" in table and "jobset/set+node gang 3 3 3" in table, table
             assert "job/batch gang 3 3 3" in table and "waves" not in table, table
         assert "becomes a gang: 3 pods" in preflight(env, env.plane.kubeconfig)["gangs", "ok"]
-        with role_without(env, "pytorchjobs", "jobs"), env.scheduler():
+        with forbidden(env, "pytorchjobs", "jobs"), env.scheduler():
             kubeflow_job(env, jobs, "old")
             env.wait_bound(2, "old")
             batch_job(env, "denied", {"scheduling.muster/gang": "true"})

@@ -31,11 +31,15 @@ def priority_class(env, name, **fields):
 
 
 @contextlib.contextmanager
-def forbidden(env, resource):
-    """Removes a resource from muster's ClusterRole."""
+def forbidden(env, *resources, verb=None):
+    """Removes resources from muster's ClusterRole, or only one of their verbs."""
     rules = env.api.get(ROLE)["rules"]
-    reduced = [{**r, "resources": [x for x in r["resources"] if x != resource]} for r in rules]
-    env.api.patch(ROLE, {"rules": [r for r in reduced if r["resources"]]})
+    single = [rule | {"resources": [name]} for rule in rules for name in rule["resources"]]
+    assert set(resources) <= {rule["resources"][0] for rule in single}, resources
+    for rule in single:
+        if rule["resources"][0] in resources:
+            rule["verbs"] = [other for other in rule["verbs"] if verb and other != verb]
+    env.api.patch(ROLE, {"rules": [rule for rule in single if rule["verbs"]]})
     try:
         yield
     finally:
