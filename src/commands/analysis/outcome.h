@@ -64,7 +64,7 @@ struct mst_goal {
     uint32_t fewest; /* the smallest count of the first --nodes that meets the goal; 0: none */
 };
 
-/* Zero-initialised is valid and empty. */
+/* Zero-initialised is valid and empty. outcome_bytes.c must know each pointer that it owns. */
 struct mst_outcome {
     struct mst_str label; /* of the run, in a comparison */
     uint32_t nodes;
@@ -94,7 +94,6 @@ struct mst_outcome {
     MST_VEC(struct mst_str) warnings;    /* see guarantees.h */
     struct mst_str compact_key; /* The next two are measured at this level, if there is one. */
     double multi_node_gpu_hours, compact_gpu_hours;
-    MST_LIST(struct mst_str) named_levels; /* These are the keys of compactLevels. */
     struct mst_wait_summary waits;
     int64_t *waits_ms;                       /* of each job, negative if it did not start */
     MST_VEC(struct mst_wait_summary) reruns; /* the waits with other tie-breaks */

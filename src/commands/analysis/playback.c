@@ -618,23 +618,36 @@ static void on_change(void *ctx, const struct mst_run *run)
     mst_owed_measure(p->owed);
 }
 
+mst_rc mst_playback_check(const struct mst_run_options *options, struct mst_arena *arena,
+                          mst_level_keys *ret_levels, struct mst_err *err)
+{
+    const struct mst_engine_options engine_options = { .config = options->config,
+                                                       .registry = options->registry,
+                                                       .syms = options->scenario->syms };
+    struct mst_engine *engine = mst_engine_new(&engine_options, err);
+    if (!engine)
+        return mst_wrap(err, "the scheduler cannot be made");
+    const struct mst_levels *levels = mst_engine_framework(engine, 0)->levels;
+    const uint32_t n = levels ? levels->args.n : 0;
+    *ret_levels = (mst_level_keys){ MST_NEW_N(arena, struct mst_str, n), n };
+    for (uint32_t i = 0; i < n; i++)
+        ret_levels->v[i] =
+            mst_arena_str(arena, mst_sym_str(engine_options.syms, levels->args.keys[i]));
+    mst_engine_free(engine);
+    return MST_OK;
+}
+
 /* A run without compact placement is measured too, so that it can be compared. */
 static void choose_levels(struct playback *p)
 {
     const struct mst_framework *fw = mst_engine_framework(p->run.engine, 0);
-    const struct mst_outcome *first = p->options->first;
     struct mst_level_args *args = &p->levels.args;
-    struct mst_outcome *out = p->out;
-    for (uint32_t i = 0; first && i < first->named_levels.n; i++)
-        args->keys[args->n++] = mst_sym_of(p->run.server.syms, first->named_levels.v[i]);
+    MST_EACH_ITEM (key, p->options->levels)
+        args->keys[args->n++] = mst_sym_of(p->run.server.syms, *key);
     if (!args->n && fw->levels)
         *args = fw->levels->args;
     args->named = args->n > 0;
     p->levels.wanted = mst_framework_accelerators(fw);
-    out->named_levels.v = MST_NEW_N(&out->arena, struct mst_str, args->n);
-    for (uint32_t i = 0; i < args->n; i++)
-        out->named_levels.v[out->named_levels.n++] =
-            mst_arena_str(&out->arena, mst_sym_str(p->run.server.syms, args->keys[i]));
 }
 
 static void playback_done(struct playback *p)

@@ -13,10 +13,12 @@
 #include "analysis/outcome.h"
 #include "sim/run.h"
 
+typedef MST_LIST(struct mst_str) mst_level_keys;
+
 struct mst_playback_options {
-    const struct mst_outcome *first; /* A comparison measures by its levels. It may be NULL. */
-    const struct mst_goal *goal;     /* may be NULL */
-    bool gives_up;                   /* The run ends once it has missed the goal. */
+    mst_level_keys levels;       /* Unless it is empty, compactness is measured by these. */
+    const struct mst_goal *goal; /* may be NULL */
+    bool gives_up;               /* The run ends once it has missed the goal. */
     struct mst_job_maker *maker;
     struct mst_run_options run; /* without callbacks other than `send` */
     int64_t move_cost_ns;       /* the work that a moved job loses */
@@ -27,6 +29,9 @@ struct mst_playback_options {
     void *ctx;
 };
 
+/* Fails as a run with these options would, or else gives the keys of its compactLevels. */
+mst_rc mst_playback_check(const struct mst_run_options *options, struct mst_arena *arena,
+                          mst_level_keys *ret_levels, struct mst_err *err) MST_WARN_UNUSED;
 /* Fills `out`, which is empty but for its label and teams. Errors: of mst_run_init. */
 mst_rc mst_playback_run(const struct mst_playback_options *options, struct mst_outcome *out,
                         struct mst_err *err) MST_WARN_UNUSED;

@@ -8,46 +8,15 @@
 #include <sys/stat.h>
 
 #include "analysis/gpu_jobs.h"
-#include "analysis/playback.h"
 #include "analysis/trace_page.h"
-#include "cli/setup.h"
 #include "cli/trace_compare.h"
+#include "cli/trace_internal.h"
 #include "cluster/movable.h"
 #include "config/gang_options.h"
 #include "trace/values.h"
 #include "view/output.h"
-#include "view/status_line.h"
 
-enum { PROGRESS_DELAY_MS = 100, SIZES_AROUND = 2, NODES_MAX = 5000, RERUNS = 3, RERUNS_MAX = 100 };
-
-struct variant {
-    const char *label;
-    struct mst_args args;
-    struct mst_setup setup;
-    struct mst_extender_client *client;
-    struct mst_job_maker maker;
-    int64_t move_cost_ns, checkpoint_ns;
-    bool borrows_snapshot;
-};
-
-struct replay {
-    const struct mst_args *args;
-    const char *path;
-    int64_t until_ns;
-    struct mst_trace trace;
-    uint32_t without_gpus, left_out;
-    struct mst_outcome recorded;
-    int64_t reruns;
-    uint32_t rerun; /* the one in progress, from 1; 0: none */
-    struct variant *variants;
-    struct mst_outcome *outcomes;
-    uint32_t count;
-    struct mst_live cluster; /* For --trace cluster, it has what the jobs run on. */
-    struct mst_goal goal;
-    struct mst_outcome **sizes; /* With --size-for, these are the runs by count of nodes. */
-    const struct variant *running;
-    struct mst_arena arena;
-};
+enum { SIZES_AROUND = 2, NODES_MAX = 5000, RERUNS = 3, RERUNS_MAX = 100 };
 
 static bool is_flag(const struct mst_given *given, const char *name)
 {
@@ -263,98 +232,6 @@ static int load_variants(struct replay *r)
     return code;
 }
 
-/* ---- runs ---- */
-
-static void on_progress(void *ctx, const struct mst_outcome *so_far)
-{
-    struct replay *r = ctx;
-    const uint64_t ended = so_far->finished + so_far->never_fit;
-    const struct mst_setup *setup = &r->running->setup;
-    const char *run = r->sizes ? r->running->label
-                               : mst_arena_printf(&r->arena, "run %td of %u",
-                                                  r->running - r->variants + 1, r->count)
-                                     .p;
-    if (r->rerun)
-        run = mst_arena_printf(&r->arena, "%s, rerun %u of %d", run, r->rerun, (int)r->reruns).p;
-    const int64_t passed_ns = *setup->now_ns - setup->scenario.start_s * MST_NS_PER_S;
-    mst_status_line_show("%s, day %d: %d%% of %u jobs ended, %u running, %u waiting", run,
-                         (int)(passed_ns / MST_NS_PER_S / 86400) + 1,
-                         (int)(ended * 100 / r->trace.jobs.n), r->trace.jobs.n, so_far->running,
-                         so_far->waiting);
-}
-
-static int run_variant(struct replay *r, struct variant *v, bool gives_up, struct mst_outcome *out)
-{
-    const struct mst_job_teams *teams = &(r->sizes ? r->variants : v)->maker.teams; /* is kept */
-    struct mst_err err;
-    r->running = v;
-    const bool terminal = mst_status_line_begin(PROGRESS_DELAY_MS);
-    const struct mst_playback_options options = {
-        .first = v != r->variants ? &r->outcomes[0] : NULL,
-        .goal = r->goal.jobs ? &r->goal : NULL,
-        .gives_up = gives_up,
-        .maker = &v->maker,
-        .run = {
-            .scenario = &v->setup.scenario,
-            .config = &v->setup.config,
-            .registry = &v->setup.registry,
-            .log = r->rerun ? NULL : mst_setup_log(&v->setup),
-            .random_ties = v->setup.random_ties || r->rerun,
-            .seed = (uint64_t)v->setup.seed + r->rerun,
-            .until_ns = r->until_ns,
-            .ends_at_once = has_value(r->args, "deletions", "instant"),
-            .send = v->setup.live.read ? mst_setup_send_no_bind : mst_setup_send,
-            .send_ctx = v->client,
-        },
-        .move_cost_ns = v->move_cost_ns,
-        .checkpoint_ns = v->checkpoint_ns,
-        .ret_clock = &v->setup.now_ns,
-        .on_progress = terminal && !v->setup.logging ? on_progress : NULL,
-        .ctx = r,
-    };
-    out->label = mst_str_of(v->label);
-    out->charted = r->recorded.charted;
-    out->queues = teams->namespaces != NULL;
-    out->teams_without_queue = teams->unmatched.v;
-    out->teams_without_queue_count = teams->unmatched.n;
-    const mst_rc rc = mst_playback_run(&options, out, &err);
-    r->running = NULL;
-    mst_status_line_erase();
-    if (rc)
-        mst_print_error("muster simulate: %s\n", err.text);
-    return rc ? MST_EXIT_BAD_INPUT : MST_EXIT_OK;
-}
-
-/* Other tie-breaks show how much of a difference is chance. */
-static int rerun_variant(struct replay *r, struct variant *v, struct mst_outcome *run)
-{
-    int code = MST_EXIT_OK;
-    for (r->rerun = 1; r->rerun <= r->reruns; r->rerun++) {
-        MST_AUTO(mst_outcome) other = { 0 };
-        struct mst_wait_summary waits;
-        code = run_variant(r, v, false, &other);
-        if (code)
-            break;
-        mst_waits_summarise(&r->trace, other.waits_ms, &run->arena, &waits);
-        mst_vec_push(&run->reruns, waits);
-    }
-    r->rerun = 0;
-    return code;
-}
-
-static int run_variants(struct replay *r)
-{
-    const bool compared = r->count > 1 || r->recorded.waits.all.started;
-    for (uint32_t i = 0; i < r->count; i++) {
-        int code = run_variant(r, &r->variants[i], false, &r->outcomes[i]);
-        if (!code && compared)
-            code = rerun_variant(r, &r->variants[i], &r->outcomes[i]);
-        if (code)
-            return code;
-    }
-    return MST_EXIT_OK;
-}
-
 static void variant_done(struct variant *v)
 {
     if (v->borrows_snapshot)
@@ -400,9 +277,7 @@ static bool try_size(struct replay *r, uint32_t count, bool whole, int *code)
             mst_outcome_done(*out);
         *out = MST_NEW(&r->arena, struct mst_outcome);
         *code = load(r, &v);
-        *code = *code ? *code : run_variant(r, &v, !whole, *out);
-        mst_free((*out)->waits_ms); /* Sizes are many, and are not compared job by job. */
-        (*out)->waits_ms = NULL;
+        *code = *code ? *code : mst_trace_play_size(r, &v, !whole, *out);
         variant_done(&v);
         mst_args_done(&v.args);
     }
@@ -504,6 +379,7 @@ int mst_trace_run(const struct mst_args *args)
 {
     struct replay r = { .args = args,
                         .path = mst_args_text(args, "trace", NULL),
+                        .ends_at_once = has_value(args, "deletions", "instant"),
                         .until_ns = MST_NEVER };
     int code = check_flags(args);
     if (!code && !mst_args_duration(args, "until", &r.until_ns))
@@ -523,7 +399,7 @@ int mst_trace_run(const struct mst_args *args)
     if (!code)
         warn_of_no_moves(&r);
     if (!code)
-        code = run_variants(&r);
+        code = mst_trace_play_variants(&r);
     if (!code && r.goal.jobs)
         code = find_size(&r);
     if (!code)

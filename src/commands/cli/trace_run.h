@@ -29,7 +29,7 @@
               "filename=FILE, queues=FILE, reclaim=MODE, movable=GPUS|all, move-cost=DURATION,\n"  \
               "checkpoint-interval=DURATION, seed=N, or a plugin's argument, as in\n"              \
               "smallJobsFirst=256h or DefaultPreemption.searchBudget=0; may be given more\n"       \
-              "than once" },                                                                       \
+              "than once; the runs use all cores" },                                               \
         { .name = "reruns",                                                                        \
           .arg = "N",                                                                              \
           .help = "repeat each compared run with N other tie-breaks, to tell a gain from chance\n" \

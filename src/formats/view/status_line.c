@@ -70,3 +70,9 @@ void mst_status_line_end(void)
     mst_status_line_erase();
     line.on = false;
 }
+
+void mst_status_line_disown(void)
+{
+    line.format = NULL;
+    line.on = false;
+}

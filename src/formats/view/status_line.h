@@ -19,5 +19,7 @@ void mst_status_line_show(const char *format, ...) MST_PRINTF(1, 2);
 void mst_status_line_erase(void);
 /* Erases the line, and shows nothing from now on. */
 void mst_status_line_end(void);
+/* For a forked process, which leaves the line to its parent. */
+void mst_status_line_disown(void);
 
 #endif
