@@ -93,7 +93,7 @@ class Campus:
         self.args = args = parser().parse_args(words)
         self.write, self.dice, self.without = write, random.Random(args.seed), set(args.without.split(","))
         self.stored, self.bulk = args.form == "dump", "bulk" not in self.without
-        self.serial, self.layouts, self.waiting = 0, {}, []
+        self.serial, self.layouts, self.running, self.waiting = 0, {}, [], []
         self.teams = [f"lab-{i}" for i in range(args.teams or round(0.8 * args.nodes ** 0.5))]
         self.spaces = [f"project-{i}" for i in range(max(len(self.teams), args.namespaces or 0))]
         users = max(len(self.spaces), args.users or 6 * len(self.teams))
@@ -109,6 +109,10 @@ class Campus:
 
     def team_of(self, user):
         return self.teams[user % len(self.spaces) % len(self.teams)]
+
+    def running_job(self):
+        """Return the namespace and the name of a running Job of a dump. The first namespaces are the busiest."""
+        return min((job.space, job.name) for job in self.running if job.kind == "single")
 
     def new_uid(self):
         self.serial += 1
@@ -363,6 +367,7 @@ class Campus:
                 misses = 0 if places else misses + 1
                 if places:
                     used[job.team] += job.gpus * job.pods
+                    self.running.append(job)
                     self.workload(job, 30 + int(job.seconds * dice.random()), places)
         for _ in range(3 * args.nodes if args.finished is None else args.finished):
             job, ended = Job(self, "single", "cpu"), 60 + dice.randrange(24 * HOUR)
