@@ -15,7 +15,7 @@ void mst_reclaim_forget(struct mst_reclaim *r)
     r->asked.generation = 0;
 }
 
-const struct mst_ledger *mst_reclaim_ledger(struct mst_reclaim *r)
+const struct mst_ledger *mst_reclaim_update(struct mst_reclaim *r)
 {
     const struct mst_ledger *l = mst_ledger_of(r->engine);
     if (r->layout == l->layout)
