@@ -37,12 +37,23 @@ struct mst_date mst_date_of(int64_t unix_s)
                               .second = second % 60 };
 }
 
+/* Each plan of a reservation words its times, so the usual ones do without printf. */
 void mst_time_print(int64_t unix_s, int32_t nanos, struct mst_buf *out)
 {
     const struct mst_date d = mst_date_of(unix_s);
-    mst_buf_printf(out, "%04lld-%02lld-%02lldT%02lld:%02lld:%02lld", (long long)d.year,
-                   (long long)d.month, (long long)d.day, (long long)d.hour, (long long)d.minute,
-                   (long long)d.second);
+    const int64_t pairs[] = {
+        d.year / 100, d.year % 100, d.month, d.day, d.hour, d.minute, d.second
+    };
+    const uint8_t places[] = { 0, 2, 5, 8, 11, 14, 17 };
+    char text[] = "0000-00-00T00:00:00";
+    for (size_t i = 0; i < MST_COUNT(pairs); i++) {
+        text[places[i]] = (char)('0' + pairs[i] / 10);
+        text[places[i] + 1] = (char)('0' + pairs[i] % 10);
+    }
+    if (d.year < 0 || d.year > 9999)
+        mst_buf_printf(out, "%04lld%s", (long long)d.year, text + 4);
+    else
+        mst_buf_add(out, text, sizeof(text) - 1);
     if (nanos) {
         char digits[16];
         int n = snprintf(digits, sizeof(digits), "%09d", (int)nanos);
