@@ -3,6 +3,8 @@
  */
 #include "eval_twin.h"
 
+#include "eval/eval_cache.h"
+
 void twin_set_namespace(struct rig *r)
 {
     struct mst_label label = { sym(r, "team"), sym(r, draw(r, 2) ? "red" : "blue") };
@@ -147,6 +149,7 @@ void twin_judge_and_stay(struct mst_test *t, struct rig *r)
 
 void twin_try_and_roll_back(struct mst_test *t, struct rig *r)
 {
+    const uint64_t change = mst_nodes_change_end(&r->cluster.nodes);
     uint32_t mark = mst_txn_begin(&r->cluster);
     for (uint32_t i = 0; i < 4; i++) {
         uint32_t some = r->pods[draw(r, EVAL_PODS)];
@@ -159,6 +162,8 @@ void twin_try_and_roll_back(struct mst_test *t, struct rig *r)
             mst_cluster_place(&r->cluster, pod, row);
     }
     mst_txn_rollback(&r->cluster, mark);
+    if (change % 2) /* as a plan does */
+        mst_evals_forget_changes(&r->evals, &r->cluster, change);
 }
 
 void twin_run(struct mst_test *t, const struct twin *twin)

@@ -5,6 +5,8 @@
  * all differ then touch the same small memory. From the second time on it has a place of its own,
  * until the budget is used up and it is the one not asked for the longest.
  */
+#include "eval/eval_cache.h"
+
 #include "eval/eval_internal.h"
 
 void mst_evals_init(struct mst_evals *evals, size_t budget)
@@ -140,4 +142,85 @@ struct mst_eval *mst_eval_of(struct mst_evals *evals, const struct mst_framework
     if (eval != evals->probation && bytes_of(eval) > before)
         (void)trim(evals);
     return eval;
+}
+
+/* The filters for devices and for exclusive claims write to their states during a trial. */
+static bool has_linked_state(const struct mst_eval *eval)
+{
+    for (uint32_t i = 0; i < eval->filter_count; i++)
+        if (eval->fw->slots[eval->filters[i]].plugin->links)
+            return true;
+    return false;
+}
+
+/* The reference for mst_eval_borrow. */
+__attribute__((unused)) static bool is_as_compiled(struct mst_eval *eval, uint32_t pod)
+{
+    struct mst_eval *fresh = mst_eval_for_filters(eval->owner, eval->fw, pod, eval->peer);
+    bool same = fresh->pre_code == eval->pre_code && fresh->skipped == eval->skipped &&
+                fresh->counting == eval->counting;
+    for (uint32_t row = 0; same && row < eval->fw->view.nodes->count; row++)
+        same = mst_eval_row_verdict(fresh, 0, row) == mst_eval_row_verdict(eval, 0, row);
+    mst_eval_free(fresh);
+    return same;
+}
+
+struct mst_eval *mst_eval_borrow(struct mst_evals *evals, const struct mst_framework *fw,
+                                 uint32_t pod, const struct mst_eval *peer, struct mst_arena *arena)
+{
+    const uint32_t class_id = fw->view.cluster->pods.v[pod].class_id;
+    const struct mst_class *class = mst_cluster_class(fw->view.cluster, class_id);
+    const struct mst_eval *cached = class_id < evals->by_class.n && evals->by_class.v[class_id]
+                                        ? evals->by_class.v[class_id]
+                                        : evals->probation;
+    if (!current(cached, fw, class_id, class->serial) || cached->pre_code != MST_SUCCESS ||
+        has_linked_state(cached))
+        return NULL;
+    mst_assert(!cached->frame && !cached->skips_kept);
+    struct mst_eval *eval = mst_arena_alloc(arena, sizeof(*eval));
+    *eval = *cached;
+    eval->peer = peer;
+    eval->renewed = (struct mst_arena){ 0 };
+    eval->counting = 0;
+    /* The cache's counters stand for all rows, and a trial moves its own. */
+    for (uint32_t i = 0; i < eval->domain_filter_count; i++) {
+        const uint32_t slot = eval->domain_filters[i];
+        const struct mst_slot *s = &fw->slots[slot];
+        struct mst_pre_filter answer = { .code = MST_SUCCESS };
+        if (eval->skipped >> slot & 1)
+            continue;
+        if (peer && s->plugin->links)
+            answer.state = peer->filter_state[slot];
+        else
+            s->plugin->pre_filter(&fw->view, s->instance, class, arena, &answer);
+        mst_assert(answer.code == MST_SUCCESS && answer.state);
+        eval->filter_state[slot] = answer.state;
+        eval->counting |= UINT64_C(1) << slot;
+    }
+    mst_assert_slow(is_as_compiled(eval, pod));
+    return eval;
+}
+
+static void take_back(struct mst_eval *eval, uint64_t mark)
+{
+    if (eval->change_at <= mark)
+        return;
+    const struct mst_class *class = mst_cluster_class(eval->fw->view.cluster, eval->class_id);
+    if (current(eval, eval->fw, eval->class_id, class->serial))
+        mst_eval_sync(eval);
+    else
+        eval->set_generation = UINT64_MAX; /* Its states must not become current again. */
+    eval->change_at = mark;
+}
+
+void mst_evals_forget_changes(struct mst_evals *evals, struct mst_cluster *cluster, uint64_t mark)
+{
+    /* Looking at a row takes steps from the budget for devices, so no look may move or go. */
+    if (cluster->pod_moved || mark < cluster->nodes.change_first ||
+        mark == mst_nodes_change_end(&cluster->nodes))
+        return;
+    take_back(evals->probation, mark);
+    MST_EACH_ITEM (eval, evals->cached)
+        take_back(*eval, mark);
+    mst_nodes_forget_changes(&cluster->nodes, mark);
 }
