@@ -3,6 +3,8 @@
  */
 #include "placement/probe.h"
 
+#include "eval/eval_cache.h"
+
 enum { NEVER_SYNCED = UINT32_MAX, COMPILE_STEPS = 32, RESERVE_STEPS = 8 };
 
 void mst_probe_init(struct mst_probe *probe, const struct mst_placer *placer)
@@ -11,11 +13,31 @@ void mst_probe_init(struct mst_probe *probe, const struct mst_placer *placer)
     probe->placer.marks = probe->placer.plugin_marks = NULL;
 }
 
+static void free_evals(struct mst_probe *probe)
+{
+    for (; probe->latest; probe->latest = probe->latest->earlier)
+        if (probe->latest->borrowed)
+            mst_arena_done(&probe->latest->eval->renewed);
+        else
+            mst_eval_free(probe->latest->eval);
+}
+
+void mst_probe_renew(struct mst_probe *probe, const struct mst_placer *placer)
+{
+    free_evals(probe);
+    mst_map_clear(&probe->owners);
+    mst_arena_reset(&probe->arena);
+    probe->by_class.n = probe->families.n = probe->changes.n = 0;
+    probe->placer = *placer;
+    probe->placer.marks = probe->placer.plugin_marks = NULL;
+    probe->steps = 0;
+    probe->limit = INT64_MAX;
+    probe->borrows = true;
+}
+
 void mst_probe_done(struct mst_probe *probe)
 {
-    for (uint32_t i = 0; i < probe->by_class.n; i++)
-        if (probe->by_class.v[i])
-            mst_eval_free(probe->by_class.v[i]->eval);
+    free_evals(probe);
     mst_vec_done(&probe->by_class);
     mst_vec_done(&probe->families);
     mst_vec_done(&probe->changes);
@@ -52,21 +74,41 @@ static bool read_plugins(struct mst_probe_class *class)
     return own_links;
 }
 
+/* Returns the earlier class with the same peer key, which is added to `key`, or NULL. */
+static struct mst_probe_class *owner_of(struct mst_probe *probe, uint32_t class_id,
+                                        struct mst_buf *key)
+{
+    const struct mst_cluster *c = probe->placer.cluster;
+    const struct mst_eval *first = probe->families.v[0]->eval;
+    if (!mst_map_count(&probe->owners) && first->pre_code == MST_SUCCESS) {
+        mst_class_peer_key(mst_cluster_class(c, first->class_id), key);
+        mst_map_set(&probe->owners, mst_buf_span(key), first->class_id);
+        key->n = 0;
+    }
+    mst_class_peer_key(mst_cluster_class(c, class_id), key);
+    uint64_t id;
+    return mst_map_get(&probe->owners, mst_buf_span(key), &id) ? probe->by_class.v[id] : NULL;
+}
+
 static struct mst_probe_class *compile(struct mst_probe *probe, uint32_t pod, uint32_t class_id)
 {
     const struct mst_placer *placer = &probe->placer;
     MST_AUTO(mst_buf) key = { 0 };
-    mst_class_peer_key(mst_cluster_class(placer->cluster, class_id), &key);
-    uint64_t id;
-    struct mst_probe_class *owner =
-        mst_map_get(&probe->owners, mst_buf_span(&key), &id) ? probe->by_class.v[id] : NULL;
+    struct mst_probe_class *owner = probe->families.n ? owner_of(probe, class_id, &key) : NULL;
+    const struct mst_eval *peer = owner ? owner->eval : NULL;
+    struct mst_eval *borrowed =
+        probe->borrows ? mst_eval_borrow(placer->evals, placer->fw, pod, peer, &probe->arena)
+                       : NULL;
     struct mst_probe_class *class = MST_NEW(&probe->arena, struct mst_probe_class);
     *class = (struct mst_probe_class){
-        .eval = mst_eval_for_filters(placer->evals, placer->fw, pod, owner ? owner->eval : NULL),
+        .eval = borrowed ? borrowed : mst_eval_for_filters(placer->evals, placer->fw, pod, peer),
         .counters = owner ? owner : class,
+        .earlier = probe->latest,
         .pod = pod,
         .seen = NEVER_SYNCED,
+        .borrowed = borrowed != NULL,
     };
+    probe->latest = class;
     const bool alone = class->eval->pre_code != MST_SUCCESS || read_plugins(class);
     class->rejecters |= class->eval->restricting;
     if (class->eval->pre_slot != MST_ROW_NONE)
@@ -79,7 +121,7 @@ static struct mst_probe_class *compile(struct mst_probe *probe, uint32_t pod, ui
         class->family = probe->families.n;
         mst_vec_push(&probe->families, class);
     }
-    if (!owner && class->eval->pre_code == MST_SUCCESS)
+    if (key.n && !owner && class->eval->pre_code == MST_SUCCESS)
         mst_map_set(&probe->owners, mst_buf_span(&key), class_id);
     probe->steps += COMPILE_STEPS;
     if (!owner && class->shared)
@@ -90,8 +132,12 @@ static struct mst_probe_class *compile(struct mst_probe *probe, uint32_t pod, ui
 struct mst_probe_class *mst_probe_class(struct mst_probe *probe, uint32_t pod)
 {
     const uint32_t id = probe->placer.cluster->pods.v[pod].class_id;
-    while (probe->by_class.n <= id)
-        mst_vec_push(&probe->by_class, NULL);
+    if (probe->by_class.n <= id) {
+        mst_vec_reserve(&probe->by_class, id + 1);
+        memset(probe->by_class.v + probe->by_class.n, 0,
+               (id + 1 - probe->by_class.n) * sizeof(struct mst_probe_class *));
+        probe->by_class.n = id + 1;
+    }
     if (!probe->by_class.v[id])
         probe->by_class.v[id] = compile(probe, pod, id);
     return probe->by_class.v[id];
@@ -123,12 +169,17 @@ static void sync_counters(struct mst_probe *probe, struct mst_probe_class *class
     probe->steps += n;
 }
 
+static void charge_check(struct mst_probe *probe, uint32_t row)
+{
+    probe->steps += 1 + 2 * (int64_t)probe->placer.cluster->nodes.nominated_count[row];
+}
+
 /* `unasked`: the slot of a node-local filter that is left out, or MST_ROW_NONE. */
 static bool passes(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
                    uint32_t row, uint64_t ignored, uint32_t unasked)
 {
     struct mst_eval *eval = class->eval;
-    probe->steps += 1 + 2 * (int64_t)probe->placer.cluster->nodes.nominated_count[row];
+    charge_check(probe, row);
     if (eval->pre_code != MST_SUCCESS)
         return false;
     if (class->stateful && eval->fw->view.behaviour.members_see_assumed_volumes) {
@@ -169,6 +220,38 @@ bool mst_probe_fits_but_for_devices(struct mst_probe *probe, struct mst_probe_cl
 {
     return passes(probe, class, pod, row, class->shared,
                   mst_framework_slot(probe->placer.fw, "DynamicResources"));
+}
+
+static bool exceeds_rest(const struct mst_eval *eval, uint32_t other, uint32_t row)
+{
+    const struct mst_cluster *c = eval->fw->view.cluster;
+    for (uint32_t i = 0; i < eval->filter_count; i++) {
+        const struct mst_plugin *plugin = eval->fw->slots[eval->filters[i]].plugin;
+        if (!plugin->request)
+            continue;
+        MST_EACH_ITEM (taken, mst_cluster_usage(c, c->pods.v[other].usage)->amounts) {
+            const int64_t wanted =
+                plugin->request(eval->filter_state[eval->filters[i]], taken->resource);
+            const uint64_t left = (uint64_t)mst_nodes_left(&c->nodes, taken->resource, row);
+            if (wanted > 0 && (int64_t)(left - (uint64_t)taken->amount) < wanted)
+                return true;
+        }
+    }
+    return false;
+}
+
+bool mst_probe_lacks_room_beside(struct mst_probe *probe, const struct mst_probe_class *class,
+                                 uint32_t other, uint32_t row)
+{
+    const struct mst_eval *eval = class->eval;
+    /* Volumes, devices and counters of its own would make the check take further steps. */
+    if (class->stateful || probe->placer.cluster->pod_moved || eval->counting & ~class->shared ||
+        eval->pre_code != MST_SUCCESS || !exceeds_rest(eval, other, row))
+        return false;
+    mst_probe_row_changed(probe, row);
+    charge_check(probe, row);
+    mst_probe_row_changed(probe, row);
+    return true;
 }
 
 void mst_probe_push_unreserved(struct mst_probe *probe, uint32_t pod, uint32_t row)

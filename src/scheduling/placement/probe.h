@@ -15,22 +15,26 @@
 struct mst_probe_class {
     struct mst_eval *eval;
     struct mst_probe_class *counters; /* the class that owns the shared counters */
+    struct mst_probe_class *earlier;  /* the class that was compiled before, or NULL */
     uint32_t family;                  /* classes of one family have the same links */
     uint32_t pod;                     /* any pod of the class */
     uint32_t seen;                    /* entries of `changes` that its counters reflect */
     uint64_t shared;                  /* slots of the shared counters */
     uint64_t rejecters;               /* slots that rejected it, or that bound what fits */
     bool stateful;                    /* volumes or devices: Reserve may change later verdicts */
+    bool borrowed;                    /* `eval` is from mst_eval_borrow. */
 };
 
 struct mst_probe {
     struct mst_placer placer; /* without timing hooks */
     int64_t steps;            /* so far */
     int64_t limit;            /* searches stop once `steps` reaches it */
+    bool borrows;             /* see mst_probe_renew */
     struct mst_arena arena;
+    struct mst_probe_class *latest;
     MST_VEC(struct mst_probe_class *) by_class;
     MST_VEC(struct mst_probe_class *) families; /* the first class of each */
-    struct mst_map owners;                      /* peer key -> class id */
+    struct mst_map owners;                      /* peer key -> class id; empty for one class */
     MST_VEC(uint32_t) changes;                  /* rows */
     struct mst_links links;
     uint32_t *index_of_row; /* scratch of the solver, all zero between calls */
@@ -38,6 +42,11 @@ struct mst_probe {
 
 void mst_probe_init(struct mst_probe *probe, const struct mst_placer *placer);
 void mst_probe_done(struct mst_probe *probe);
+/*
+ * Begins anew with the memory of a probe, which may be zeroed. The probe then borrows compiled
+ * classes from the verdict cache, so mst_eval_of must not be called while it is in use.
+ */
+void mst_probe_renew(struct mst_probe *probe, const struct mst_placer *placer);
 /* Keeps only the steps and their limit. */
 void mst_probe_forget_classes(struct mst_probe *probe);
 
@@ -62,6 +71,13 @@ bool mst_probe_fits_locally(struct mst_probe *probe, struct mst_probe_class *cla
 /* Locally, without asking DynamicResources. */
 bool mst_probe_fits_but_for_devices(struct mst_probe *probe, struct mst_probe_class *class,
                                     uint32_t pod, uint32_t row);
+
+/*
+ * Returns true if the requests alone show that the class does not fit on the row once `other` is
+ * there. The probe is then as after a failed mst_probe_fits_locally between two moves of `other`.
+ */
+bool mst_probe_lacks_room_beside(struct mst_probe *probe, const struct mst_probe_class *class,
+                                 uint32_t other, uint32_t row);
 
 /* Reports a move that the caller made. */
 void mst_probe_row_changed(struct mst_probe *probe, uint32_t row);
