@@ -35,11 +35,13 @@ static void try_without(struct mst_diagnosis *d, const struct mst_start *start,
 {
     int64_t work = SETTINGS_WORK - d->settings.work;
     const struct mst_starts_options options = {
+        .like = &d->options.run->options,
         .until_ns = horizon_of(d, start),
         .work = &work,
         .activity = mst_arena_printf(arena, "forecast without %s", setting->name).p,
     };
-    const int64_t wait_s = mst_wait_without(d, start, setting, options);
+    const int64_t wait_s =
+        mst_edited_wait(start, mst_setting_removal(d, start, setting, arena), options);
     d->settings.trials++;
     d->settings.work = SETTINGS_WORK - work;
     if (wait_s == MST_NEVER)

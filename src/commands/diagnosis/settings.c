@@ -13,7 +13,6 @@
 #include "config/plugin_args.h"
 #include "config/queue_args.h"
 #include "diagnosis/diagnosis_internal.h"
-#include "forecast/remedied.h"
 #include "forecast/start_text.h"
 #include "manifest/queue_maps.h"
 #include "manifest/workloads.h"
@@ -427,37 +426,35 @@ void mst_settings_find(struct mst_diagnosis *d, const struct mst_start *job,
     }
 }
 
-int64_t mst_wait_without(struct mst_diagnosis *d, const struct mst_start *job,
-                         const struct mst_setting *setting, struct mst_starts_options options)
+struct removal {
+    struct mst_diagnosis *d;
+    struct mst_ref job;
+    const struct mst_setting *setting;
+};
+
+static void remove_setting(const void *ctx, struct mst_run_options *like, struct mst_arena *arena)
 {
-    MST_AUTO(mst_arena) arena = { 0 };
-    struct mst_scenario *scenario = d->scenario;
-    struct mst_scenario_doc *docs = scenario->docs.v;
-    struct mst_workload_doc *workloads = scenario->workloads.v;
-    struct mst_run_options like = d->options.run->options;
-    struct mst_config config;
-    const struct search s = { d, like.config, mst_start_entity(job, d->cluster), .arena = &arena };
-    scenario->docs.v = mst_copy_bytes(&arena, docs, scenario->docs.n * sizeof(*docs));
-    scenario->workloads.v =
-        mst_copy_bytes(&arena, workloads, scenario->workloads.n * sizeof(*workloads));
-    switch (setting->of) {
-    case MST_SETTING_OF_PODS: remove_from_pods(&s, setting->field); break;
+    const struct removal *r = ctx;
+    const struct search s = { r->d, like->config, r->job, .arena = arena };
+    switch (r->setting->of) {
+    case MST_SETTING_OF_PODS: remove_from_pods(&s, r->setting->field); break;
     case MST_SETTING_OF_QUEUES:
-        MST_EACH_ITEM (doc, scenario->docs)
-            remove_from_queues(&s, OF_QUEUES[setting->field].key, &doc->object);
+        MST_EACH_ITEM (doc, like->scenario->docs)
+            remove_from_queues(&s, OF_QUEUES[r->setting->field].key, &doc->object);
         break;
-    case MST_SETTING_OF_SCHEDULER:
-        config = config_without(&s, setting);
-        like.config = &config;
+    case MST_SETTING_OF_SCHEDULER: {
+        const struct mst_config config = config_without(&s, r->setting);
+        like->config = mst_copy_bytes(arena, &config, sizeof(config));
         break;
     }
-    options.like = &like;
-    struct mst_starts *starts = mst_starts_new(&options);
-    const struct mst_start *start = mst_start_of(starts, job->kind, job->ns, job->name);
-    const int64_t wait_s =
-        start && start->at_ns != MST_NEVER ? mst_start_seconds(starts, start) : MST_NEVER;
-    mst_starts_free(starts);
-    scenario->docs.v = docs;
-    scenario->workloads.v = workloads;
-    return wait_s;
+    }
+}
+
+struct mst_input_edit mst_setting_removal(struct mst_diagnosis *d, const struct mst_start *job,
+                                          const struct mst_setting *setting,
+                                          struct mst_arena *arena)
+{
+    struct removal *removal = MST_NEW(arena, struct removal);
+    *removal = (struct removal){ d, mst_start_entity(job, d->cluster), setting };
+    return (struct mst_input_edit){ .apply = remove_setting, .ctx = removal };
 }

@@ -1,13 +1,14 @@
 /*
- * settings.h - the settings of the input that may delay a job, and a forecast without one of them.
+ * settings.h - the settings of the input that may delay a job, and the edit that removes one.
  *
- * Invariants: the input is not changed. Unlike after a remedy, the job keeps its age.
+ * Invariants: unlike after a remedy, the job keeps its age.
  * Not here:   which of them are tried, and which decide (deciding.c).
  */
 #ifndef MST_DIAGNOSIS_SETTINGS_H
 #define MST_DIAGNOSIS_SETTINGS_H
 
 #include "diagnosis/diagnosis.h"
+#include "forecast/remedied.h"
 
 typedef enum {
     MST_SETTING_OF_PODS,
@@ -29,8 +30,9 @@ typedef MST_VEC(struct mst_setting) mst_settings;
 void mst_settings_find(struct mst_diagnosis *d, const struct mst_start *job,
                        struct mst_arena *arena, mst_settings *out);
 
-/* Returns the seconds until the job starts, or MST_NEVER if it does not within the limits. */
-int64_t mst_wait_without(struct mst_diagnosis *d, const struct mst_start *job,
-                         const struct mst_setting *setting, struct mst_starts_options options);
+/* Returns the edit for mst_edited_wait. It borrows the arguments. */
+struct mst_input_edit mst_setting_removal(struct mst_diagnosis *d, const struct mst_start *job,
+                                          const struct mst_setting *setting,
+                                          struct mst_arena *arena);
 
 #endif

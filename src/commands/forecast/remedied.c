@@ -323,33 +323,22 @@ static int64_t planning_work(const struct mst_cluster *c)
     return WORK_PER_PAIR * pending * c->nodes.count;
 }
 
-int64_t mst_remedied_wait(struct mst_run *run, const struct mst_start *job,
-                          const struct mst_fix *fix, const struct mst_starts_options *options)
+int64_t mst_edited_wait(const struct mst_start *job, struct mst_input_edit edit,
+                        struct mst_starts_options options)
 {
     MST_AUTO(mst_arena) arena = { 0 };
-    struct mst_scenario *scenario = run->server.scenario;
+    struct mst_run_options like = *options.like;
+    struct mst_scenario *scenario = like.scenario;
     struct mst_scenario_doc *docs = scenario->docs.v;
     struct mst_workload_doc *workloads = scenario->workloads.v;
-    const struct mst_cluster *c = mst_engine_cluster(run->engine);
-    const struct editing x = { &run->server, scenario, fix, &arena };
-    *options->work -= WORK_PER_RUN + (int64_t)WORK_PER_OBJECT * scenario->docs.n;
-    if (*options->work <= 0)
-        return MST_NEVER;
     scenario->docs.v = mst_copy_bytes(&arena, docs, scenario->docs.n * sizeof(*docs));
     scenario->workloads.v =
         mst_copy_bytes(&arena, workloads, scenario->workloads.n * sizeof(*workloads));
-    if (fix->kind == MST_FIX_UNCORDON) {
-        MST_EACH_ITEM (node, fix->changes.v->nodes)
-            uncordon(&x, *node);
-    } else if (fix->kind == MST_FIX_FREE) {
-        MST_EACH_ITEM (key, fix->changes.v->pods)
-            stop(&x, pod_of(&x, *key));
-    } else {
-        resubmit(&x, c, mst_start_entity(job, c));
-    }
-    struct mst_starts *starts = mst_starts_new(options);
+    edit.apply(edit.ctx, &like, &arena);
+    options.like = &like;
+    struct mst_starts *starts = mst_starts_new(&options);
     const struct mst_start *start = mst_start_of(starts, job->kind, job->ns, job->name);
-    if (!start && fix->kind == MST_FIX_SHRINK) { /* A job of one pod has no gang. */
+    if (!start && edit.may_end_gang) {
         const mst_start_list all = mst_starts_by_job(starts);
         MST_EACH_ITEM (other, all)
             if (mst_str_eq((*other)->ns, job->ns) && mst_str_eq((*other)->job, job->job))
@@ -358,8 +347,42 @@ int64_t mst_remedied_wait(struct mst_run *run, const struct mst_start *job,
     const int64_t wait_s =
         start && start->at_ns != MST_NEVER ? mst_start_seconds(starts, start) : MST_NEVER;
     mst_starts_free(starts);
-    *options->work -= planning_work(c);
     scenario->docs.v = docs;
     scenario->workloads.v = workloads;
+    return wait_s;
+}
+
+struct remedy {
+    struct mst_run *run;
+    const struct mst_start *job;
+    const struct mst_fix *fix;
+};
+
+static void apply_remedy(const void *ctx, struct mst_run_options *like, struct mst_arena *arena)
+{
+    const struct remedy *r = ctx;
+    const struct mst_cluster *c = mst_engine_cluster(r->run->engine);
+    const struct editing x = { &r->run->server, like->scenario, r->fix, arena };
+    if (r->fix->kind == MST_FIX_UNCORDON) {
+        MST_EACH_ITEM (node, r->fix->changes.v->nodes)
+            uncordon(&x, *node);
+    } else if (r->fix->kind == MST_FIX_FREE) {
+        MST_EACH_ITEM (key, r->fix->changes.v->pods)
+            stop(&x, pod_of(&x, *key));
+    } else {
+        resubmit(&x, c, mst_start_entity(r->job, c));
+    }
+}
+
+int64_t mst_remedied_wait(struct mst_run *run, const struct mst_start *job,
+                          const struct mst_fix *fix, const struct mst_starts_options *options)
+{
+    const struct remedy remedy = { run, job, fix };
+    const struct mst_input_edit edit = { apply_remedy, &remedy, fix->kind == MST_FIX_SHRINK };
+    *options->work -= WORK_PER_RUN + (int64_t)WORK_PER_OBJECT * run->server.scenario->docs.n;
+    if (*options->work <= 0)
+        return MST_NEVER;
+    const int64_t wait_s = mst_edited_wait(job, edit, *options);
+    *options->work -= planning_work(mst_engine_cluster(run->engine));
     return wait_s;
 }

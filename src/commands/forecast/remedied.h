@@ -1,15 +1,27 @@
 /*
- * remedied.h - when a job would start after a remedy: a forecast from an edited copy of the input.
+ * remedied.h - forecasts from an edited copy of the input, such as one after a remedy.
  *
- * Invariants: a job that is edited counts as submitted again, so it loses its age and reservation.
+ * Invariants: the input is not changed. A job that a remedy edits counts as submitted again, so it
+ *             loses its age and reservation.
  */
 #ifndef MST_FORECAST_REMEDIED_H
 #define MST_FORECAST_REMEDIED_H
 
 #include "forecast/starts.h"
 
+struct mst_input_edit {
+    /* May change `like`, and the documents and workloads of its scenario, which are copies. */
+    void (*apply)(const void *ctx, struct mst_run_options *like, struct mst_arena *arena);
+    const void *ctx;
+    bool may_end_gang; /* A job that shrinks to one pod has no gang. */
+};
+
+/* Returns the seconds until the job starts, or MST_NEVER if it does not within the limits. */
+int64_t mst_edited_wait(const struct mst_start *job, struct mst_input_edit edit,
+                        struct mst_starts_options options);
+
 /*
- * Returns the seconds until the start, or MST_NEVER if there is none within the limits.
+ * Charges the budget for mst_edited_wait with a remedy as the edit, and returns its result.
  *
  * fix       a proposal (remedy/proposals.c) for the job, in `run`.
  * options   with a shared budget.
