@@ -6,6 +6,7 @@ struct outcome {
     struct fixture f;
     struct mst_effect_lines lines;
     struct mst_buf text;
+    uint32_t pauses;
 };
 
 static void on_effect(void *ctx, const struct mst_effect *effect, int64_t at_ns,
@@ -17,10 +18,17 @@ static void on_effect(void *ctx, const struct mst_effect *effect, int64_t at_ns,
     mst_effect_lines_add(&o->lines, effect, at_ns, error);
 }
 
+static void pause_run(void *ctx, const struct mst_run *run)
+{
+    struct outcome *o = ctx;
+    (void)run;
+    o->run.pauses = true;
+}
+
 struct limits {
     int64_t until_s; /* -1: none */
     uint32_t attempts;
-    bool soft, retry;
+    bool soft, retry, pauses;
 };
 
 static void go(struct outcome *o, const char *text, struct limits limits)
@@ -35,9 +43,11 @@ static void go(struct outcome *o, const char *text, struct limits limits)
     options.attempts_soft = limits.soft;
     options.retry_unchanged = limits.retry;
     options.on_effect = on_effect;
+    options.on_progress = limits.pauses ? pause_run : NULL;
     options.ctx = o;
     mst_assert(mst_run_init(&o->run, &options, &err) == MST_OK);
-    mst_run_go(&o->run);
+    for (mst_run_go(&o->run); o->run.pauses; mst_run_go(&o->run))
+        o->pauses++;
     mst_effect_lines_flush(&o->lines, &o->text);
     mst_engine_check(o->run.engine);
 }
@@ -117,6 +127,25 @@ static void test_run_until(struct mst_test *t)
     t_int(t, o.run.bind_count, 1);
     t_int(t, elapsed_s(&o), 0);
     done(&o);
+}
+
+static void test_run_pauses_leave_no_trace(struct mst_test *t)
+{
+    struct outcome whole, paused;
+    MST_AUTO(mst_buf) text = { 0 };
+    mst_buf_text(&text, NODE("n1", "2"));
+    for (int i = 0; i < 20; i++)
+        mst_buf_printf(&text, POD("p%d", "simulate.muster/run-for: %ds", "", "1"), i, 60 + i);
+    mst_buf_char(&text, '\0');
+    go(&whole, text.p, none);
+    go(&paused, text.p, (struct limits){ .until_s = -1, .pauses = true });
+    t_ok(t, paused.pauses > 2);
+    t_int(t, paused.run.bind_count, 20);
+    t_int(t, (int64_t)paused.run.step_count, (int64_t)whole.run.step_count);
+    t_int(t, paused.run.end_ns, whole.run.end_ns);
+    t_ok(t, mst_str_eq(mst_buf_span(&paused.text), mst_buf_span(&whole.text)));
+    done(&whole);
+    done(&paused);
 }
 
 /* Without nodes a group is not parked. */
@@ -236,7 +265,8 @@ static void test_run_random_scenarios(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_run_places_a_gang), T(test_run_all_or_nothing),
-              T(test_run_retries_after_a_change), T(test_run_until), T(test_run_attempts),
+              T(test_run_retries_after_a_change), T(test_run_until),
+              T(test_run_pauses_leave_no_trace), T(test_run_attempts),
               T(test_run_soft_attempts_wait_for_the_scenario), T(test_run_bind_failures),
               T(test_run_held_members_are_told), T(test_run_nothing_at_all),
               T(test_run_random_scenarios))

@@ -89,6 +89,13 @@ void mst_starts_free(struct mst_starts *starts);
 const struct mst_start *mst_start_of(struct mst_starts *starts, mst_entity_kind kind,
                                      struct mst_str ns, struct mst_str name);
 
+/*
+ * Likewise for a job of another forecast, but later calls run no further than `at_ns` needs. A job
+ * that has not started by then may have the fate MST_FATE_NEVER.
+ */
+const struct mst_start *mst_start_by(struct mst_starts *starts, const struct mst_start *job,
+                                     int64_t at_ns);
+
 /* Both take a result of mst_start_of. A cause that depends on a missing time must ask these. */
 mst_fate mst_start_fate(const struct mst_starts *starts, const struct mst_start *start);
 /* Returns the start, the end of a forecast that has not reached it, or MST_NEVER. */

@@ -84,6 +84,7 @@ struct mst_run {
     bool halted;           /* A callback sets this to end the run after the present step. */
     bool attempts_reached; /* an entity has had its last attempt */
     bool snapshot;         /* the input has no later arrivals, ends or deletions */
+    bool pauses;           /* A callback sets this for a stop that leaves no trace on the run. */
     uint32_t cycle;        /* of the last attempt */
     struct mst_leftovers leftovers; /* when the run was over */
     int64_t end_ns;
