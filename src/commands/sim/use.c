@@ -56,7 +56,8 @@ void mst_uses_take(struct mst_uses *uses, const struct mst_cluster *cluster)
     const struct mst_nodes *nodes = &cluster->nodes;
     bool all = !uses->shares.n || uses->set_generation != nodes->set_generation ||
                uses->resource_count != nodes->resource_count ||
-               uses->change_end < nodes->change_first;
+               uses->change_end < nodes->change_first ||
+               mst_nodes_change_end(nodes) - uses->change_end > nodes->count;
     for (uint32_t i = 0; i < nodes->resource_count; i++) {
         if (uses->name[i] != nodes->resource_name[i]) {
             uses->v[i] = (struct mst_use){ 0 };
