@@ -185,10 +185,11 @@ static void test_volumes_of_pods_are_shared(struct mst_test *t)
     t_int(t, mst_claim_uses(&f->cluster, MST_STR("default/c")), 0);
     mst_cluster_place(&f->cluster, fixture_pod(f, "a"), 0);
     mst_cluster_place(&f->cluster, fixture_pod(f, "b"), 0);
-    t_int(t, mst_claim_uses(&f->cluster, MST_STR("default/c")), 2);
+    t_int(t, mst_claim_uses(&f->cluster, MST_STR("default/c")), 1);
     t_int(t, f->cluster.nodes.volume_pod_count[0], 2);
     mst_cluster_check(&f->cluster);
     mst_cluster_unplace(&f->cluster, fixture_pod(f, "a"));
+    t_int(t, mst_claim_uses(&f->cluster, MST_STR("default/c")), 1);
     mst_cluster_pod_remove(&f->cluster, fixture_pod(f, "b"));
     t_int(t, mst_claim_uses(&f->cluster, MST_STR("default/c")), 0);
     mst_cluster_check(&f->cluster);

@@ -24,6 +24,7 @@ struct limits_state {
     const struct mst_pod_volume *missing; /* its claim does not exist */
     struct mst_str error;                 /* present: a claim is somebody else's */
     struct mst_attachables wanted;
+    int64_t least_limit;     /* of the wanted drivers on any node; -1 if each node must be judged */
     struct mst_arena *arena; /* of the class; for texts of translated volumes */
     /* Of the row at hand, reused: what counts there, what pods that were taken off it use, and what
      * victims have left behind for somebody who is nominated there. */
@@ -59,6 +60,16 @@ static void collect_wanted(const struct mst_view *view, struct limits_state *sta
     }
 }
 
+static int64_t least_limit_of(const struct mst_view *view, const struct limits_state *state)
+{
+    int64_t least = state->missing || state->error.p ? -1 : INT64_MAX;
+    MST_EACH_ITEM (w, state->wanted)
+        least =
+            MST_MIN(least,
+                    w->must_be_installed ? -1 : mst_volumes_least_limit(view->cluster, w->driver));
+    return least;
+}
+
 static void pre_filter(const struct mst_view *view, const void *instance,
                        const struct mst_class *klass, struct mst_arena *arena,
                        struct mst_pre_filter *out)
@@ -75,6 +86,7 @@ static void pre_filter(const struct mst_view *view, const void *instance,
     state->volumes = volumes;
     state->arena = arena;
     collect_wanted(view, state);
+    state->least_limit = least_limit_of(view, state);
     *out = (struct mst_pre_filter){ .code = MST_SUCCESS, .state = state };
 }
 
@@ -271,6 +283,29 @@ static mst_verdict judge(const struct mst_view *view, struct limits_state *state
     return 0;
 }
 
+static mst_verdict detail_of(const struct mst_view *view, struct limits_state *state, uint32_t row)
+{
+    MST_AUTO(mst_arena) scratch = { 0 };
+    struct mst_str error;
+    return judge(view, state, row, &scratch, &error);
+}
+
+/* Most nodes pass even if all their volumes differ. Only an ephemeral one can be an error. */
+static bool surely_passes(const struct mst_view *view, const struct limits_state *state,
+                          struct mst_list_bounds lists, uint32_t row)
+{
+    const uint32_t pods = view->nodes->volume_pod_count[row];
+    if (pods && lists.ephemeral)
+        return false;
+    if (state->least_limit == INT64_MAX)
+        return true;
+    int64_t most = state->wanted.n + (int64_t)pods * lists.longest;
+    const struct mst_stored *s = mst_volumes_attached(view->cluster, view->nodes->name[row]);
+    for (; s; s = s->next_of_node)
+        most++;
+    return most <= state->least_limit;
+}
+
 static void filter(const struct mst_view *view, const void *instance, void *state, uint32_t begin,
                    uint32_t end, mst_verdict reject, mst_verdict *verdict)
 {
@@ -278,12 +313,15 @@ static void filter(const struct mst_view *view, const void *instance, void *stat
     struct limits_state *s = state;
     if (!s || (!s->wanted.n && !s->missing && !s->error.p))
         return;
+    const struct mst_list_bounds lists = mst_volumes_list_bounds(view->cluster);
     for (uint32_t row = begin; row < end; row++) {
         if (verdict[row] != MST_VERDICT_OK)
             continue;
-        MST_AUTO(mst_arena) scratch = { 0 };
-        struct mst_str error;
-        const mst_verdict detail = judge(view, s, row, &scratch, &error);
+        if (surely_passes(view, s, lists, row)) {
+            mst_assert_slow(!detail_of(view, s, row));
+            continue;
+        }
+        const mst_verdict detail = detail_of(view, s, row);
         if (detail)
             verdict[row] = reject | detail;
     }

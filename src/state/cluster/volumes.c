@@ -57,6 +57,7 @@ void mst_volumes_done(struct mst_cluster *cluster)
         mst_map_done(&t->by_key);
     }
     mst_map_done(&store->attached);
+    mst_map_done(&store->least_limits);
     free_stored(store->gone);
     mst_assert(!store->before.n);
     mst_vec_done(&store->before);
@@ -175,6 +176,22 @@ static void carry_assumption(struct mst_stored *to, struct mst_stored *from)
     from->assumption = (struct mst_assumption){ 0 };
 }
 
+int64_t mst_volumes_least_limit(const struct mst_cluster *cluster, mst_sym driver)
+{
+    uint64_t least = INT64_MAX;
+    (void)mst_map_get(&cluster->volumes->least_limits, MST_KEY(driver), &least);
+    return (int64_t)least;
+}
+
+static void note_limits(struct mst_cluster *cluster, const struct mst_csi_node *node)
+{
+    MST_EACH_ITEM (driver, node->drivers)
+        if (driver->count.set &&
+            driver->count.value < mst_volumes_least_limit(cluster, driver->name))
+            mst_map_set(&cluster->volumes->least_limits, MST_KEY(driver->name),
+                        (uint64_t)driver->count.value);
+}
+
 const struct mst_stored *mst_volumes_set(struct mst_cluster *cluster,
                                          const struct mst_object *object,
                                          const struct mst_object **ret_old)
@@ -196,6 +213,8 @@ const struct mst_stored *mst_volumes_set(struct mst_cluster *cluster,
     put(t, fresh, old != NULL);
     if (kind == MST_VOL_ATTACHMENT)
         attach(cluster, fresh);
+    if (kind == MST_VOL_CSI_NODE)
+        note_limits(cluster, &fresh->object.u.csi_node);
     retire(store, old);
     *ret_old = old ? &old->object : NULL;
     return fresh;

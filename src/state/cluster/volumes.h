@@ -39,7 +39,15 @@ struct mst_pod_volumes {
     uint32_t claim_count;
     uint32_t refs;
     struct mst_str key; /* what makes two lists one */
+    uint32_t placed;    /* pods on nodes */
 };
+
+/* What holds for the volume lists of all pods. */
+struct mst_list_bounds {
+    uint32_t longest;   /* No list has ever had more volumes. */
+    uint32_t ephemeral; /* So many lists have an ephemeral volume. */
+};
+struct mst_list_bounds mst_volumes_list_bounds(const struct mst_cluster *cluster);
 
 /* The id of a pod's volumes, made when new, with one reference added. 0: none. */
 uint32_t mst_volumes_of(struct mst_cluster *cluster, const struct mst_pod *pod);
@@ -52,11 +60,11 @@ bool mst_volumes_use(const struct mst_pod_volumes *volumes, const struct mst_met
                      bool ephemeral);
 
 /*
- * Volumes of pods on nodes that use the claim "ns/name" through
- * spec.volumes[].persistentVolumeClaim. Follows every placement, tentative ones too.
+ * Counts where the lists of pods on nodes name the claim "ns/name" as a persistentVolumeClaim.
+ * Pods with equal lists count once. Follows every placement, tentative ones too.
  */
 uint32_t mst_claim_uses(const struct mst_cluster *cluster, struct mst_str claim_key);
-/* A pod with these volumes came to a node (+1) or left it (-1). */
+/* A pod with these volumes came to a node (+1) or left it (-1). `id` is not 0. */
 void mst_claims_count(struct mst_cluster *cluster, uint32_t id, int by);
 
 /* ---- objects ---- */
@@ -133,6 +141,8 @@ const struct mst_storage_class *mst_volumes_class(const struct mst_cluster *clus
 const struct mst_csi_node *mst_volumes_csi_node(const struct mst_cluster *cluster, mst_sym node);
 const struct mst_csi_driver *mst_volumes_csi_driver(const struct mst_cluster *cluster,
                                                     mst_sym driver);
+/* Returns the least limit that any CSINode has ever set for the driver, or INT64_MAX. */
+int64_t mst_volumes_least_limit(const struct mst_cluster *cluster, mst_sym driver);
 
 /* ---- reading through assumptions ---- */
 

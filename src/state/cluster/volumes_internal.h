@@ -27,6 +27,8 @@ struct mst_volume_store {
     struct mst_stored *gone;
     uint64_t generation, generations;          /* generations: given so far */
     MST_VEC(struct mst_assumed_before) before; /* one per MST_UNDO_ASSUMPTION of the undo log */
+    struct mst_map least_limits;               /* by symbol of the driver */
+    struct mst_list_bounds lists;
 };
 
 static inline void mst_volumes_changed(struct mst_volume_store *store)

@@ -4,7 +4,7 @@
  * Owns:       the lists, freed with their last reference.
  */
 #include "cluster/cluster_internal.h"
-#include "cluster/volumes.h"
+#include "cluster/volumes_internal.h"
 
 static bool is_claim(mst_volume_source source)
 {
@@ -151,6 +151,9 @@ uint32_t mst_volumes_of(struct mst_cluster *cluster, const struct mst_pod *pod)
     }
     struct mst_pod_volumes *list = make(cluster, pod, mst_buf_span(&key));
     list->refs = 1;
+    struct mst_list_bounds *all = &cluster->volumes->lists;
+    all->longest = MST_MAX(all->longest, list->list.n);
+    all->ephemeral += list->owner_name.p != NULL;
     if (!cluster->pod_volumes.n)
         mst_vec_push(&cluster->pod_volumes, NULL); /* id 0 says nothing */
     if (cluster->free_pod_volumes.n) {
@@ -179,6 +182,7 @@ void mst_volumes_unref(struct mst_cluster *cluster, uint32_t id)
     if (--list->refs)
         return;
     (void)mst_map_delete(&cluster->pod_volumes_ids, list->key);
+    cluster->volumes->lists.ephemeral -= list->owner_name.p != NULL;
     mst_free(list);
     cluster->pod_volumes.v[id] = NULL;
     mst_vec_push(&cluster->free_pod_volumes, id);
@@ -187,6 +191,11 @@ void mst_volumes_unref(struct mst_cluster *cluster, uint32_t id)
 const struct mst_pod_volumes *mst_cluster_volumes(const struct mst_cluster *cluster, uint32_t id)
 {
     return id ? cluster->pod_volumes.v[id] : NULL;
+}
+
+struct mst_list_bounds mst_volumes_list_bounds(const struct mst_cluster *cluster)
+{
+    return cluster->volumes->lists;
 }
 
 bool mst_volumes_use(const struct mst_pod_volumes *volumes, const struct mst_meta *claim,
@@ -210,8 +219,13 @@ uint32_t mst_claim_uses(const struct mst_cluster *cluster, struct mst_str claim_
 
 void mst_claims_count(struct mst_cluster *cluster, uint32_t id, int by)
 {
-    const struct mst_pod_volumes *list = mst_cluster_volumes(cluster, id);
-    for (uint32_t i = 0; list && i < list->list.n; i++) {
+    struct mst_pod_volumes *list = cluster->pod_volumes.v[id];
+    const bool was_placed = list->placed > 0;
+    mst_assert(was_placed || by > 0);
+    list->placed += (uint32_t)by;
+    if (was_placed && list->placed)
+        return;
+    for (uint32_t i = 0; i < list->list.n; i++) {
         const struct mst_pod_volume *v = &list->list.v[i];
         if (v->source != MST_VOLUME_PVC)
             continue;

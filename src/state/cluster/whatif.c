@@ -125,7 +125,9 @@ uint32_t mst_whatif_usage(struct mst_whatif *w, const struct mst_usage *draft)
 uint32_t mst_whatif_volumes(struct mst_whatif *w, const struct mst_pod_volumes *draft)
 {
     SAVE(w, w->cluster->pod_volumes.n);
-    mst_vec_push(&w->cluster->pod_volumes, mst_copy_bytes(&w->arena, draft, sizeof(*draft)));
+    struct mst_pod_volumes *copy = mst_copy_bytes(&w->arena, draft, sizeof(*draft));
+    copy->placed = 0;
+    mst_vec_push(&w->cluster->pod_volumes, copy);
     return w->cluster->pod_volumes.n - 1;
 }
 
