@@ -19,8 +19,8 @@ static inline bool mst_is_other_device(struct mst_str name)
         "networking", "dra.net", "dra.cpu",          "compute-domain", "devices.kubevirt.io/",
         "/fuse",      "/tun",    "smarter-devices/", "sgx.intel.com/",
     };
-    if (mst_str_eq(name, MST_STR("nvidia.com/gpu"))) /* the commonest name */
-        return false;
+    if (mst_str_eq(name, MST_STR("nvidia.com/gpu")) || mst_str_eq(name, MST_STR("gpu.nvidia.com")))
+        return false; /* the commonest names */
     for (size_t i = 0; i < MST_COUNT(words); i++)
         if (memmem(name.p, name.n, words[i], strlen(words[i])))
             return true;

@@ -62,6 +62,7 @@ struct mst_account {
     uint32_t refs;
     struct mst_pool *pool;
     uint32_t exclusive; /* charges that are not shares */
+    uint32_t consuming; /* charges that list consumed capacity */
     MST_VEC(struct mst_charge) charges;
 };
 

@@ -169,12 +169,12 @@ uint64_t mst_offer_fingerprint(const struct mst_offer *offer, uint64_t reads)
 
 /* ---- what is allocated ---- */
 
-static void put_charges(struct mst_buf *key, const struct mst_devices *d,
+static void put_charges(struct mst_buf *key, const struct mst_devices *d, uint32_t device,
                         const struct mst_account *account)
 {
-    mst_put_u32(key, account->exclusive);
-    mst_put_u32(key, account->charges.n);
-    for (uint32_t i = 0; i < account->charges.n; i++) {
+    const int64_t head[] = { device, account->exclusive, account->charges.n, account->consuming };
+    mst_buf_add(key, head, sizeof(head));
+    for (uint32_t i = 0; account->consuming && i < account->charges.n; i++) {
         const mst_resources consumed = account->charges.v[i].result->consumed;
         mst_put_u32(key, consumed.n);
         for (uint32_t k = 0; k < consumed.n; k++) {
@@ -195,13 +195,11 @@ static void refresh_state(const struct mst_devices *d, struct mst_slice *slice)
     for (uint32_t i = 0; i < slice->spec->devices.n; i++) {
         const struct mst_account *account = slice->offers[i].account;
         const struct mst_device_taint_rule *rule;
-        for (uint32_t at = 0; (rule = mst_dra_next(&d->rules, &at));)
+        for (uint32_t at = 0; mst_map_count(&d->rules) && (rule = mst_dra_next(&d->rules, &at));)
             if (mst_rule_selects(rule, account->id))
                 mst_put_i64(key, -((int64_t)at << 32 | i) - 1);
-        if (!account->charges.n)
-            continue;
-        mst_put_i64(key, i);
-        put_charges(key, d, account);
+        if (account->charges.n)
+            put_charges(key, d, i, account);
     }
     mst_hash_wide(mst_buf_span(key).p, key->n, slice->state);
     slice->state_at = slice->pool->version;

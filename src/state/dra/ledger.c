@@ -78,9 +78,11 @@ void mst_grant_charge(struct mst_devices *d, const struct mst_grant *grant, stru
         if (add) {
             mst_vec_push(&account->charges, (struct mst_charge){ claim, result });
             account->exclusive += exclusive;
+            account->consuming += result->consumed.n > 0;
         } else {
             remove_charge(account, result);
             account->exclusive -= exclusive;
+            account->consuming -= result->consumed.n > 0;
         }
         if (account->pool != touched)
             mst_pool_touch(d, account->pool);
