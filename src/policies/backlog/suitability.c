@@ -10,6 +10,7 @@
 
 #include "api/unmodelled.h"
 #include "cluster/copy.h"
+#include "cluster/node_index.h"
 #include "cluster/tree.h"
 #include "dra/supply.h"
 
@@ -19,8 +20,6 @@ enum { BLOCK_ROWS = 256 };
 #define LACKS_DEVICES (UINT32_MAX - 1)
 
 struct mst_node_scratch {
-    bool counted;
-    int64_t daemons[MST_RES_FIXED];
     uint32_t obstacles; /* MST_SIGNS_* of the filters that refuse the node for good */
     uint32_t lack;
 };
@@ -50,29 +49,6 @@ static void prepare(struct mst_suitability *s)
         return;
     s->rows = MST_NEW_N(&s->arena, struct mst_node_scratch, s->engine->cluster.nodes.count);
     s->verdict = MST_NEW_N(&s->arena, mst_verdict, s->engine->cluster.nodes.count);
-}
-
-int64_t mst_left_beside_daemons(struct mst_suitability *s, uint32_t resource, uint32_t row)
-{
-    const struct mst_cluster *c = &s->engine->cluster;
-    mst_assert(resource < MST_RES_FIXED);
-    prepare(s);
-    struct mst_node_scratch *node = &s->rows[row];
-    if (node->counted)
-        return c->nodes.allocatable[resource][row] - node->daemons[resource];
-    node->counted = true;
-    for (uint32_t pod = c->nodes.first_pod[row]; pod != MST_ROW_NONE;
-         pod = c->pods.v[pod].node_next) {
-        if (!c->pods.v[pod].per_node)
-            continue;
-        MST_EACH_ITEM (used, mst_cluster_usage(c, c->pods.v[pod].usage)->amounts) {
-            const uint32_t r = used->resource;
-            if (r < MST_RES_FIXED) /* The sum stays within the node, and so cannot overflow. */
-                node->daemons[r] +=
-                    MST_MIN(used->amount, c->nodes.allocatable[r][row] - node->daemons[r]);
-        }
-    }
-    return c->nodes.allocatable[resource][row] - node->daemons[resource];
 }
 
 /* ---- one pod ---- */
@@ -150,7 +126,7 @@ static int64_t offered(const struct asking *a, const struct mst_amount *want, ui
 {
     const struct mst_cluster *c = a->fw->view.cluster;
     if (want->resource < MST_RES_FIXED)
-        return mst_left_beside_daemons(a->s, want->resource, row);
+        return mst_node_beside_daemons(&a->s->engine->cluster, want->resource, row);
     const int64_t listed = c->nodes.allocatable[want->resource][row];
     if (want->amount > 0 || listed > 0)
         return listed;

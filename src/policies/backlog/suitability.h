@@ -20,9 +20,6 @@ struct mst_suitability {
 };
 void mst_suitability_done(struct mst_suitability *s);
 
-/* Returns what the pods of DaemonSets leave of a resource below MST_RES_FIXED. */
-int64_t mst_left_beside_daemons(struct mst_suitability *s, uint32_t resource, uint32_t row);
-
 /* Without `cause`, the nodes may hold what the job needs. */
 struct mst_misfit {
     const char *cause;      /* a few words */
