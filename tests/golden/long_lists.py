@@ -8,6 +8,8 @@ import unittest
 import urllib.request
 from pathlib import Path
 
+from stored_jobs import HOUR, Cluster, job, nodes
+
 MUSTER = os.environ["MUSTER"]
 NOWHERE = {"pool": "none"}
 
@@ -105,6 +107,32 @@ class LongListTest(unittest.TestCase):
                 server.terminate()
         self.assertEqual(["sentence" in job for job in model["jobs"]], [True] * 1000 + [False] * 100)
         self.assertEqual(answer["data"]["fixes"], self.entries("pod/p1099")[0]["fixes"])
+
+
+class ForecastsForRemedies(unittest.TestCase):
+    REMEDY = "uncordon n2; it then starts in about 2h"
+
+    def cluster(self, others):
+        """The gang needs a cordoned node. The other jobs wait in another namespace, and each has two pods."""
+        machines = nodes(3)
+        machines[2]["spec"] = {"unschedulable": True,
+                               "taints": [{"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}]}
+        return Cluster(machines, job("a/old", HOUR, on=[0], deadline=3 * HOUR), job("a/big", HOUR, size=3),
+                       *(job(f"b/j{i}", 60, size=2, total=2, gpus=9) for i in range(others)))
+
+    def test_only_a_list_of_over_twenty_jobs_gets_none(self):
+        short, long = self.cluster(19), self.cluster(20)
+        for command in "explain", "doctor":
+            with self.subTest(command):
+                self.assertIn(self.REMEDY, short.run(command, "-A", "-o", "json"))
+                listed = long.run(command, "-A", "-o", "json")
+                self.assertNotIn("it then starts", listed)
+                self.assertIn("n2 is cordoned" if command == "explain" else "cordon", listed)
+                for words in ["job/big", "-n", "a"], ["-n", "a"], ["-A", "--all-remedies"]:
+                    self.assertIn(self.REMEDY, long.run(command, *words, "-o", "json"), words)
+        note = "this list lacks the remedies that need a forecast. Name a job, or pass --all-remedies.\n"
+        self.assertIn(note, long.run("explain", "-A"))
+        self.assertNotIn(note, short.run("explain", "-A"))
 
 
 if __name__ == "__main__":

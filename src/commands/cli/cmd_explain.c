@@ -6,6 +6,7 @@
  */
 #include "cli/explain_internal.h"
 #include "cli/snapshot_run.h"
+#include "diagnosis/sooner.h"
 #include "inspect/next_pods.h"
 #include "view/table.h"
 
@@ -56,6 +57,9 @@ static void summarise(struct mst_explaining *x, const struct mst_workload_filter
                        "To save time, the search for remedies was omitted for %u of %u entries. "
                        "Name a job, or pass --all-remedies.\n",
                        x->omitted, x->shown);
+    else if (x->is_long && attempted && x->diagnosis.starts && !x->json)
+        mst_buf_text(&notes, "To save time, this list lacks the remedies that need a forecast. "
+                             "Name a job, or pass --all-remedies.\n");
     if (x->shown && notes.n)
         mst_buf_char(&x->out, '\n');
     mst_buf_str(&x->out, mst_buf_span(&notes));
@@ -113,7 +117,9 @@ static int answer(struct mst_explaining *x)
     if (x->merges && !scores && !preempts)
         mst_next_pods_lead(&x->diagnosis, &filter.scope, &x->equal);
     x->run.held_detail = x->wide || x->json || preempts ? MST_HELD_ALL : MST_HELD_BRIEF;
-    x->run.limits_remedies = x->target.any && !mst_args_has(x->args, "all-remedies");
+    if (x->target.any && !mst_args_has(x->args, "all-remedies"))
+        x->is_long =
+            mst_diagnosis_limit_remedies(&x->diagnosis, x->scope.all ? MST_STR_NONE : x->scope.ns);
     if (scores)
         mst_explaining_scores(x);
     else if (preempts)

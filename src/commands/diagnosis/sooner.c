@@ -1,14 +1,53 @@
 /*
  * sooner.c - keeps the proposals that bring a job's start much closer.
  */
+#include "diagnosis/sooner.h"
+
+#include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "dra/cards.h"
 #include "forecast/remedied.h"
 #include "forecast/start_text.h"
+#include "manifest/job_names.h"
 
 /* A remedy must halve the wait, and a shorter wait than this is not worth one. */
 enum { LONG_WAIT_S = 600 };
 #define TRIALS_WORK (MST_FORECAST_WORK / 2)
+
+/* The forecasts for more jobs would cost several times as much as the rest of their list. */
+enum { SHORT_LIST_JOBS_MAX = 20 };
+
+static bool is_long_list(const struct mst_diagnosis *d, struct mst_str only_ns)
+{
+    const struct mst_cluster *c = d->cluster;
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_map) jobs = { 0 };
+    for (uint32_t row = 0; row < c->pods.n; row++) {
+        const struct mst_pod_row *p = &c->pods.v[row];
+        if (!p->live || p->assigned || p->deleting)
+            continue;
+        const struct mst_str ns = SYM_STR(d, p->ns);
+        if (only_ns.n && !mst_str_eq(ns, only_ns))
+            continue;
+        const struct mst_ref entity = mst_pod_entity(c, row);
+        const struct mst_str name = mst_ref_meta(c, entity).name;
+        const struct mst_str owner = mst_job_of_entity(d->scenario, entity.kind, ns, name);
+        const struct mst_str job = owner.n ? owner : name;
+        mst_map_set(&jobs, mst_arena_printf(&arena, "%.*s/%.*s", MST_ARG(ns), MST_ARG(job)), 0);
+        if (mst_map_count(&jobs) > SHORT_LIST_JOBS_MAX)
+            return true;
+    }
+    return false;
+}
+
+bool mst_diagnosis_limit_remedies(struct mst_diagnosis *d, struct mst_str ns)
+{
+    d->options.run->limits_remedies = true;
+    if (!is_long_list(d, ns))
+        return false;
+    d->trials_work = TRIALS_WORK; /* Nothing is left for forecasts. */
+    return true;
+}
 
 static bool waits_long(const struct mst_diagnosis *d, const struct mst_start *start)
 {
