@@ -33,7 +33,8 @@ def reader(env):
     config = env.plane.write_kubeconfig("reader", f"token: {env.plane.service_account_token(env.ns, 'reader')}")
 
     def jobs(*flags):
-        done = subprocess.run([env.command[0], "jobs", "--kubeconfig", config, "-n", env.ns, "-o", "json", *flags],
+        scope = [] if "-A" in flags else ["-n", env.ns]
+        done = subprocess.run([env.command[0], "jobs", "--kubeconfig", config, *scope, "-o", "json", *flags],
                               capture_output=True, text=True, check=True)
         return json.loads(done.stdout), done.stderr
 
@@ -52,7 +53,8 @@ def may(env, user, verb, name="", namespace="kube-system"):
 
 
 def essence(answer):
-    return [[row.get(key) for key in ("job", "state", "position", "cause", "basis")] for row in answer["items"]]
+    keys = "namespace", "job", "user", "state", "pods", "nodes", "position", "cause", "basis"
+    return [[row.get(key) for key in keys] for row in answer["items"]]
 
 
 def check_rights(env, user):
@@ -64,6 +66,8 @@ def check_rights(env, user):
     answer = json.loads(done.stdout)
     assert answer["source"] == "events" and answer["items"][0]["position"] == 1 and "hidden" not in done.stdout, done
     assert done.stderr.count("\n") == 1 and "you may not list" in done.stderr, done
+    done = subprocess.run([env.command[0], "jobs", "-A", *user.flags[:2]], capture_output=True, text=True, check=False)
+    assert done.returncode == 1 and not done.stdout and "muster-reader" in done.stderr, done
 
 
 @test("a reader's muster jobs uses published answers, and computes when their pod is dead; a tenant cannot read them")
@@ -82,6 +86,9 @@ def published_answers(env):
         quick, messages = jobs()
         assert (quick["source"], messages) == ("published", "") and essence(quick) == essence(jobs("--fresh")[0]), quick
         assert "hidden" not in json.dumps(quick) and quick["items"][0]["expectedStart"], quick
+        listed, messages = jobs("-A")
+        assert (listed["source"], messages) == ("published", "") and "hidden" in json.dumps(listed), listed
+        assert essence(listed) == essence(jobs("-A", "--fresh")[0]), listed
         check_rights(env, user)
 
         charts.helm(env, "upgrade", "muster", *charts.chart(env, "replicas=0", "forecast.enabled=true"))
@@ -90,6 +97,11 @@ def published_answers(env):
         later = jobs()[0]
         assert later["source"] == "published", "the upgrade has emptied the ConfigMaps"
         assert {row["name"]: row.get("source") for row in later["items"]} == {"first": None, "second": "events"}, later
+        assert essence(jobs("-A")[0]) == essence(listed)
+
+        env.api.patch(f"{MAPS}/{NAMES[5]}", {"data": {"checksum": "0"}})
+        whole, hint = jobs("-A")
+        assert "second" in [row["name"] for row in whole["items"]] and "are damaged" in hint, (whole, hint)
 
         for name in NAMES:  # This stands for the ten minutes after which the answers lapse.
             env.api.patch(f"{MAPS}/{name}", {"data": {"time": "2020-01-01T00:00:00Z"}})

@@ -28,16 +28,33 @@ static void check(const struct mst_published *read)
     mst_assert(again.state != MST_PUBLISHED_USABLE || mst_map_count(&again.jobs) == all.jobs.n);
 }
 
+static void print_rows(const struct mst_published *read)
+{
+    MST_AUTO(mst_buf) text = { 0 };
+    struct mst_syms *syms = mst_syms_new();
+    struct mst_job_list list;
+    mst_job_list_init_published(&list, read, syms, NOW_S);
+    mst_assert(list.rows.n == mst_map_count(&read->jobs));
+    mst_job_list_print(&list, true, false, &text);
+    mst_job_list_json(&list, &(struct mst_json_writer){ .out = &text });
+    mst_job_list_done(&list);
+    mst_syms_free(syms);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
 {
     const struct mst_str text = { (const char *)bytes, n };
     MST_AUTO(mst_published) whole = { 0 };
     MST_AUTO(mst_published) inner = { 0 };
+    MST_AUTO(mst_published) all = { 0 };
     mst_published_read(text, MST_STR("a"), NOW_S, &whole);
     mst_assert(whole.state != MST_PUBLISHED_UNASKED);
     if (whole.state == MST_PUBLISHED_USABLE)
         check(&whole);
     if (mst_published_parse(text, MST_STR("a"), &inner) == MST_PUBLISHED_USABLE)
         check(&inner);
+    all.state = mst_published_parse_all(text, &all);
+    if (all.state == MST_PUBLISHED_USABLE)
+        print_rows(&all);
     return 0;
 }

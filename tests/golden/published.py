@@ -5,18 +5,22 @@ import json
 import os
 import re
 import subprocess
+import tempfile
 import unittest
 from datetime import timezone
 from pathlib import Path
 
+import campus_pods
+from campus import Campus
 from stand_in import ANSWERS, stand_in
-from stored_jobs import HOUR, MINUTE, NOW, Cluster, date, eviction, job, nodes, queues, stored
+from stored_jobs import HOUR, MINUTE, NOW, Cluster, by, date, eviction, job, nodes, queues, stored
 from timeline import main, team
 
 MUSTER = os.environ["MUSTER"]
 PRESENT = NOW.replace(tzinfo=timezone.utc).timestamp()
 # These were published for busy(). Never regenerate them.
 FIXTURES = [Path(__file__).parent / "stored" / name for name in ("answers-1.json", "0.10.0-answers.json")]
+WITH_ROWS = Path(__file__).parent / "stored" / "answers-1-rows.json"
 DRA = "resource.k8s.io/v1"
 
 
@@ -43,8 +47,8 @@ def muster(server, *words, code=0):
 
 
 @contextlib.contextmanager
-def serving(objects, publish=True):
-    with stand_in(PRESENT) as server:
+def serving(objects, publish=True, now=PRESENT):
+    with stand_in(now) as server:
         for item in objects:
             server.put(item)
         server.add_answer_maps()
@@ -279,9 +283,8 @@ class FallBack(unittest.TestCase):
 
     def test_other_questions_are_computed(self):
         with serving(busy() + padding()) as server:
-            for flags in "--team=a", "--seed=1", "--queues=none", "--nodes=1:like=n0", "--no-expand":
+            for flags in "--seed=1", "--queues=none", "--nodes=1:like=n0", "--no-expand":
                 assert jobs(server, flags)["source"] == "forecast", flags
-            assert json.loads(muster(server, "jobs", "-A", "-o", "json").stdout)["source"] == "forecast"
             assert jobs(server, "--scheduler-namespace=kube-system")["source"] == "published"
             assert jobs(server, "--scheduler-namespace=other")["source"] == "forecast"
 
@@ -298,7 +301,7 @@ class FallBack(unittest.TestCase):
             self.computes(server, "no answers")
 
     def test_the_stored_format(self):
-        for fixture in FIXTURES:
+        for fixture in [*FIXTURES, WITH_ROWS]:
             with serving(busy() + padding(), publish=False) as server:
                 server.put(json.loads(fixture.read_text()))
                 found = rows(server)
@@ -306,6 +309,141 @@ class FallBack(unittest.TestCase):
                     "a", 1, "2027-03-09T16:00:00Z"), found
                 assert found["train"]["risk"]["summary"] == "eviction expected in 2h, for job/b/fit", found
                 assert not any("source" in row for row in found.values())
+
+
+def varied():
+    """Adds a tree of teams, users, and jobs in further states and ConfigMaps to busy()."""
+    crashing = job("c/crash", HOUR, on=[0, 2], gpus=0, deadline=20 * HOUR)
+    leaving = job("d/leave", HOUR, on=[1], gpus=0, priority=-5, deadline=20 * HOUR)
+    crashing[1]["status"]["containerStatuses"] = [{
+        "name": "c", "restartCount": 9, "state": {"waiting": {"reason": "CrashLoopBackOff"}},
+        "lastState": {"terminated": {"exitCode": 1, "reason": "Error"}}}]
+    leaving[1]["metadata"]["deletionTimestamp"] = date(HOUR)
+    paused = job("default/paused", HOUR)[0]
+    paused |= {"spec": paused["spec"] | {"suspend": True}, "status": {}}
+    teams = queues({"name": "lab"}, team("a", 16, minRuntime="3h", parent="lab"), team("b", 16), team("idle"),
+                   team("default"))
+    return [*(o for o in busy() if o["kind"] != "ConfigMap"), *teams, *crashing, *leaving, paused,
+            *by("ana", job("e/huge", HOUR, gpus=9, priority=7)), *job("f/lost", HOUR, on=[7], deadline=20 * HOUR),
+            *eviction("a/next-zzzzz", 31 * MINUTE), *padding()]
+
+
+def everything(server, *flags):
+    return timeless(muster(server, "jobs", "-A", "-o", "json", *flags).stdout)
+
+
+def facts(answer):
+    """Leaves out the forecast, which can differ if two runs are a second apart."""
+    keys = "job", "team", "user", "state", "grouped", "priority", "pods", "gpus", "gpusInUse", "nodes"
+    return {(row["namespace"], row["name"]): [row[key] for key in keys] for row in answer["items"]}
+
+
+class AllNamespaces(unittest.TestCase):
+    def computes(self, server, why, *flags):
+        done = muster(server, "jobs", "-A", "-o", "json", *flags)
+        self.assertEqual(facts(json.loads(done.stdout)), facts(everything(server, "--fresh", *flags)))
+        self.assertEqual(json.loads(done.stdout)["source"], "forecast")
+        self.assertRegex(done.stderr, f"^muster: this answer had to read the whole cluster, since .*{why}.*\n$"
+                         if why else "^$")
+
+    def test_each_filter_and_format_has_the_fresh_rows_and_only_the_answers_are_read(self):
+        with serving(varied(), now=PRESENT + 10) as server:  # No span is then about to be rounded otherwise.
+            whole = everything(server, "--fresh")["items"]
+            self.assertLessEqual({"Running", "Ending", "Failing", "Waiting", "Suspended"}, {r["state"] for r in whole})
+            for words, names in [("-A", "base train leave crash lost fit next huge paused"),
+                                 ("-A --team lab", "base train next"), ("-A --team b,idle", "fit"),
+                                 ("-A --team idle", ""), ("--team default", "paused"), ("--team lab -n b", ""),
+                                 ("-A -u ana,b", "fit huge"), ("-A --state pending,failing -u c,ana", "crash huge"),
+                                 ("-A --node n1,n7", "base leave lost")]:
+                with self.subTest(words):
+                    quick = timeless(muster(server, "jobs", *words.split(), "-o", "json").stdout)
+                    self.assertCountEqual([r.rpartition("/")[2] for r in server.requests], ANSWERS)
+                    self.assertCountEqual([row["name"] for row in quick["items"]], names.split())
+                    self.assertEqual(quick["items"], [row for row in whole if row["name"] in names.split()])
+            for words in ["-A"], ["-A", "-o", "wide"], ["-A", "--no-headers"], ["--team", "a", "-n", "a"]:
+                table = muster(server, "jobs", *words).stdout
+                self.assertEqual(table, muster(server, "jobs", *words, "--fresh").stdout)
+
+    def test_an_untidy_site_has_the_fresh_rows(self):
+        lines = []
+        Campus(["24", "--dra", "--without=bulk,daemons", "--tasks=10", "--cordoned=0.1"], lines.append)
+        with serving([*map(json.loads, lines), *padding(76)], now=campus_pods.NOW) as server:
+            quick = everything(server)
+            self.assertEqual(quick["source"], "published")
+            self.assertEqual(facts(quick), facts(everything(server, "--fresh")))
+
+    def test_the_states_are_as_old_as_the_answers_and_each_format_says_so(self):
+        with serving(busy() + padding()) as server:
+            add(server, job("c/new", 0))
+            server.now += 5 * MINUTE
+            answer = json.loads(muster(server, "jobs", "-A", "-o", "json").stdout)
+            assert answer["source"] == "published" and 280 < answer["ageSeconds"] < 320, answer
+            self.assertEqual([row["name"] for row in answer["items"]], ["base", "train", "fit", "next"])
+            assert 280 < answer["items"][1]["ranSeconds"] - HOUR < 320, answer
+            for words in [], ["-o", "wide"], ["--no-headers"], ["-u", "c"]:
+                self.assertRegex(muster(server, "jobs", "-A", *words).stderr,
+                                 r"muster: this list and its states are [45]m\w* old; --fresh reads the cluster\n$")
+            self.assertIn("job/c/new\n", muster(server, "jobs", "-A", "-o", "name").stdout)
+
+    def test_further_input_settings_and_what_the_rows_lack_get_a_whole_answer(self):
+        with serving(busy() + padding()) as server, tempfile.TemporaryDirectory() as folder:
+            Path(folder, "job.json").write_text(json.dumps(job("c/more", 0)[0]))
+            Path(folder, "config.json").write_text(
+                '{"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration"}')
+            for flag in ("--fresh", f"-f={folder}/job.json", f"--config={folder}/config.json", "--reclaim=Never",
+                         "--queues=none", "--nodes=1:like=n0", "--seed=1", "--scheduler-namespace=other",
+                         "--selector=!x", "train", "--node=spare0"):
+                self.assertEqual(everything(server, flag)["source"], "forecast", flag)
+            for flag, said in ("--team=typo", 'no team "typo"'), ("--node=typo", 'no node "typo"'):
+                self.assertIn(said, muster(server, "jobs", "-A", flag, code=2).stderr)
+        with serving(busy() + padding(95)) as server:
+            self.computes(server, "")
+
+    def test_one_config_map_that_is_amiss_gives_a_whole_answer(self):
+        with serving(varied()) as server:
+            for good in map_of(server), json.loads(server.objects["v1", "configmaps"]["kube-system", ANSWERS[0]].text):
+                data, name = good["data"], good["metadata"]["name"]
+                for why, change in [("10 minutes old", {"time": date(-610)}), ("only a part", {"time": date(-180)}),
+                                    ("damaged", {"answers": data["answers"][:-9]}), ("format", {"version": "2"})]:
+                    server.put(good | {"data": data | change})
+                    self.computes(server, why)
+                server.put(good | {"data": {}})
+                self.computes(server, "no answers")
+                server.remove(good)
+                server.put(good | {"metadata": {"name": name, "namespace": "a"}})  # A tenant may write there.
+                self.computes(server, "no answers")
+                server.put(good)
+                server.refusals = {f"{name}$": 403}
+                self.computes(server, "you may not read", "--team=lab")
+                server.refusals = {}
+                self.assertEqual(everything(server)["source"], "published")
+
+    def test_a_flood_of_jobs_gives_a_whole_answer_and_leaves_other_namespaces_quick(self):
+        flood = [job(f"b/{'x' * 200}{i}", HOUR, on=[0], gpus=0)[1] for i in range(2500)]
+        for pod in flood:
+            del pod["metadata"]["ownerReferences"]
+        with serving([*nodes(1), *flood, *job("a/one", HOUR, on=[0]), *padding(99)]) as server:
+            done = muster(server, "jobs", "-A", "--no-headers")
+            self.assertEqual(done.stdout.count("\n"), 2501)
+            self.assertIn("too many jobs for the published answers", done.stderr)
+            self.assertEqual(list(rows(server)), ["one"])
+
+    def test_a_tenant_is_told_what_it_may_not_read(self):
+        with serving(busy() + padding()) as server:
+            server.refusals = {"GET /api(?!s$)(?!.*/namespaces/a/)": 403}
+            self.assertIn("The chart's ClusterRole muster-reader", muster(server, "jobs", "-A", code=1).stderr)
+
+    def test_stored_answers_with_and_without_rows(self):
+        with serving(busy() + padding()) as server:
+            server.put(json.loads(WITH_ROWS.read_text()))
+            for item in job("a/train", 0, on=[2, 3]):
+                server.remove(item)
+            train = everything(server)["items"][1]
+            self.assertEqual((train["name"], train["nodes"], train["pods"], train["grouped"]),
+                             ("train", ["n2", "n3"], 2, True))
+            for fixture in FIXTURES:
+                server.put(json.loads(fixture.read_text()))
+                self.computes(server, "another format")
 
 
 class Publisher(unittest.TestCase):

@@ -81,7 +81,10 @@ bool mst_published_may_answer(const struct mst_args *args)
 
 struct fetching {
     struct mst_live *live;
-    struct mst_str ns;
+    const struct mst_args *args;
+    bool all;
+    struct mst_str ns; /* unless `all` */
+    uint32_t in_flight;
     struct mst_published *out;
     struct mst_str login_problem;
 };
@@ -90,32 +93,57 @@ static void on_fetched(void *ctx, const struct mst_reply *reply)
 {
     struct fetching *f = ctx;
     const int status = reply->net == MST_NET_OK ? reply->status : 0;
-    event_base_loopbreak(f->live->loop);
-    f->login_problem = mst_reply_login_problem(reply, &f->out->arena);
-    if (status == 200)
-        mst_published_read(reply->body, f->ns, mst_client_server_time(f->live->client), f->out);
-    else
+    const int64_t now_s = mst_client_server_time(f->live->client);
+    if (!--f->in_flight)
+        event_base_loopbreak(f->live->loop);
+    if (!f->login_problem.n)
+        f->login_problem = mst_reply_login_problem(reply, &f->out->arena);
+    if (status != 200)
         f->out->state = status == 403 ? MST_PUBLISHED_FORBIDDEN : MST_PUBLISHED_MISSING;
+    else if (f->all)
+        mst_published_add(reply->body, now_s, f->out);
+    else
+        mst_published_read(reply->body, f->ns, now_s, f->out);
+}
+
+/* Requests the ConfigMaps from `first` to before `end` at once, and waits for them. */
+static void fetch_maps(struct fetching *f, uint32_t first, uint32_t end)
+{
+    enum { TIMEOUT_MS = 10000 };
+    f->in_flight = end - first;
+    for (uint32_t map = first; map < end; map++) {
+        const struct mst_request_spec spec = {
+            .method = MST_GET,
+            .path = mst_arena_printf(&f->out->arena, MAP_PATH, map),
+            .timeout_ms = TIMEOUT_MS,
+            .done = on_fetched,
+            .ctx = f,
+        };
+        (void)mst_client_send(f->live->client, &spec);
+    }
+    mst_live_wait(f->live);
+    const char *scheduler_ns = mst_args_text(f->args, "scheduler-namespace", NULL);
+    if (f->out->state == MST_PUBLISHED_USABLE && scheduler_ns &&
+        !mst_str_is(f->out->scheduler_ns, scheduler_ns))
+        f->out->state = MST_PUBLISHED_NEEDLESS;
 }
 
 struct mst_str mst_published_fetch(struct mst_live *live, const struct mst_args *args,
                                    struct mst_str ns, struct mst_published *out)
 {
-    enum { TIMEOUT_MS = 10000 };
-    struct fetching f = { .live = live, .ns = ns, .out = out };
-    const struct mst_request_spec spec = {
-        .method = MST_GET,
-        .path = mst_arena_printf(&out->arena, MAP_PATH, mst_published_map_of(ns)),
-        .timeout_ms = TIMEOUT_MS,
-        .done = on_fetched,
-        .ctx = &f,
-    };
-    (void)mst_client_send(live->client, &spec);
-    mst_live_wait(live);
-    const char *scheduler_ns = mst_args_text(args, "scheduler-namespace", NULL);
-    if (out->state == MST_PUBLISHED_USABLE && scheduler_ns &&
-        !mst_str_is(out->scheduler_ns, scheduler_ns))
-        out->state = MST_PUBLISHED_NEEDLESS;
+    struct fetching f = { .live = live, .args = args, .ns = ns, .out = out };
+    const uint32_t map = mst_published_map_of(ns);
+    fetch_maps(&f, map, map + 1);
+    return f.login_problem;
+}
+
+struct mst_str mst_published_fetch_all(struct mst_live *live, const struct mst_args *args,
+                                       struct mst_published *out)
+{
+    struct fetching f = { .live = live, .args = args, .all = true, .out = out };
+    fetch_maps(&f, 0, 1); /* One request tells whether the others are worth making. */
+    if (out->state == MST_PUBLISHED_USABLE)
+        fetch_maps(&f, 1, MST_PUBLISHED_MAPS);
     return f.login_problem;
 }
 
@@ -144,6 +172,12 @@ void mst_published_tell_age(const struct mst_job_list *list)
     MST_EACH_ITEM (row, list->rows)
         outdated += row->outdated;
     mst_output_age(MST_MAX(list->now_s - list->published_s, (int64_t)0), &age);
+    if (!list->diagnosis) {
+        mst_print_error(
+            "muster: this list and its states are %.*s old; --fresh reads the cluster\n",
+            MST_ARG(age));
+        return;
+    }
     if (outdated == 1)
         mst_buf_text(&others, ", and leave out 1 job that is new or has changed");
     else if (outdated)
@@ -165,10 +199,12 @@ void mst_published_tell_lack(const struct mst_published *published)
             "muster-forecast (the chart's forecast.enabled and forecast.interval)",
         [MST_PUBLISHED_DAMAGED] = "the published answers are damaged; the pod muster-forecast (the "
                                   "chart's forecast.enabled) replaces them in its next round",
-        [MST_PUBLISHED_TOO_LARGE] = "this namespace has too many jobs for the published answers",
+        [MST_PUBLISHED_TOO_LARGE] = "a namespace has too many jobs for the published answers",
         [MST_PUBLISHED_OTHER_VERSION] =
-            "the published answers have another format; use the version "
-            "of the pod muster-forecast (the chart's forecast.enabled)",
+            "the published answers have another format; this command and the pod "
+            "muster-forecast (the chart's forecast.enabled) need the same version",
+        [MST_PUBLISHED_INCOMPLETE] =
+            "the pod muster-forecast has stored only a part of its last round",
     };
     static bool told; /* With --watch, each round would repeat it. */
     if (told || !reasons[published->state])

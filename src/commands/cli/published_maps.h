@@ -22,6 +22,9 @@ bool mst_published_may_answer(const struct mst_args *args);
 /* After mst_live_connect. A failure shows in out->state. Returns why a login failed, or "". */
 struct mst_str mst_published_fetch(struct mst_live *live, const struct mst_args *args,
                                    struct mst_str ns, struct mst_published *out);
+/* The same for the rows of all namespaces. */
+struct mst_str mst_published_fetch_all(struct mst_live *live, const struct mst_args *args,
+                                       struct mst_published *out);
 /* For mst_live.needs: the kinds that give the jobs of a namespace their rows and states. */
 bool mst_published_needs(const struct mst_kind_info *info);
 

@@ -13,30 +13,39 @@ struct filtering {
     struct mst_map teams, users;
 };
 
-static struct mst_queues_view queues_of(struct mst_job_list *list)
+mst_job_teams mst_job_list_teams(struct mst_job_list *list)
 {
+    if (!list->diagnosis)
+        return list->published_teams;
     const struct mst_run *run = list->diagnosis->options.run;
-    return mst_queues_view_of(run->engine, run->options.config, &list->arena);
+    if (!mst_share_is_on(run->engine))
+        return (mst_job_teams){ 0 };
+    const struct mst_queues_view view =
+        mst_queues_view_of(run->engine, run->options.config, &list->arena);
+    mst_job_teams teams = { MST_NEW_N(&list->arena, struct mst_job_team, view.report.queues.n + 1),
+                            0 };
+    MST_EACH_ITEM (queue, view.report.queues)
+        teams.v[teams.n++] = (struct mst_job_team){ queue->name, queue->team->depth };
+    return teams;
 }
 
-/* The report lists the queues depth first. */
 static void add_team_and_descendants(struct mst_job_list *list, const char *team,
                                      struct mst_map *names)
 {
-    const struct mst_queues_view view = queues_of(list);
+    const mst_job_teams teams = mst_job_list_teams(list);
     uint32_t top_depth = UINT32_MAX;
     mst_map_set(names, mst_str_of(team), 0);
-    MST_EACH_ITEM (queue, view.report.queues)
-        if (queue->team->depth > top_depth)
+    MST_EACH_ITEM (queue, teams)
+        if (queue->depth > top_depth)
             mst_map_set(names, queue->name, 0);
         else
-            top_depth = mst_str_is(queue->name, team) ? queue->team->depth : UINT32_MAX;
+            top_depth = mst_str_is(queue->name, team) ? queue->depth : UINT32_MAX;
 }
 
 bool mst_job_list_knows_team(struct mst_job_list *list, const char *team)
 {
-    const struct mst_queues_view view = queues_of(list);
-    MST_EACH_ITEM (queue, view.report.queues)
+    const mst_job_teams teams = mst_job_list_teams(list);
+    MST_EACH_ITEM (queue, teams)
         if (mst_str_is(queue->name, team))
             return true;
     MST_EACH_ITEM (row, list->rows)
@@ -76,14 +85,14 @@ void mst_job_list_filter(struct mst_job_list *list, const struct mst_job_filter 
 
 bool mst_job_list_knows_node(const struct mst_job_list *list, struct mst_str name)
 {
-    const mst_sym node = mst_sym_find(list->diagnosis->syms, name);
+    const mst_sym node = mst_sym_find(list->syms, name);
     if (node == MST_SYM_NONE)
         return false;
     MST_EACH_ITEM (row, list->rows)
         MST_EACH_ITEM (used, row->nodes)
             if (*used == node)
                 return true;
-    return mst_nodes_row(&list->diagnosis->cluster->nodes, node) != MST_ROW_NONE;
+    return list->diagnosis && mst_nodes_row(&list->diagnosis->cluster->nodes, node) != MST_ROW_NONE;
 }
 
 static bool uses_any(const struct mst_job_row *row, const void *ctx)
@@ -98,7 +107,7 @@ void mst_job_list_keep_on_nodes(struct mst_job_list *list, mst_strs names)
 {
     MST_AUTO(mst_map) nodes = { 0 };
     MST_EACH_ITEM (name, names) {
-        const mst_sym node = mst_sym_find(list->diagnosis->syms, *name);
+        const mst_sym node = mst_sym_find(list->syms, *name);
         mst_map_set(&nodes, MST_KEY(node), 0);
     }
     if (names.n)

@@ -54,8 +54,18 @@ struct mst_job_row {
     struct mst_str evicted; /* as in struct mst_situation */
 };
 
+struct mst_job_team {
+    struct mst_str name;
+    uint32_t depth;
+};
+typedef MST_LIST(struct mst_job_team) mst_job_teams; /* a tree, depth first */
+
 struct mst_job_list {
+    /* NULL for a list of published rows, which lack pods. Such a list can be filtered, except by
+     * labels, and printed. */
     struct mst_diagnosis *diagnosis;
+    const struct mst_syms *syms;
+    mst_job_teams published_teams; /* only without a diagnosis */
     MST_VEC(struct mst_job_row) rows;
     struct mst_ns_scope scope;
     int64_t now_s;
@@ -95,6 +105,7 @@ struct mst_job_filter {
 };
 /* Drops the other rows. A team includes those below it. */
 void mst_job_list_filter(struct mst_job_list *list, const struct mst_job_filter *filter);
+mst_job_teams mst_job_list_teams(struct mst_job_list *list);
 bool mst_job_list_knows_team(struct mst_job_list *list, const char *team);
 /* Whether the node was read, or a pod of some row is on it. */
 bool mst_job_list_knows_node(const struct mst_job_list *list, struct mst_str name);
@@ -133,6 +144,9 @@ void mst_job_row_explain(struct mst_job_list *list, const struct mst_job_row *ro
 const char *mst_job_state_name(mst_job_state state);
 /* Returns the size of the whole job, in units of MST_CARD. */
 int64_t mst_job_row_cards(const struct mst_job_row *row);
+/* Returns the name of each of the job's nodes once. */
+mst_strs mst_job_row_nodes(const struct mst_job_list *list, const struct mst_job_row *row,
+                           struct mst_arena *arena);
 /* Appends nothing for an empty list. */
 void mst_job_list_print(const struct mst_job_list *list, bool wide, bool colours,
                         struct mst_buf *out);

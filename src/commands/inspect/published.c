@@ -12,7 +12,8 @@
 
 #define VERSION "1"
 #define SECONDS_MAX (INT64_MAX / MST_NS_PER_S)
-#define CARDS_MAX (INT64_MAX / 4) /* The printers add two amounts. */
+#define CARDS_MAX (INT64_MAX / 4)    /* The printers add two amounts. */
+#define SPAN_END_MAX (INT64_MAX / 4) /* A time that is only subtracted may have either sign. */
 
 enum {
     AGE_MAX_S = 600,    /* After one failed round of three minutes, the answers still count. */
@@ -100,6 +101,7 @@ static void put_risk(struct mst_json_writer *w, const struct mst_risk_facts *ris
     put_number(w, "exposed", risk->most_exposed);
     put_number(w, "closingNodes", risk->closing_nodes);
     put_hazards(w, &risk->hazards);
+    mst_jw_put_nonempty(w, "otherPool", risk->other_pool);
     put_number(w, "evicted", risk->eviction.pods);
     put_number(w, "evictedAt", risk->eviction.at_s);
     put_flag(w, "move", risk->eviction.moves);
@@ -107,7 +109,22 @@ static void put_risk(struct mst_json_writer *w, const struct mst_risk_facts *ris
     mst_jw_put_nonempty(w, "byJob", risk->eviction.for_job);
 }
 
-static void put_job(struct mst_json_writer *w, const struct mst_published_job *job)
+static void put_row(struct mst_json_writer *w, const struct mst_published_row *row)
+{
+    mst_jw_put_nonempty(w, "user", row->user);
+    put_flag(w, "grouped", row->grouped);
+    put_number(w, "jobPriority", row->priority);
+    put_number(w, "waiting", row->waiting);
+    put_number(w, "waitsSince", row->waits_since_s);
+    put_number(w, "ends", row->ends_s);
+    if (row->nodes.n)
+        mst_jw_put_strs(w, "nodes", row->nodes.v, row->nodes.n);
+    mst_jw_put_nonempty(w, "ownCause", row->cause);
+    mst_jw_put_nonempty(w, "ownNote", row->note);
+    mst_jw_put_nonempty(w, "lastEviction", row->evicted);
+}
+
+static void put_job(struct mst_json_writer *w, const struct mst_published_job *job, bool with_row)
 {
     const struct mst_prospect *p = &job->prospect;
     mst_jw_object_begin(w);
@@ -116,8 +133,10 @@ static void put_job(struct mst_json_writer *w, const struct mst_published_job *j
     mst_jw_put_str(w, "pods", job->pods);
     mst_jw_put_text(w, "state", mst_job_state_name(job->state));
     put_flag(w, "nodeFault", job->node_fault);
-    put_number(w, "running", job->running);
-    put_number(w, "started", job->started_s);
+    if (with_row || job->node_fault) {
+        put_number(w, "running", job->running);
+        put_number(w, "started", job->started_s);
+    }
     put_number(w, "held", job->held_cards);
     put_number(w, "asked", job->asked_cards);
     put_number(w, "leaving", job->leaving_cards);
@@ -130,6 +149,8 @@ static void put_job(struct mst_json_writer *w, const struct mst_published_job *j
         mst_jw_put_text(w, "basis", mst_basis_name(p->basis));
     mst_jw_put_nonempty(w, "note", job->note);
     put_risk(w, &job->risk);
+    if (with_row)
+        put_row(w, &job->row);
     mst_jw_object_end(w);
 }
 
@@ -147,10 +168,14 @@ static int by_size(const void *a, const void *b, void *ctx)
     return mst_str_cmp(x->ns, y->ns);
 }
 
-/* The smallest come first, so that a namespace with a flood of jobs loses only its own answers. */
-static void put_namespaces(struct mst_json_writer *w, const struct mst_publication *all,
-                           uint32_t map)
+/*
+ * The smallest come first, so that a namespace with a flood of jobs loses only its own answers.
+ * Returns whether all fit.
+ */
+static bool put_namespaces(struct mst_json_writer *w, const struct mst_publication *all,
+                           uint32_t map, bool with_rows)
 {
+    bool fits = w->out->n <= BYTES_MAX;
     MST_AUTO(mst_map) index = { 0 };
     MST_VEC(struct section) sections = { 0 };
     MST_EACH_ITEM (job, all->jobs) {
@@ -163,14 +188,15 @@ static void put_namespaces(struct mst_json_writer *w, const struct mst_publicati
         }
         struct mst_buf *text = &sections.v[at].jobs;
         mst_buf_char(text, text->n ? ',' : '[');
-        put_job(&(struct mst_json_writer){ .out = text }, job);
+        put_job(&(struct mst_json_writer){ .out = text }, job, with_rows);
     }
     mst_sort(sections.v, sections.n, sizeof(*sections.v), by_size, NULL);
     mst_jw_put_object(w, "namespaces");
     MST_EACH_ITEM (section, sections) {
         mst_buf_char(&section->jobs, ']');
         mst_jw_key_str(w, section->ns);
-        if (w->out->n + section->jobs.n <= BYTES_MAX)
+        fits &= w->out->n + section->jobs.n <= BYTES_MAX;
+        if (fits)
             mst_jw_raw(w, mst_buf_span(&section->jobs));
         else
             mst_jw_null(w);
@@ -178,6 +204,37 @@ static void put_namespaces(struct mst_json_writer *w, const struct mst_publicati
     }
     mst_jw_object_end(w);
     mst_vec_done(&sections);
+    return fits;
+}
+
+static void put_teams(struct mst_json_writer *w, mst_job_teams teams)
+{
+    mst_jw_put_array(w, "teams");
+    MST_EACH_ITEM (team, teams) {
+        mst_jw_object_begin(w);
+        mst_jw_put_str(w, "name", team->name);
+        put_number(w, "depth", team->depth);
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+}
+
+/* Returns whether everything fits. */
+static bool write_answers(const struct mst_publication *all, uint32_t map, bool with_rows,
+                          struct mst_buf *out)
+{
+    struct mst_json_writer w = { .out = out };
+    mst_jw_object_begin(&w);
+    put_flag(&w, "small", all->small);
+    mst_jw_put_nonempty(&w, "schedulerNamespace", all->scheduler_ns);
+    mst_jw_put_nonempty(&w, "userLabel", all->user_label);
+    if (all->has_rows)
+        mst_jw_put_bool(&w, "rows", with_rows);
+    if (with_rows && map == 0)
+        put_teams(&w, all->teams);
+    const bool fits = put_namespaces(&w, all, map, with_rows);
+    mst_jw_object_end(&w);
+    return fits;
 }
 
 void mst_publication_write(const struct mst_publication *all, uint32_t map, struct mst_buf *out)
@@ -185,15 +242,12 @@ void mst_publication_write(const struct mst_publication *all, uint32_t map, stru
     MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_buf) answers = { 0 };
     MST_AUTO(mst_buf) time = { 0 };
-    struct mst_json_writer w = { .out = &answers };
-    mst_jw_object_begin(&w);
-    put_flag(&w, "small", all->small);
-    mst_jw_put_nonempty(&w, "schedulerNamespace", all->scheduler_ns);
-    mst_jw_put_nonempty(&w, "userLabel", all->user_label);
-    put_namespaces(&w, all, map);
-    mst_jw_object_end(&w);
+    if (!write_answers(all, map, all->has_rows, &answers) && all->has_rows) {
+        answers.n = 0;
+        (void)write_answers(all, map, false, &answers);
+    }
     mst_time_print(all->at_s, 0, &time);
-    w = (struct mst_json_writer){ .out = out };
+    struct mst_json_writer w = { .out = out };
     mst_jw_object_begin(&w);
     mst_jw_put_object(&w, "data");
     mst_jw_put_text(&w, "version", VERSION);
@@ -245,6 +299,28 @@ static struct mst_str text(struct reader *r, const char *key)
     const bool is_text = v && v->type == MST_STRING;
     r->damaged |= v && !is_text;
     return is_text && v->n ? mst_arena_str(r->arena, mst_value_str(v)) : MST_STR_NONE;
+}
+
+/* Returns NULL unless the key has an array. */
+static const struct mst_value *array(struct reader *r, const char *key)
+{
+    const struct mst_value *v = mst_value_get(r->object, key);
+    r->damaged |= v && v->type != MST_ARRAY;
+    return v && v->type == MST_ARRAY ? v : NULL;
+}
+
+static mst_strs names(struct reader *r, const char *key)
+{
+    const struct mst_value *items = array(r, key);
+    if (!items)
+        return (mst_strs){ 0 };
+    mst_strs all = { MST_NEW_N(r->arena, struct mst_str, items->n + 1), 0 };
+    MST_EACH_ELEMENT (item, items)
+        if (item->type == MST_STRING && item->n)
+            all.v[all.n++] = mst_arena_str(r->arena, mst_value_str(item));
+        else
+            r->damaged = true;
+    return all;
 }
 
 static mst_job_state state_of(struct reader *r)
@@ -310,6 +386,7 @@ static struct mst_risk_facts read_risk(struct reader *r)
     risk.most_exposed = (uint32_t)number(r, "exposed", risk.pods);
     risk.closing_nodes = (uint32_t)number(r, "closingNodes", risk.pods);
     risk.hazards = read_hazards(r);
+    risk.other_pool = text(r, "otherPool");
     risk.eviction.pods = (uint32_t)number(r, "evicted", risk.pods);
     risk.eviction.at_s = number(r, "evictedAt", SECONDS_MAX);
     risk.eviction.moves = flag(r, "move");
@@ -342,25 +419,42 @@ static void read_job(struct reader *r, struct mst_published_job *job)
     job->risk = read_risk(r);
 }
 
-mst_published_state mst_published_parse(struct mst_str answers, struct mst_str ns,
-                                        struct mst_published *out)
+static void read_row(struct reader *r, struct mst_published_row *row)
 {
-    MST_AUTO(mst_arena) tape = { 0 };
+    row->user = text(r, "user");
+    row->grouped = flag(r, "grouped");
+    row->priority = (int32_t)number_between(r, "jobPriority", INT32_MIN, INT32_MAX);
+    row->waiting = count(r, "waiting");
+    row->waits_since_s = number_between(r, "waitsSince", -SPAN_END_MAX, SPAN_END_MAX);
+    row->ends_s = number_between(r, "ends", -SPAN_END_MAX, SPAN_END_MAX);
+    row->nodes = names(r, "nodes");
+    row->cause = text(r, "ownCause");
+    row->note = text(r, "ownNote");
+    row->evicted = text(r, "lastEviction");
+}
+
+/* Reads what stands beside the namespaces. If the result is usable, `namespaces` is an object. */
+static mst_published_state read_head(struct mst_str answers, struct mst_arena *tape,
+                                     const struct mst_value **ret_root, struct mst_published *out)
+{
     struct reader r = { .arena = &out->arena };
     struct mst_err err;
-    if (mst_json_parse(answers, NULL, &tape, NULL, &r.object, &err))
+    if (mst_json_parse(answers, NULL, tape, NULL, &r.object, &err))
         return MST_PUBLISHED_DAMAGED;
+    *ret_root = r.object;
     const struct mst_value *namespaces = mst_value_get(r.object, "namespaces");
     const bool small = flag(&r, "small");
     out->scheduler_ns = text(&r, "schedulerNamespace");
     out->user_label = text(&r, "userLabel");
     if (r.damaged || !namespaces || namespaces->type != MST_OBJECT)
         return MST_PUBLISHED_DAMAGED;
-    if (small)
-        return MST_PUBLISHED_NEEDLESS;
-    const struct mst_value *jobs = mst_value_member(namespaces, ns);
-    if (!jobs) /* The namespace had no jobs. */
-        return MST_PUBLISHED_USABLE;
+    return small ? MST_PUBLISHED_NEEDLESS : MST_PUBLISHED_USABLE;
+}
+
+static mst_published_state read_namespace(struct mst_str ns, const struct mst_value *jobs,
+                                          bool among_all, struct mst_published *out)
+{
+    struct reader r = { .arena = &out->arena };
     if (jobs->type != MST_ARRAY)
         return jobs->type == MST_NULL ? MST_PUBLISHED_TOO_LARGE : MST_PUBLISHED_DAMAGED;
     ns = mst_arena_str(&out->arena, ns);
@@ -369,15 +463,82 @@ mst_published_state mst_published_parse(struct mst_str answers, struct mst_str n
         job->ns = ns;
         r.object = item;
         read_job(&r, job);
-        if (r.damaged || !mst_map_set(&out->jobs, job->job, (uintptr_t)job))
+        struct mst_str key = job->job;
+        if (among_all && !r.damaged) {
+            read_row(&r, &job->row);
+            key = mst_arena_printf(&out->arena, "%.*s/%.*s", MST_ARG(ns), MST_ARG(job->job));
+        }
+        if (r.damaged || !mst_map_set(&out->jobs, key, (uintptr_t)job))
             return MST_PUBLISHED_DAMAGED;
     }
     return MST_PUBLISHED_USABLE;
 }
 
-static mst_published_state read_data(const struct mst_value *data, struct mst_str ns, int64_t now_s,
-                                     struct mst_published *out)
+mst_published_state mst_published_parse(struct mst_str answers, struct mst_str ns,
+                                        struct mst_published *out)
 {
+    MST_AUTO(mst_arena) tape = { 0 };
+    const struct mst_value *root = NULL;
+    const mst_published_state state = read_head(answers, &tape, &root, out);
+    if (state != MST_PUBLISHED_USABLE)
+        return state;
+    const struct mst_value *jobs = mst_value_member(mst_value_get(root, "namespaces"), ns);
+    if (!jobs) /* The namespace had no jobs. */
+        return MST_PUBLISHED_USABLE;
+    return read_namespace(ns, jobs, false, out);
+}
+
+static void read_teams(struct reader *r, mst_job_teams *out)
+{
+    const struct mst_value *teams = array(r, "teams");
+    if (!teams) /* Only the first ConfigMap has them. */
+        return;
+    *out = (mst_job_teams){ MST_NEW_N(r->arena, struct mst_job_team, teams->n + 1), 0 };
+    MST_EACH_ELEMENT (item, teams) {
+        struct mst_job_team *team = &out->v[out->n++];
+        r->object = item;
+        const struct mst_str name = text(r, "name");
+        team->name = name.n ? name : MST_STR(""); /* The root's name is empty. */
+        team->depth = count(r, "depth");
+        r->damaged |= item->type != MST_OBJECT;
+    }
+}
+
+mst_published_state mst_published_parse_all(struct mst_str answers, struct mst_published *out)
+{
+    MST_AUTO(mst_arena) tape = { 0 };
+    const struct mst_value *root = NULL;
+    mst_published_state state = read_head(answers, &tape, &root, out);
+    if (state != MST_PUBLISHED_USABLE)
+        return state;
+    if (!mst_value_get(root, "rows")) /* Releases up to 0.11 publish none. */
+        return MST_PUBLISHED_OTHER_VERSION;
+    struct reader r = { .object = root, .arena = &out->arena };
+    const bool has_rows = flag(&r, "rows");
+    read_teams(&r, &out->teams);
+    if (r.damaged)
+        return MST_PUBLISHED_DAMAGED;
+    if (!has_rows)
+        return MST_PUBLISHED_TOO_LARGE;
+    const struct mst_value *namespaces = mst_value_get(root, "namespaces");
+    MST_EACH_MEMBER (ns, namespaces) {
+        state =
+            ns->n ? read_namespace(mst_value_str(ns), ns + 1, true, out) : MST_PUBLISHED_DAMAGED;
+        if (state != MST_PUBLISHED_USABLE)
+            return state;
+    }
+    return MST_PUBLISHED_USABLE;
+}
+
+/* Checks the ConfigMap's keys, and sets out->at_s. The answers borrow `tape` and `config_map`. */
+static mst_published_state unwrap(struct mst_str config_map, int64_t now_s, struct mst_arena *tape,
+                                  struct mst_str *ret_answers, struct mst_published *out)
+{
+    const struct mst_value *root;
+    struct mst_err err;
+    if (mst_json_parse(config_map, NULL, tape, NULL, &root, &err))
+        return MST_PUBLISHED_DAMAGED;
+    const struct mst_value *data = mst_value_get(root, "data");
     if (!data || (data->type == MST_OBJECT && !data->n)) /* as the chart has created it */
         return MST_PUBLISHED_MISSING;
     const struct mst_str version = mst_value_text(data, "version");
@@ -392,21 +553,35 @@ static mst_published_state read_data(const struct mst_value *data, struct mst_st
         !mst_str_eq(mst_value_text(data, "checksum"), checksum_of(answers, &out->arena)))
         return MST_PUBLISHED_DAMAGED;
     out->at_s = time.unix_s;
-    if (now_s - out->at_s > AGE_MAX_S)
-        return MST_PUBLISHED_OLD;
-    return mst_published_parse(answers, ns, out);
+    *ret_answers = answers;
+    return now_s - out->at_s > AGE_MAX_S ? MST_PUBLISHED_OLD : MST_PUBLISHED_USABLE;
 }
 
 void mst_published_read(struct mst_str config_map, struct mst_str ns, int64_t now_s,
                         struct mst_published *out)
 {
     MST_AUTO(mst_arena) tape = { 0 };
-    const struct mst_value *root;
-    struct mst_err err;
-    if (mst_json_parse(config_map, NULL, &tape, NULL, &root, &err))
-        out->state = MST_PUBLISHED_DAMAGED;
+    struct mst_str answers = MST_STR_NONE;
+    out->state = unwrap(config_map, now_s, &tape, &answers, out);
+    if (out->state == MST_PUBLISHED_USABLE)
+        out->state = mst_published_parse(answers, ns, out);
+}
+
+void mst_published_add(struct mst_str config_map, int64_t now_s, struct mst_published *out)
+{
+    MST_AUTO(mst_arena) tape = { 0 };
+    struct mst_str answers = MST_STR_NONE;
+    const bool is_first = out->state == MST_PUBLISHED_UNASKED;
+    const int64_t round_s = out->at_s;
+    if (!is_first && out->state != MST_PUBLISHED_USABLE)
+        return;
+    out->state = unwrap(config_map, now_s, &tape, &answers, out);
+    if (out->state != MST_PUBLISHED_USABLE)
+        return;
+    if (!is_first && out->at_s != round_s) /* The places and evictions would not agree. */
+        out->state = MST_PUBLISHED_INCOMPLETE;
     else
-        out->state = read_data(mst_value_get(root, "data"), ns, now_s, out);
+        out->state = mst_published_parse_all(answers, out);
 }
 
 void mst_published_done(struct mst_published *published)

@@ -1,11 +1,13 @@
 /*
  * published.h - what only the whole cluster tells about each job, as stored in a few ConfigMaps.
  *
- * `forecast -A --publish` writes them. With them, `jobs` reads one namespace, and `explain` needs
- * no forecast for a running job. Section 10 of docs/spec/explain.md has the format.
+ * `forecast -A --publish` writes them. With them, `jobs` reads one namespace, `jobs -A` reads
+ * nothing else, and `explain` needs no forecast for a running job. Section 10 of
+ * docs/spec/explain.md has the format.
  *
- * Invariants: an answer applies only to the very pods that it was made for. Nothing that a tenant
- *             submits can spoil the answers of another namespace.
+ * Invariants: an answer completes a live row only for the very pods that it was made for. Nothing
+ *             that a tenant submits can spoil the answers for another namespace. A list of all
+ *             namespaces has every job of one round, or is refused.
  * Not here:   the requests (cli/published_maps.h).
  */
 #ifndef MST_PUBLISHED_H
@@ -16,17 +18,30 @@
 
 enum { MST_PUBLISHED_MAPS = 16 }; /* The chart creates so many. */
 
+/* The rest of a row, which a reader of the job's namespace finds by itself. */
+struct mst_published_row {
+    struct mst_str user; /* absent: the namespace */
+    bool grouped;
+    int32_t priority;
+    uint32_t waiting;
+    int64_t waits_since_s, ends_s;
+    mst_strs nodes;
+    struct mst_str cause, note; /* Each is set only if the job's own field lacks it. */
+    struct mst_str evicted;
+};
+
 struct mst_published_job {
     struct mst_str ns, job;
     struct mst_str owner, pods; /* digests: of who the job is, and of where its pods are */
     mst_job_state state;
     bool node_fault;  /* From here on, the fields are as in struct mst_job_row. */
-    uint32_t running; /* Only with `node_fault` are this field and the next set. */
+    uint32_t running; /* This field and the next are stored only with `node_fault` or `row`. */
     int64_t started_s;
     int64_t held_cards, asked_cards, leaving_cards;
     struct mst_prospect prospect;
     struct mst_str note;
     struct mst_risk_facts risk;
+    struct mst_published_row row;
 };
 
 typedef enum {
@@ -39,28 +54,36 @@ typedef enum {
     MST_PUBLISHED_DAMAGED,
     MST_PUBLISHED_TOO_LARGE,
     MST_PUBLISHED_OTHER_VERSION,
+    MST_PUBLISHED_INCOMPLETE, /* The ConfigMaps are of different rounds. */
 } mst_published_state;
 
-/* The answers for one namespace. Zero-initialised is valid. */
+/* The answers for one namespace, or for all. Zero-initialised is valid. */
 struct mst_published {
     mst_published_state state;
     int64_t at_s;
     struct mst_str scheduler_ns, user_label;
-    struct mst_map jobs; /* from "job/train" to a struct mst_published_job */
+    /* From "job/train", or for all from "NS/job/train", to a struct mst_published_job. */
+    struct mst_map jobs;
+    mst_job_teams teams; /* only for all */
     struct mst_arena arena;
 };
 
 /* All that one round publishes. */
 struct mst_publication {
     int64_t at_s;
-    bool small; /* Then there are no jobs. */
+    bool small;    /* Then there are no jobs. */
+    bool has_rows; /* Each job has its `row`, and the teams are given. */
     struct mst_str scheduler_ns, user_label;
+    mst_job_teams teams;
     MST_LIST(struct mst_published_job) jobs;
 };
 
 /* Returns the number of the ConfigMap that has the namespace. */
 uint32_t mst_published_map_of(struct mst_str ns);
-/* Appends a merge patch for that ConfigMap. The largest namespaces are left out until it fits. */
+/*
+ * Appends a merge patch for that ConfigMap. Until it fits, first all rows are left out, and then
+ * the largest namespaces.
+ */
 void mst_publication_write(const struct mst_publication *all, uint32_t map, struct mst_buf *out);
 /* Takes any bytes as the ConfigMap's JSON, and sets out->state. The result borrows nothing. */
 void mst_published_read(struct mst_str config_map, struct mst_str ns, int64_t now_s,
@@ -68,6 +91,12 @@ void mst_published_read(struct mst_str config_map, struct mst_str ns, int64_t no
 /* The last step of mst_published_read, for the text of the key `answers`. */
 mst_published_state mst_published_parse(struct mst_str answers, struct mst_str ns,
                                         struct mst_published *out);
+/*
+ * These two add all namespaces of one more ConfigMap, in any order. A state other than
+ * MST_PUBLISHED_USABLE is final, so the first function then does nothing.
+ */
+void mst_published_add(struct mst_str config_map, int64_t now_s, struct mst_published *out);
+mst_published_state mst_published_parse_all(struct mst_str answers, struct mst_published *out);
 void mst_published_done(struct mst_published *published);
 
 /* ---- published_rows.c ---- */
@@ -76,6 +105,9 @@ void mst_published_done(struct mst_published *published);
 struct mst_publication mst_publication_of(struct mst_job_list *list);
 /* Completes and sorts all rows of a namespace that was read alone. They borrow `published`. */
 void mst_job_list_take_published(struct mst_job_list *list, const struct mst_published *published);
+/* Lists the sorted rows of all namespaces, without a diagnosis. They borrow `published`. */
+void mst_job_list_init_published(struct mst_job_list *list, const struct mst_published *published,
+                                 struct mst_syms *syms, int64_t now_s);
 /* Returns false unless the answers tell the first eviction among these running pods of one job. */
 bool mst_published_risk(const struct mst_published *published, struct mst_job_list *list,
                         mst_served_pods pods, struct mst_risk_facts *out);
