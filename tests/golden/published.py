@@ -434,15 +434,17 @@ class AllNamespaces(unittest.TestCase):
             self.assertIn("The chart's ClusterRole muster-reader", muster(server, "jobs", "-A", code=1).stderr)
 
     def test_stored_answers_with_and_without_rows(self):
-        with serving(busy() + padding()) as server:
-            server.put(json.loads(WITH_ROWS.read_text()))
-            for item in job("a/train", 0, on=[2, 3]):
-                server.remove(item)
+        with serving([o for o in busy() if "train" not in o["metadata"]["name"]] + padding()) as server:
+            def join_the_round(fixture):
+                kept = json.loads(fixture.read_text())
+                server.put(kept | {"data": kept["data"] | {"time": map_of(server)["data"]["time"]}})
+
+            join_the_round(WITH_ROWS)
             train = everything(server)["items"][1]
             self.assertEqual((train["name"], train["nodes"], train["pods"], train["grouped"]),
                              ("train", ["n2", "n3"], 2, True))
             for fixture in FIXTURES:
-                server.put(json.loads(fixture.read_text()))
+                join_the_round(fixture)
                 self.computes(server, "another format")
 
 
