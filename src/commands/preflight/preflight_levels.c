@@ -46,19 +46,13 @@ void mst_preflight_level_args(struct mst_preflight *p, const struct mst_value *p
     }
 }
 
-static bool take(void *ctx, struct mst_object *object)
-{
-    *(struct mst_object **)ctx = object;
-    return true;
-}
-
 void mst_preflight_inspect_hardware(struct mst_preflight *p, const struct mst_document *d)
 {
     MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_diags) ignored = { 0 };
     struct mst_api api = { .syms = p->cluster.syms, .arena = &arena, .diags = &ignored };
     struct mst_object *object = NULL;
-    (void)mst_api_decode_item(&api, d->value, 0, take, &object);
+    (void)mst_api_decode_item(&api, d->value, 0, mst_keep_object, &object);
     if (!object || !object->u.meta.name.n)
         return;
     mst_api_default(&api, object);

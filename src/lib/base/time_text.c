@@ -86,11 +86,6 @@ static int64_t unit_of(struct mst_str name)
     return 0;
 }
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 static mst_rc bad(struct mst_str text, const char *why, struct mst_err *err)
 {
     int shown = (int)MST_MIN(text.n, 60);
@@ -102,12 +97,12 @@ static const char *term(struct mst_str text, bool days, size_t *at, __int128 *su
 {
     size_t i = *at, begin = i;
     __int128 whole = 0, fraction = 0, scale = 1;
-    for (; i < text.n && is_digit(text.p[i]); i++)
+    for (; i < text.n && mst_is_digit(text.p[i]); i++)
         if (whole <= UINT64_MAX)
             whole = whole * 10 + (text.p[i] - '0');
     size_t digits = i - begin;
     if (i < text.n && text.p[i] == '.') {
-        for (i++; i < text.n && is_digit(text.p[i]); i++, digits++) {
+        for (i++; i < text.n && mst_is_digit(text.p[i]); i++, digits++) {
             if (scale < 100000000000000) {
                 fraction = fraction * 10 + (text.p[i] - '0');
                 scale *= 10;
@@ -117,7 +112,7 @@ static const char *term(struct mst_str text, bool days, size_t *at, __int128 *su
     if (digits == 0)
         return "not a duration: write it like 90s, 1h30m or 1.5s";
     size_t unit = i;
-    while (i < text.n && text.p[i] != '.' && !is_digit(text.p[i]))
+    while (i < text.n && text.p[i] != '.' && !mst_is_digit(text.p[i]))
         i++;
     if (i == unit)
         return "missing unit: write it like 90s, 1h30m or 1.5s";

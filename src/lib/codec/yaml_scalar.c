@@ -53,14 +53,9 @@ static const struct {
 };
 enum { WORD_MAX = 5 };
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 static int digit_value(char c)
 {
-    if (is_digit(c))
+    if (mst_is_digit(c))
         return c - '0';
     char lower = (char)(c | 0x20);
     return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : 99;
@@ -111,13 +106,13 @@ static bool is_float(const char *p)
 {
     p += *p == '-' || *p == '+';
     const char *whole = p;
-    while (is_digit(*p))
+    while (mst_is_digit(*p))
         p++;
     bool has_whole = p > whole;
     if (*p == '.') {
         p++;
         const char *fraction = p;
-        while (is_digit(*p))
+        while (mst_is_digit(*p))
             p++;
         if (!has_whole && p == fraction)
             return false;
@@ -127,9 +122,9 @@ static bool is_float(const char *p)
     if (*p == 'e' || *p == 'E') {
         p++;
         p += *p == '-' || *p == '+';
-        if (!is_digit(*p))
+        if (!mst_is_digit(*p))
             return false;
-        while (is_digit(*p))
+        while (mst_is_digit(*p))
             p++;
     }
     return *p == 0;
@@ -191,7 +186,8 @@ void mst_plain_resolve(struct mst_str text, struct mst_plain *out)
             }
         }
     }
-    if ((is_digit(first) || first == '+' || first == '-' || first == '.') && may_be_number(text))
+    if ((mst_is_digit(first) || first == '+' || first == '-' || first == '.') &&
+        may_be_number(text))
         resolve_number(text, out);
 }
 
@@ -199,12 +195,12 @@ bool mst_plain_looks_dated(struct mst_str text)
 {
     size_t digits = 0, colons = 0;
     for (size_t i = 0; i < text.n; i++) {
-        digits += is_digit(text.p[i]);
+        digits += mst_is_digit(text.p[i]);
         colons += text.p[i] == ':';
     }
-    if (digits == 0 || !(is_digit(text.p[0]) || text.p[0] == '+' || text.p[0] == '-'))
+    if (digits == 0 || !(mst_is_digit(text.p[0]) || text.p[0] == '+' || text.p[0] == '-'))
         return false;
-    bool dated = text.n > 5 && text.p[4] == '-' && is_digit(text.p[5]);
+    bool dated = text.n > 5 && text.p[4] == '-' && mst_is_digit(text.p[5]);
     return dated || colons > 0;
 }
 

@@ -90,19 +90,14 @@ static struct mst_str text_in(const struct mst_value *v, const char *map, const 
 
 /* ---- text ---- */
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 static bool is_in_label(char c)
 {
-    return is_digit(c) || (c >= 'a' && c <= 'z') || c == '-';
+    return mst_is_digit(c) || (c >= 'a' && c <= 'z') || c == '-';
 }
 
 static bool is_in_variable(char c)
 {
-    return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
+    return mst_is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
 }
 
 static bool is_filler(char c)
@@ -134,7 +129,7 @@ static bool take(struct mst_str *rest, struct mst_str prefix)
 /* Returns 0 unless the text begins with a count. */
 static int64_t take_count(struct mst_str *rest)
 {
-    const struct mst_str digits = take_while(rest, is_digit);
+    const struct mst_str digits = take_while(rest, mst_is_digit);
     int64_t n;
     return digits.n && mst_str_int64(digits, &n) && n <= INT32_MAX ? n : 0;
 }
@@ -145,7 +140,7 @@ static int64_t take_count(struct mst_str *rest)
 static bool drop_index(struct mst_str *label)
 {
     size_t n = label->n;
-    while (n && is_digit(label->p[n - 1]))
+    while (n && mst_is_digit(label->p[n - 1]))
         n--;
     if (!n || n == label->n || label->p[n - 1] != '-')
         return false;
@@ -174,7 +169,7 @@ static void read_hosts(struct search *s, struct mst_str text)
         return;
     const char *last = text.p + text.n - 1;
     for (const char *dot = text.p; (dot = memchr(dot + 1, '.', (size_t)(last - dot - 1)));) {
-        if ((dot[1] != *s->subdomain.p && dot[1] != '$') || !is_digit(dot[-1]))
+        if ((dot[1] != *s->subdomain.p && dot[1] != '$') || !mst_is_digit(dot[-1]))
             continue;
         const char *begin = dot;
         while (begin > text.p && is_in_label(begin[-1]))

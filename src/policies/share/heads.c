@@ -33,8 +33,7 @@ static struct mst_str label_of(const struct mst_syms *syms, const struct mst_met
 static struct mst_kin kin(const struct mst_meta *meta, size_t convention, struct mst_str name,
                           mst_kin_role role)
 {
-    const uint64_t parts[] = { meta->namespace_, convention,
-                               name.n ? mst_hash(name.p, name.n) : 0 };
+    const uint64_t parts[] = { meta->namespace_, convention, mst_hash_text(name) };
     return (struct mst_kin){ mst_hash(parts, sizeof(parts)), role };
 }
 

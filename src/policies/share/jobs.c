@@ -76,13 +76,6 @@ void mst_job_review(struct mst_share *s, uint32_t slot)
 
 /* ---- the next unit ---- */
 
-static int by_amount(const void *a, const void *b, void *ctx)
-{
-    const int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-    (void)ctx;
-    return (x > y) - (x < y);
-}
-
 /* The sum of the `count` smallest; NEVER if there are too few. */
 static int64_t least_sum(int64_t *v, uint32_t n, int64_t count)
 {
@@ -93,7 +86,7 @@ static int64_t least_sum(int64_t *v, uint32_t n, int64_t count)
     for (uint32_t i = 1; i < n && count < n; i++)
         sorted &= v[i - 1] <= v[i];
     if (!sorted)
-        mst_sort(v, n, sizeof(*v), by_amount, NULL);
+        mst_sort(v, n, sizeof(*v), mst_compare_i64s, NULL);
     for (int64_t i = 0; i < count; i++)
         sum += v[i];
     return sum;

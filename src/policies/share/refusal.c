@@ -36,8 +36,7 @@ struct mst_str mst_share_amount_text(struct mst_str resource, int64_t amount,
 {
     resource = mst_amount_resource(resource);
     const bool bytes = mst_str_is(resource, "memory") ||
-                       mst_str_is(resource, "ephemeral-storage") ||
-                       mst_str_has_prefix(resource, "hugepages-");
+                       mst_str_is(resource, "ephemeral-storage") || mst_is_hugepages(resource);
     if (bytes || mst_str_is(resource, "cpu"))
         return mst_resource_text(bytes ? MST_RES_MEMORY : MST_RES_CPU, amount, arena);
     return mst_share_number(resource, amount, arena);
@@ -177,7 +176,7 @@ void mst_refuse_if_stopped(struct mst_engine *engine, const struct mst_popped *p
 /* Past the word at `i` if it is a number, else `i`. */
 static size_t skip_number(struct mst_str text, size_t i)
 {
-    if (i && i < text.n && text.p[i - 1] == ' ' && text.p[i] >= '0' && text.p[i] <= '9')
+    if (i && i < text.n && text.p[i - 1] == ' ' && mst_is_digit(text.p[i]))
         while (i < text.n && text.p[i] != ' ' && text.p[i] != ',')
             i++;
     return i;

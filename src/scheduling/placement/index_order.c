@@ -21,7 +21,7 @@ static const struct {
 static size_t digits_at(struct mst_str text, size_t at)
 {
     size_t end = at;
-    while (end < text.n && text.p[end] >= '0' && text.p[end] <= '9')
+    while (end < text.n && mst_is_digit(text.p[end]))
         end++;
     return end - at;
 }
