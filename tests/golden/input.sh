@@ -36,6 +36,14 @@ for file in wide.yaml stream.json wide.json mark.json misnamed.json -; do
 done
 
 # Mistakes.
+for order in LE BE; do
+    for file in two.yaml stream.json; do
+        iconv -f UTF-8 -t UTF-16$order "$file" >unmarked
+        simulated 2 'UTF-16 needs a byte order mark' unmarked
+    done
+    printf 'submit,duration,gpus\n0,1,1\n' | iconv -f UTF-8 -t UTF-16$order >unmarked
+    expect 2 'UTF-16 needs a byte order mark' history -f unmarked
+done
 { yaml_pod a && yaml_pod b; } >joined.yaml
 simulated 2 'joined.yaml:7:1: error: a second "kind" in one document: a line "---" is missing' joined.yaml
 absent 'duplicate key'
