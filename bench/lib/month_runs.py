@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from random_timeline import START_S
-from site_months import CORES, END, NODE_SIZE, Month
+from site_months import CORES, DAY, END, NODE_SIZE, Month
 
 HOUR = 3600
 LONGEST_BACKOFF = 900  # No controller takes so many seconds to replace a pod.
@@ -48,6 +48,7 @@ class Outcome:
     lost: float = 0
     evictions: int = 0
     failed: int = 0
+    stranded: int = 0
 
 
 def read_lives(recording: Iterable[str]) -> list[Life]:
@@ -169,6 +170,18 @@ def failed_jobs(month: Month, lives: list[Life], report: str) -> set[str]:
         if not life.succeeded and life.ended + LONGEST_BACKOFF < month.jobs[name].deleted < END}
 
 
+def stranded_jobs(month: Month, lives: list[Life]) -> set[str]:
+    """A pending pod may only be late if, on the last day, a pod has run that ends by itself. Fillers never run out.
+
+    The end of the report cannot tell, because a reservation that lapses and returns keeps `simulate` going.
+    """
+    kinds = {name: job.kind for name, job in month.jobs.items()}
+    lives = [life for life in lives if kinds[life.job].form != "filler"]
+    if any(kinds[life.job].hours and life.bound is not None and life.ended > END - DAY for life in workers(lives)):
+        return set()
+    return {life.job for life in lives if life.bound is None and life.ended == END}
+
+
 def simulate(side: list[str], site: str, seed: int, without: str = "") -> Result:
     """`without` names a rule to leave out."""
     month, env = Month(site, seed), os.environ | ({"MST_RULES_OFF": without} if without else {})
@@ -187,5 +200,7 @@ def simulate(side: list[str], site: str, seed: int, without: str = "") -> Result
     jobs = outcomes(month, lives)
     for name in failed_jobs(month, lives, done.stdout):
         jobs[name].failed = 1
+    for name in stranded_jobs(month, lives):
+        jobs[name].stranded = 1
     return Result(jobs, idle_hours(month, lives), crowding(month, lives), cpu_s, decisions(lives),
                   rules_in(done.stderr))

@@ -14,7 +14,8 @@ ROWS = Path(__file__).resolve().parents[2] / "src/objects/rules/rules.def"
 # A rule with a unit test acts only on refused writes, which no simulation has.
 RULES = re.findall(r'^MST_RULE\((\w+),\s+"\w+\.py', ROWS.read_text(), re.MULTILINE)
 # The values are the least differences that are marked.
-FIGURES = {"wait of its jobs, h": 0.05, "wait of all jobs, h": 0.05, "never started": 0.2, "lost work, h": 10}
+FIGURES = {"wait of its jobs, h": 0.05, "wait of all jobs, h": 0.05, "never started": 0.2, "failed or stranded": 0.2,
+           "lost work, h": 10}
 
 
 class Pair(NamedTuple):
@@ -37,7 +38,8 @@ def figures(site: str, result: Result, named: set[str]) -> list[float]:
     fillers = {kind.name for kind in SITES[site].kinds if kind.form == "filler"}
     jobs = [job for job in result.jobs.values() if job.kind not in fillers]
     return [mean(result.jobs[name].wait for name in named), mean(job.wait for job in jobs),
-            sum(job.unstarted for job in jobs), sum(job.lost for job in jobs)]
+            sum(job.unstarted for job in jobs), sum(job.failed or job.stranded for job in jobs),
+            sum(job.lost for job in jobs)]
 
 
 def effect_of(rule: str, pairs: list[Pair]) -> Effect:

@@ -185,9 +185,10 @@ def rules(lines: Lines) -> Rows:
         text = f"{cell['old']:,.{digits}f} / {cell['new']:,.{digits}f}"
         return f"**{text}**" if cell["verdict"] else text
 
-    rows = [["Rule", "Acts in", "Changes", "Wait of its jobs", "Wait of all jobs", "Never started", "Lost work"]]
+    rows = [["Rule", "Acts in", "Changes", "Wait of its jobs", "Wait of all jobs", "Never started", "Failed or stranded",
+             "Lost work"]]
     for line in lines:
-        cells = [pair(cell, digits) for cell, digits in zip(line["cells"], (2, 2, 1, 0), strict=False)] or ["-"] * 4
+        cells = [pair(cell, digits) for cell, digits in zip(line["cells"], (2, 2, 1, 1, 0), strict=False)] or ["-"] * 5
         rows.append([f"`{line['rule']}`", str(line["acts"]), str(len(line["changed"])), *cells])
     return rows
 

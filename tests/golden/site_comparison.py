@@ -15,7 +15,17 @@ from timeline import HOUR, Case, Run, job, main, node, nodes, pod, times
 BENCH = Path(__file__).resolve().parents[2] / "bench"
 sys.path.append(str(BENCH))
 from lib.marks import judge  # noqa: E402
-from lib.month_runs import Life, Outcome, Result, crowding, failed_jobs, idle_hours, outcomes, read_lives  # noqa: E402
+from lib.month_runs import (  # noqa: E402
+    Life,
+    Outcome,
+    Result,
+    crowding,
+    failed_jobs,
+    idle_hours,
+    outcomes,
+    read_lives,
+    stranded_jobs,
+)
 from lib.rule_effects import Pair, effect_of  # noqa: E402
 
 
@@ -68,6 +78,18 @@ class Figures(Case):
         lives = read_lives(Path("run.rec").read_text().splitlines())
         self.assertEqual(failed_jobs(month, lives, report), {"frail", "gone", "driver"})
 
+    def test_a_whole_or_broken_job_is_stranded_only_if_nothing_else_moves(self):
+        ending, endless = Kind("any", "job", 1, (), hours=1), Kind("any", "shell", 1, ())
+        kinds = dict.fromkeys(("huge", "gone", "last"), ending)
+        kinds |= {"broken": endless, "fill": ending._replace(form="filler")}
+        month = SimpleNamespace(jobs={name: Job(kind, 1, 1) for name, kind in kinds.items()})
+        jobs = [job("broken", 2), job("huge", 3, at=60), pod("gone", at=60, delete=120),
+                pod("fill-0", 0), pod("fill-1", 9)]
+        for last, stranded in (END + HOUR, set()), (END - HOUR, set()), (END - 25 * HOUR, {"broken", "huge"}):
+            run = Run(node("n0"), node("n1", delete=HOUR), jobs, pod("last", 0, on="n0", run=last), until=1)
+            run.at(END, "--record", "run.rec")
+            self.assertEqual(stranded_jobs(month, read_lives(Path("run.rec").read_text().splitlines())), stranded)
+
     def test_more_failed_jobs_are_marked(self):
         def result(failed):
             jobs = {kind.name: Outcome(kind.name, failed=failed and kind.form == "gang") for kind in SITES["lab"].kinds}
@@ -88,14 +110,15 @@ class Figures(Case):
 class Rules(Case):
     def test_only_changed_months_count(self):
         def result(decisions, wait):
-            jobs = {"named": Outcome("small job", wait, 0, 10 * wait), "other": Outcome("gang", 1),
-                    "fill": Outcome("filler", 99, 1, 99)}
+            jobs = {"named": Outcome("small job", wait, 0, 10 * wait), "fill": Outcome("filler", 99, 1, 99, 1, 1),
+                    "other": Outcome("gang", 1, failed=wait > 4, stranded=wait > 4)}
+            jobs["named"].stranded = 1
             return Result(jobs, 0, 0, 0, decisions, {"rule": {"named"}})
 
         effect = effect_of("rule", [Pair("filled", 1, result("a", 9), result("a", 9)),
                                     Pair("filled", 2, result("b", 5), result("c", 3))])
         self.assertEqual((effect.acts, effect.changed), (2, ["filled-2"]))
-        self.assertEqual([(cell.old, cell.new) for cell in effect.cells], [(5, 3), (3, 2), (1, 1), (50, 30)])
+        self.assertEqual([(cell.old, cell.new) for cell in effect.cells], [(5, 3), (3, 2), (1, 1), (2, 1), (50, 30)])
 
     def test_a_month_runs_again_without_a_rule_and_one_that_is_not_reached_fails(self):
         flags = "--sites", "serving", "--seeds", "1", "--json", "--rules", "own_pods_awaited", "lone_ray_head"
