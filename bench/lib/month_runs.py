@@ -21,6 +21,7 @@ LONGEST_BACKOFF = 900  # No controller takes so many seconds to replace a pod.
 UPSTREAM = {"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration",
             "podMaxBackoffSeconds": 60}
 POD_EVENT = re.compile(r'\{"at":(\d+),"(set|remove)":\{[^{]*"kind":"Pod",.*?"name":"([^"]+)"')
+EFFECTS_EVENT = re.compile(r'\{"at":(\d+),"(?:step|flush)":\d+,"effects":[1-9]\d*,"hash":"(\w+)"')
 NODE_NAME = re.compile(r'"nodeName":"([^"]+)"')
 RULE_LINE = re.compile(r'"Rule acts" rule="(\w+)" namespace="[^"]*" job="(?:\w+/)?(\w*)')
 FAILED_LINE = re.compile(r"^\w+ [\w-]+/(\w+): failed: ", re.MULTILINE)
@@ -144,6 +145,7 @@ class Result(NamedTuple):
     cpu_s: float
     decisions: str  # a digest of the pods' starts, nodes and evictions
     acts: dict[str, set[str]]  # the jobs that each rule has named in the log, which needs -v 4
+    effects: str  # a digest of all that the scheduler did, also of its Events and failed attempts
 
 
 class SimulationError(Exception):
@@ -153,6 +155,11 @@ class SimulationError(Exception):
 def decisions(lives: list[Life]) -> str:
     decided = sorted(repr((life.job, life.bound, life.node, life.evicted)) for life in lives)
     return hashlib.sha256("".join(decided).encode()).hexdigest()
+
+
+def effects(recording: Iterable[str]) -> str:
+    steps = (event[1] + event[2] for event in map(EFFECTS_EVENT.match, recording) if event)
+    return hashlib.sha256("".join(steps).encode()).hexdigest()
 
 
 def rules_in(log: str) -> dict[str, set[str]]:
@@ -195,6 +202,8 @@ def simulate(side: list[str], site: str, seed: int, without: str = "") -> Result
             raise SimulationError(f"{where}: simulate ended with code {done.returncode}\n{done.stderr[-2000:]}")
         with recording.open() as file:
             lives = read_lives(file)
+            file.seek(0)
+            digest = effects(file)
     if missing := month.jobs.keys() - {life.job for life in lives}:
         raise SimulationError(f"{where}: the recording has no pod of {len(missing)} jobs, such as {min(missing)}")
     jobs = outcomes(month, lives)
@@ -203,4 +212,4 @@ def simulate(side: list[str], site: str, seed: int, without: str = "") -> Result
     for name in stranded_jobs(month, lives):
         jobs[name].stranded = 1
     return Result(jobs, idle_hours(month, lives), crowding(month, lives), cpu_s, decisions(lives),
-                  rules_in(done.stderr))
+                  rules_in(done.stderr), digest)

@@ -1,6 +1,7 @@
 """bench/sites reads the right figures from a run, and marks only what holds across the seeds."""
 
 import json
+import re
 import runpy
 import subprocess
 import sys
@@ -26,7 +27,8 @@ from lib.month_runs import (  # noqa: E402
     read_lives,
     stranded_jobs,
 )
-from lib.rule_effects import Pair, effect_of  # noqa: E402
+from lib.rule_effects import GATES, Pair, effect_of  # noqa: E402
+from lib.table_layouts import TABLES  # noqa: E402
 
 
 class Figures(Case):
@@ -93,7 +95,7 @@ class Figures(Case):
     def test_more_failed_jobs_are_marked(self):
         def result(failed):
             jobs = {kind.name: Outcome(kind.name, failed=failed and kind.form == "gang") for kind in SITES["lab"].kinds}
-            return Result(jobs, 0, 0, 0, "", {})
+            return Result(jobs, 0, 0, 0, "", {}, "")
 
         cells = runpy.run_path(str(BENCH / "sites"))["compare"]("lab", dict.fromkeys(range(8), (result(0), result(1))))
         self.assertEqual([(cell.kind, cell.figure, cell.new, cell.verdict, cell.job) for cell in cells if cell.verdict],
@@ -113,7 +115,7 @@ class Rules(Case):
             jobs = {"named": Outcome("small job", wait, 0, 10 * wait), "fill": Outcome("filler", 99, 1, 99, 1, 1),
                     "other": Outcome("gang", 1, failed=wait > 4, stranded=wait > 4)}
             jobs["named"].stranded = 1
-            return Result(jobs, 0, 0, 0, decisions, {"rule": {"named"}})
+            return Result(jobs, 0, 0, 0, decisions, {"rule": {"named"}}, decisions)
 
         effect = effect_of("rule", [Pair("filled", 1, result("a", 9), result("a", 9)),
                                     Pair("filled", 2, result("b", 5), result("c", 3))])
@@ -127,6 +129,22 @@ class Rules(Case):
         reached, missed = map(json.loads, done.stdout.splitlines())
         self.assertEqual((reached["changed"], missed["acts"], done.returncode), (["serving-1"], 0, 1))
         self.assertIn("no month reaches lone_ray_head;", done.stderr)
+
+    def test_a_gate_changes_a_month_or_only_acts_or_is_reported_as_not_reached(self):
+        gates = "Reservations", "WaitingEvents", "SpreadTimeSlices"
+        done = subprocess.run([sys.executable, BENCH / "sites", MUSTER, "--sites", "flaky", "--seeds", "1", "--json",
+                               "--rules", *gates], capture_output=True, text=True, check=True)
+        self.assertEqual(done.stderr, "bench/sites: no month reaches these gates: SpreadTimeSlices\n")
+        titles, changes, acts, missed = TABLES["rules"].layout([], list(map(json.loads, done.stdout.splitlines())))
+        row = dict(zip(titles, changes, strict=True))
+        self.assertEqual([row[title] for title in ("Changes", "Wait of its jobs", "Failed or stranded")],
+                         ["1", "-", "0.0 / 0.0"])
+        self.assertEqual(acts, ["`WaitingEvents`", "1", "0", *"-----"])
+        self.assertEqual(missed, ["`SpreadTimeSlices`", "0", "0", *"-----"])
+
+    def test_the_gates_are_those_of_the_runbook(self):
+        runbook = (BENCH.parent / "docs/operations.md").read_text()
+        self.assertCountEqual(GATES, re.findall(r"gate `(\w+)=false`", runbook))
 
 
 if __name__ == "__main__":
