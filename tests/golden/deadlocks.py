@@ -75,6 +75,14 @@ class TwoGangs(Case):
             run = Run(parts, teams=[team("s", 16), team("t", 16)], pools=pools)
             self.expect(run, {"ab": [DUE]}, a=[1, DUE + GRACE])
 
+    def test_a_gang_with_a_reservation_is_deleted_as_the_release_is_weighed(self):
+        small = [node("x0", gpus=4), node("x1", gpus=4), pod("first", 4, run=30 * HOUR, deadline=31 * HOUR)]
+        waiting = job("waiting", 2, at=600, gpus=4)
+        waiting["metadata"]["annotations"] |= times(delete=DUE - 300)
+        run = two(small, waiting, teams=[team("default", 40)])
+        self.assertIn("scheduling.muster/Reserved", run.text)
+        self.expect(run, {"b": [DUE]}, a=[1, DUE + GRACE], waiting=[])
+
     def test_nodes_in_a_pool_that_the_other_team_may_not_use_repair_nothing(self):
         teams = [team("s") | {"pools": ["A"]}, team("t") | {"pools": ["B"]}]
         self.expect(Run(gang("s/a", 0), gang("t/b", 1), teams=teams, pools=True), a=[1], b=[61])
