@@ -180,7 +180,7 @@ def gains(stream: Lines, unreserved: Lines, week: Lines, cards: Lines) -> Rows:
              f"{used['spread']} under kube-scheduler, or {used['most-allocated']} if that is set to pack pods tightly"]]
 
 
-def rules(named: Lines, gates: Lines) -> Rows:
+def rules(named: Lines, gates: Lines, parking: Lines) -> Rows:
     def pair(cell: Line | None, digits: int) -> str:
         if cell is None:
             return "-"
@@ -189,7 +189,7 @@ def rules(named: Lines, gates: Lines) -> Rows:
 
     rows = [["Rule or gate", "Acts in", "Changes", "Wait of its jobs", "Wait of all jobs", "Never started",
              "Failed or stranded", "Lost work"]]
-    for line in named + gates:
+    for line in named + gates + parking:
         cells = [pair(cell, digits) for cell, digits in zip(line["cells"], (2, 2, 1, 1, 0), strict=True)]
         rows.append([f"`{line['rule']}`", str(line["acts"]), str(len(line["changed"])), *cells])
     return rows
@@ -214,7 +214,8 @@ TABLES = {
     "time-limits": Table(time_limits, [f"waits DATA --loads 90 --draws 1 --peers --max-runtime {limit}"
                                        for limit in ("Never", "24h")]),
     "causes": Table(causes, ["causes", "causes --hungry --seeds 64"]),
-    "rules": Table(rules, ["sites MUSTER --rules --json", "sites MUSTER --rules gates --seeds 4 --json"]),
+    "rules": Table(rules, ["sites MUSTER --rules --json", "sites MUSTER --rules gates --seeds 4 --json",
+                           "sites MUSTER --rules Parking --sites promised --json"]),
     "kueue-draws": Table(kueue.draws, [DRAWS]),
     "kueue-one-queue": Table(kueue.weeks, ["kueue/run weeks DATA --one-queue --sides model muster"]),
     "kueue-stream": Table(kueue.stream, ["kueue/run stream"]),

@@ -135,7 +135,8 @@ class Rules(Case):
         done = subprocess.run([sys.executable, BENCH / "sites", MUSTER, "--sites", "flaky", "--seeds", "1", "--json",
                                "--rules", *gates], capture_output=True, text=True, check=True)
         self.assertEqual(done.stderr, "bench/sites: no month reaches these gates: SpreadTimeSlices\n")
-        titles, changes, acts, missed = TABLES["rules"].layout([], list(map(json.loads, done.stdout.splitlines())))
+        lines = list(map(json.loads, done.stdout.splitlines()))
+        titles, changes, acts, missed = TABLES["rules"].layout([], lines, [])
         row = dict(zip(titles, changes, strict=True))
         self.assertEqual([row[title] for title in ("Changes", "Wait of its jobs", "Failed or stranded")],
                          ["1", "-", "0.0 / 0.0"])
