@@ -173,6 +173,8 @@ static void test_spellings_of_a_date(struct mst_test *t)
         { "2026-03-04 04:30:00-05", MORNING, true },
         { "2026-03-04 10:30:00.25 +0100 CET", MORNING + 250, true },
         { "2026-03-04 09:30:00,123456 UTC", MORNING + 123, true },
+        { "Mar/04/2026 09:30", MORNING, false },
+        { "Mar. 4 2026", DAY, false },
         { "Wed, 04 Mar 2026 09:30:00 GMT", MORNING, true },
         { "Wed Mar 04 2026 10:30:00 GMT+0100", MORNING, true },
         { "04/03/2026", DAY, false },

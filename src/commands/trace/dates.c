@@ -26,7 +26,8 @@ static const char *const YEAR_FIRST[] = { "%Y-%m-%d", "%Y/%m/%d", "%Y.%m.%d", NU
 static const char *const DAY_FIRST[] = { "%d/%m/%Y", "%d.%m.%Y", "%d-%m-%Y", NULL };
 static const char *const MONTH_FIRST[] = { "%m/%d/%Y", "%m.%d.%Y", "%m-%d-%Y", NULL };
 /* "@" stands for the month's name, since one "%b" costs as much as the rest of a row. */
-static const char *const NAME_FIRST[] = { "@ %d, %Y", "@ %d %Y", "@-%d-%Y", "@. %d, %Y", NULL };
+static const char *const NAME_FIRST[] = { "@ %d, %Y",  "@ %d %Y",  "@-%d-%Y", "@/%d/%Y",
+                                          "@. %d, %Y", "@. %d %Y", NULL };
 static const char *const DAY_AND_NAME[] = { "%d @ %Y",  "%d-@-%Y",  "%d/@/%Y",
                                             "%d. @ %Y", "%d @, %Y", NULL };
 static const char *const ZONES[] = { "%z", "UTC%z", "GMT%z", "UTC", "GMT", "z", NULL };
