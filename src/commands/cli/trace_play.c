@@ -9,7 +9,10 @@
 #include "cli/workers.h"
 #include "view/status_line.h"
 
-enum { PROGRESS_DELAY_MS = 100 };
+enum {
+    PROGRESS_DELAY_MS = 100,
+    WORKERS_MAX = 16, /* This bounds the memory, as in a small pod on a node with many cores. */
+};
 
 /* ---- one run ---- */
 
@@ -159,7 +162,8 @@ static bool must_take_turns(const struct replay *r)
 
 static int play_all(struct run *runs, uint32_t count)
 {
-    const uint32_t width = must_take_turns(runs->replay) ? 1 : MST_MIN(count, mst_workers_cores());
+    const uint32_t cores = MST_MIN(mst_workers_cores(), (uint32_t)WORKERS_MAX);
+    const uint32_t width = must_take_turns(runs->replay) ? 1 : MST_MIN(count, cores);
     if (width == 1) {
         for (uint32_t i = 0; i < count; i++)
             play_checked(&runs[i]);
