@@ -199,7 +199,7 @@ void mst_published_tell_lack(const struct mst_published *published)
             "muster-forecast (the chart's forecast.enabled and forecast.interval)",
         [MST_PUBLISHED_DAMAGED] = "the published answers are damaged; the pod muster-forecast (the "
                                   "chart's forecast.enabled) replaces them in its next round",
-        [MST_PUBLISHED_TOO_LARGE] = "a namespace has too many jobs for the published answers",
+        [MST_PUBLISHED_TOO_LARGE] = "there are too many jobs for the published answers",
         [MST_PUBLISHED_OTHER_VERSION] =
             "the published answers have another format; this command and the pod "
             "muster-forecast (the chart's forecast.enabled) need the same version",
