@@ -111,28 +111,38 @@ class LongListTest(unittest.TestCase):
 
 class ForecastsForRemedies(unittest.TestCase):
     REMEDY = "uncordon n2; it then starts in about 2h"
+    NOTE = "this list lacks most remedies that need a forecast"
 
-    def cluster(self, others):
-        """The gang needs a cordoned node. The other jobs wait in another namespace, and each has two pods."""
+    def cluster(self, others, size=2, **spec):
+        """The gang would start sooner on a cordoned node. The other jobs wait in another namespace, with two pods each."""
         machines = nodes(3)
         machines[2]["spec"] = {"unschedulable": True,
                                "taints": [{"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}]}
-        return Cluster(machines, job("a/old", HOUR, on=[0], deadline=3 * HOUR), job("a/big", HOUR, size=3),
-                       *(job(f"b/j{i}", 60, size=2, total=2, gpus=9) for i in range(others)))
+        waiting = [job(f"b/j{i}", 60, size=2, total=2, gpus=9) for i in range(others)]
+        for item in (item for items in waiting for item in items if item["kind"] in ("Pod", "Job")):
+            item["spec"].get("template", item)["spec"].update(spec)
+        running = [job("a/old", HOUR, on=[0], deadline=3 * HOUR)]
+        if size == 2:
+            running.append(job("a/long", HOUR, on=[1], deadline=30 * HOUR))
+        return Cluster(machines, *running, job("a/big", HOUR, size=size), *waiting)
 
     def test_only_a_list_of_over_twenty_jobs_gets_none(self):
         short, long = self.cluster(19), self.cluster(20)
+        self.assertIn(self.REMEDY, short.run("explain", "-A", "-o", "json"))
+        self.assertNotIn("it then starts", long.run("explain", "-A", "-o", "json"))
+        for words in ["job/big", "-n", "a"], ["-n", "a"], ["-A", "--all-remedies"]:
+            self.assertIn(self.REMEDY, long.run("explain", *words, "-o", "json"), words)
         for command in "explain", "doctor":
-            with self.subTest(command):
-                self.assertIn(self.REMEDY, short.run(command, "-A", "-o", "json"))
-                listed = long.run(command, "-A", "-o", "json")
-                self.assertNotIn("it then starts", listed)
-                self.assertIn("n2 is cordoned" if command == "explain" else "cordon", listed)
-                for words in ["job/big", "-n", "a"], ["-n", "a"], ["-A", "--all-remedies"]:
-                    self.assertIn(self.REMEDY, long.run(command, *words, "-o", "json"), words)
-        note = "this list lacks the remedies that need a forecast. Name a job, or pass --all-remedies.\n"
-        self.assertIn(note, long.run("explain", "-A"))
-        self.assertNotIn(note, short.run("explain", "-A"))
+            self.assertIn(self.NOTE, " ".join(long.run(command, "-A", "-o", "wide").split()), command)
+            self.assertNotIn(self.NOTE, " ".join(short.run(command, "-A", "-o", "wide").split()), command)
+
+    def test_a_job_that_cannot_start_without_the_cordoned_node_keeps_its_remedy(self):
+        for command in "explain", "doctor":
+            self.assertIn(self.REMEDY, self.cluster(20, size=3).run(command, "-A", "-o", "json"), command)
+
+    def test_gated_jobs_make_no_list_long(self):
+        gated = self.cluster(20, schedulingGates=[{"name": "kueue.x-k8s.io/admission"}])
+        self.assertIn(self.REMEDY, gated.run("explain", "-A", "-o", "json"))
 
 
 if __name__ == "__main__":

@@ -57,8 +57,8 @@ static void summarise(struct mst_explaining *x, const struct mst_workload_filter
                        "To save time, the search for remedies was omitted for %u of %u entries. "
                        "Name a job, or pass --all-remedies.\n",
                        x->omitted, x->shown);
-    else if (x->is_long && attempted && x->diagnosis.starts && !x->json)
-        mst_buf_text(&notes, "To save time, this list lacks the remedies that need a forecast. "
+    else if (x->diagnosis.lists_many && attempted && x->diagnosis.starts && !x->json)
+        mst_buf_text(&notes, "To save time, this list lacks most remedies that need a forecast. "
                              "Name a job, or pass --all-remedies.\n");
     if (x->shown && notes.n)
         mst_buf_char(&x->out, '\n');
@@ -118,8 +118,7 @@ static int answer(struct mst_explaining *x)
         mst_next_pods_lead(&x->diagnosis, &filter.scope, &x->equal);
     x->run.held_detail = x->wide || x->json || preempts ? MST_HELD_ALL : MST_HELD_BRIEF;
     if (x->target.any && !mst_args_has(x->args, "all-remedies"))
-        x->is_long =
-            mst_diagnosis_limit_remedies(&x->diagnosis, x->scope.all ? MST_STR_NONE : x->scope.ns);
+        mst_diagnosis_limit_remedies(&x->diagnosis, x->scope.all ? MST_STR_NONE : x->scope.ns);
     if (scores)
         mst_explaining_scores(x);
     else if (preempts)

@@ -32,7 +32,6 @@ struct mst_explaining {
     struct mst_arena arena;
     struct mst_buf out;
     uint32_t shown, pending, omitted;
-    bool is_long;   /* see mst_diagnosis_limit_remedies */
     int write_code; /* After a failed write, nothing more is explained. */
 };
 

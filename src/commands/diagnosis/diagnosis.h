@@ -135,6 +135,7 @@ struct mst_diagnosis {
     } leaving;
     struct mst_sums *sums;
     int64_t trials_work; /* spent on forecasts of remedies */
+    bool lists_many;     /* see mst_diagnosis_limit_remedies */
     struct {
         int64_t work;
         uint32_t trials;

@@ -113,6 +113,8 @@ void mst_note_passing_start(struct mst_diagnosis *d, struct mst_ref entity, stru
 
 /* ---- order.c ---- */
 
+/* Returns the forecast in which all nodes are healthy and open; all jobs share it. */
+struct mst_starts *mst_healed_forecast(struct mst_diagnosis *d);
 /* Returns the time before which a start is notably sooner: by a fifth of the wait. */
 int64_t mst_sooner_ns(const struct mst_diagnosis *d, const struct mst_start *own);
 

@@ -24,7 +24,7 @@ static bool is_long_list(const struct mst_diagnosis *d, struct mst_str only_ns)
     MST_AUTO(mst_map) jobs = { 0 };
     for (uint32_t row = 0; row < c->pods.n; row++) {
         const struct mst_pod_row *p = &c->pods.v[row];
-        if (!p->live || p->assigned || p->deleting)
+        if (!p->live || p->assigned || p->deleting || !p->known_profile || p->gates.p)
             continue;
         const struct mst_str ns = SYM_STR(d, p->ns);
         if (only_ns.n && !mst_str_eq(ns, only_ns))
@@ -40,13 +40,10 @@ static bool is_long_list(const struct mst_diagnosis *d, struct mst_str only_ns)
     return false;
 }
 
-bool mst_diagnosis_limit_remedies(struct mst_diagnosis *d, struct mst_str ns)
+void mst_diagnosis_limit_remedies(struct mst_diagnosis *d, struct mst_str ns)
 {
     d->options.run->limits_remedies = true;
-    if (!is_long_list(d, ns))
-        return false;
-    d->trials_work = TRIALS_WORK; /* Nothing is left for forecasts. */
-    return true;
+    d->lists_many = is_long_list(d, ns);
 }
 
 static bool waits_long(const struct mst_diagnosis *d, const struct mst_start *start)
@@ -59,6 +56,7 @@ struct mst_proposing mst_proposing_for(struct mst_diagnosis *d, const struct mst
     if (!d->options.run->limits_remedies)
         d->trials_work = 0;
     if (!waits_long(d, start) || d->trials_work >= TRIALS_WORK ||
+        (d->lists_many && mst_start_fate(d->starts, start) != MST_FATE_NEVER) ||
         mst_starts_summary(d->starts).skips_extenders)
         return (struct mst_proposing){ 0 };
     MST_AUTO(mst_arena) arena = { 0 };
@@ -110,6 +108,19 @@ static bool try_proposal(struct mst_diagnosis *d, const struct mst_start *start,
     else
         APPEND(arena, fix->text, "; it then starts in about %s", wait.p);
     return true;
+}
+
+/* A long list keeps only the remedy of a job that never starts because of a cordon. */
+static bool is_affordable(struct mst_diagnosis *d, const struct mst_start *start,
+                          const struct mst_fix *fix)
+{
+    if (!d->lists_many)
+        return true;
+    if (fix->kind != MST_FIX_UNCORDON)
+        return false;
+    const struct mst_start *then =
+        mst_start_of(mst_healed_forecast(d), start->kind, start->ns, start->name);
+    return then && then->at_ns != MST_NEVER;
 }
 
 static bool works_alone(const struct mst_fix *fix)
@@ -184,7 +195,8 @@ void mst_note_sooner(struct mst_diagnosis *d, const struct mst_start *start,
     MST_EACH_ITEM (fix, e->proposals) {
         const bool known =
             has_like(all, fix) || (fix->kind == MST_FIX_UNCORDON && has_like(e->fixes, fix));
-        if (!known && !mst_first_only_placed(d, fix).n && try_proposal(d, start, arena, fix))
+        if (!known && is_affordable(d, start, fix) && !mst_first_only_placed(d, fix).n &&
+            try_proposal(d, start, arena, fix))
             all.v[all.n++] = *fix;
     }
     for (uint32_t i = corrections; i < e->fixes.n; i++)

@@ -8,9 +8,9 @@
 
 /*
  * Makes the searches for remedies share their budgets, for a list of the jobs that wait in `ns`, or
- * everywhere if that is absent. Returns whether the list is so long that it gets no remedy that
- * needs a forecast.
+ * everywhere if that is absent. With many jobs, `lists_many` is set, and remedies get no
+ * forecasts, unless a cordon keeps a job from ever starting.
  */
-bool mst_diagnosis_limit_remedies(struct mst_diagnosis *d, struct mst_str ns);
+void mst_diagnosis_limit_remedies(struct mst_diagnosis *d, struct mst_str ns);
 
 #endif
