@@ -72,6 +72,11 @@ conformance: release deps-e2e ## compare with the real kube-scheduler, and run i
 	@tools/conformance --seed $(SEED)
 	@tools/upstream-suite
 
+.PHONY: bench-smoke
+bench-smoke: release deps-tests deps-e2e ## run each benchmark once at its smallest size
+	@tools/build release $(BUILD)/release benchmarks
+	@MST_BENCH_DIR=$(BUILD_PATH)/release bench/smoke
+
 cel-conformance: deps-build deps-tests ## compare 5,000 CEL selectors with Kubernetes' compiler
 	@tools/build debug $(BUILD)/debug test_cel_vectors
 	@go run -C tools/oracle ./celvectors >$(BUILD)/cel-vectors.tsv
@@ -230,7 +235,7 @@ first-run: deps-first-run ## test `make run` and the Debian package in a minimal
 platforms: deps-first-run deps-e2e ## build and test on Debian 12, 13 and testing, and with old and new versions (as root; over two hours; ARGS=--help)
 	@tests/first-run $(or $(ARGS),--all)
 
-other-builds: deps-build deps-tests deps-lint ## build with clang; run the threaded tests under ThreadSanitizer, and the long ones under AddressSanitizer
+other-builds: deps-build deps-tests deps-lint ## build with clang; run the threaded tests under ThreadSanitizer, and all tests under AddressSanitizer
 	@.ci/run clang tsan asan-long
 
 image-test: deps-image ## build the Dockerfile with buildah on a bare Debian root, and run the image (as root)

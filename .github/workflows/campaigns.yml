@@ -22,6 +22,7 @@ jobs:
         - snapshots equivalence self-check blinks foretold
         - conformance cel-conformance
         - fuzz
+        - lint bench-smoke
         - failover upgrade-test
         - e2e-v138 GOTOOLCHAIN=go1.27.3
         - operators

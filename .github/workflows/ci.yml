@@ -12,10 +12,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Together, `steps` are what .ci/run does without arguments. The benchmarks need the control plane.
+        # Together, `steps` are what .ci/run does without arguments.
         include:
         - {name: tests, steps: tests decisions lint docs alerts, release: clang fuzz}
-        - {name: cluster, steps: gcc plane e2e ui benchmarks, release: first-run}
+        - {name: cluster, steps: gcc plane e2e ui, release: first-run}
         - {name: sanitizers, steps: gcc instrumented asan instructions, release: tsan asan-long}
     runs-on: ubuntu-24.04
     timeout-minutes: 120
@@ -25,6 +25,7 @@ jobs:
     - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with:
+        fetch-depth: 0 # the step lint finds the new code in the history
         persist-credentials: false
     - uses: ./.github/actions/tools
       with:
