@@ -55,19 +55,15 @@ bool mst_ledger_lags(const struct mst_engine *engine)
     return engine->share && !is_current(engine->share);
 }
 
-const struct mst_ledger *mst_ledger_of(struct mst_engine *engine)
+/* Not inlined, so that the many calls that find the ledger current save no registers. */
+__attribute__((noinline)) static void catch_up(struct mst_share *s)
 {
-    struct mst_share *s = engine->share;
-    if (!s)
-        return NULL;
-    if (s->trial.open || engine->cluster.txn_depth || is_current(s))
-        return &s->ledger;
     if (s->stale)
         mst_layout_update(s);
     if (s->history.stored.n)
         mst_team_history_restore(s);
     s->stale = false;
-    if (s->namespace_generation != engine->cluster.namespace_generation)
+    if (s->namespace_generation != s->engine->cluster.namespace_generation)
         follow_namespaces(s);
     drain(s, &s->journal.pods, mst_pod_review);
     drain(s, &s->journal.groups, review_group);
@@ -77,6 +73,15 @@ const struct mst_ledger *mst_ledger_of(struct mst_engine *engine)
     mst_capacity_update(s);
     mst_shares_update(s);
     mst_bounds_update(s);
+}
+
+const struct mst_ledger *mst_ledger_of(struct mst_engine *engine)
+{
+    struct mst_share *s = engine->share;
+    if (!s)
+        return NULL;
+    if (!s->trial.open && !engine->cluster.txn_depth && !is_current(s))
+        catch_up(s);
     return &s->ledger;
 }
 

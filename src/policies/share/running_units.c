@@ -15,15 +15,13 @@ void mst_reclaim_forget(struct mst_reclaim *r)
     r->asked.generation = 0;
 }
 
-const struct mst_ledger *mst_reclaim_update(struct mst_reclaim *r)
+/* Not inlined, so that the many calls with an unchanged layout save no registers. */
+__attribute__((noinline)) static void lay_out(struct mst_reclaim *r, const struct mst_ledger *l)
 {
-    const struct mst_ledger *l = mst_ledger_of(r->engine);
-    if (r->layout == l->layout)
-        return l;
     r->layout = l->layout;
     mst_reclaim_forget(r);
     if (!l->tree)
-        return l;
+        return;
     for (uint32_t k = 0; k < l->counters.n; k++)
         if (l->counters.v[k].shared)
             mst_vec_push(&r->shared, k);
@@ -34,6 +32,13 @@ const struct mst_ledger *mst_reclaim_update(struct mst_reclaim *r)
         mst_vec_push(&r->leaves, (struct mst_leaf_units){ .seen_lowest = INT32_MAX,
                                                           .protected_until = INT64_MAX });
     mst_preference_rank_leaves(r, l->tree);
+}
+
+const struct mst_ledger *mst_reclaim_update(struct mst_reclaim *r)
+{
+    const struct mst_ledger *l = mst_ledger_of(r->engine);
+    if (r->layout != l->layout)
+        lay_out(r, l);
     return l;
 }
 
@@ -81,9 +86,10 @@ struct mst_unit_list *mst_leaf_units(struct mst_reclaim *r, uint32_t leaf)
     if (!renew(r, &units->covered, mst_account_generation(account)) && !listed)
         return list;
     list->left.n = units->borrowed.n = 0;
-    units->youngest.known = false;
+    units->youngest.known = units->graded = false;
     mst_lending_cover(r, &s);
-    mst_preference_order(r, &s);
+    for (uint32_t i = 0; i < list->units.n; i++)
+        list->units.v[i].fraction = mst_unit_fraction(&s, list, i);
     return list;
 }
 

@@ -51,6 +51,7 @@ struct mst_share_unit {
     uint8_t rights; /* mst_rights, of a unit that waits */
     bool claims;    /* The unit has the rights of its job at each level. */
     uint8_t covered[MST_TEAM_DEPTH_MAX]; /* a bit for each mst_bound that the unit fits into */
+    double fraction;                     /* mst_unit_fraction, as of `covered` */
     uint8_t grade;                       /* See preference.c for this and the next six. */
     bool has_twin, splits_cover;
     uint32_t position, first_equal, first_twin;
