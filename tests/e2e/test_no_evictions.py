@@ -113,6 +113,7 @@ def no_evictions_component(env) -> None:
             env.deploy("careful", env.plane.path("own"))
             got = shown()
             assert got["GangScheduling"].pop("evictions") == [], overlay
+            wanted.get("GangScheduling", {}).pop("evictions", None)
             assert {plugin: got[plugin] for plugin in wanted} == wanted, overlay
             assert env.api.get(INSTALLATION)["data"] == data | {"evictions": "[]"}
             expect_right(env, "system:serviceaccount:kube-system:muster", "delete", "no")

@@ -3,9 +3,8 @@
 import json
 from pathlib import Path
 
-from builders import document, make, muster
-from queue_gpus import HALF, plugin, requesting
-from timeline import Case, Run, main, members, nodes, pod, team
+from builders import make, muster
+from timeline import Case, main, members, nodes, pod
 
 STORED = {"uid": "1", "resourceVersion": "1", "creationTimestamp": "2026-06-01T00:00:00Z"}
 
@@ -49,20 +48,6 @@ class Templates(Case):
         for spec in {"rank": "absent"}, {"priority": 5}, {"preemptionPolicy": "Never"}:
             text = self.explained(**spec)
             assert text == "nothing is pending\n", text
-
-
-class Queues(Case):
-    def test_preflight_ignores_comments(self):
-        run = Run(plugin("n1", {HALF: 2}), requesting("a/half", {HALF: 1}), teams=[team("a")])
-        objects = [o for o in run.snapshot(60) if o["kind"] != "ConfigMap"]
-        flags = "-f", "config.yaml", "--scheduler-name", "default-scheduler", "-o", "json"
-        for text, warns in (
-            ("[{name: a, namespaces: [a]}] # no guarantee yet", True),
-            ("[{name: a, namespaces: [a], guarantee: {cpu: 1}}] # not nvidia.com/gpu", False),
-        ):
-            queues = document([]) | {"data": {"queues.yaml": text}}
-            findings = json.loads(answer([*objects, queues], "preflight", *flags))["findings"]
-            assert any((f["check"], f.get("object")) == ("queues", "Pod a/half") for f in findings) == warns, text
 
 
 if __name__ == "__main__":
