@@ -114,7 +114,7 @@ class ForecastsForRemedies(unittest.TestCase):
     NOTE = "this list lacks most remedies that need a forecast"
 
     def cluster(self, others, size=2, **spec):
-        """The gang would start sooner on a cordoned node. The other jobs wait in another namespace, with two pods each."""
+        """The gang would start sooner on a cordoned node. The others wait in another namespace, two pods each."""
         machines = nodes(3)
         machines[2]["spec"] = {"unschedulable": True,
                                "taints": [{"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}]}
