@@ -4,7 +4,7 @@
 #   cmake --preset debug && cmake --build --preset debug && ctest --preset debug
 #   cmake --build --preset debug --target test_json      one test
 
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 file(STRINGS VERSION version)
 project(muster VERSION ${version} LANGUAGES C
         DESCRIPTION "A gang scheduler for Kubernetes")
@@ -28,7 +28,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   string(APPEND CMAKE_C_FLAGS_RELEASE " -fno-plt")
 endif()
 set(CMAKE_C_FLAGS_DEBUG "-Og -g")
-set(CMAKE_C_STANDARD 17)
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
@@ -77,7 +77,7 @@ if(MST_SANITIZE)
   target_link_options(mst_flags INTERFACE -fsanitize=${MST_SANITIZE})
 endif()
 if(MST_TRAP_UNDEFINED) # The messages need 20 MB of data, which each run relocates and scans for leaks.
-  target_compile_options(mst_flags INTERFACE -fsanitize-undefined-trap-on-error)
+  target_compile_options(mst_flags INTERFACE -fsanitize-trap=undefined)
 endif()
 if(MST_SHARED_TESTS)
   target_compile_options(mst_flags INTERFACE -fPIC -fno-semantic-interposition)

@@ -126,7 +126,7 @@ const struct mst_object *mst_load_node(struct mst_load *load, uint32_t i)
           numbered_sym(load, "zone-", load->shape.pool ? 0 : i / 8 % ZONES) },
         { sym(load, "node.kubernetes.io/instance-type"), sym(load, machines[type].name) },
     };
-    _Static_assert(MST_COUNT(labels) + 2 <= MST_LOAD_LISTS, "they fit");
+    static_assert(MST_COUNT(labels) + 2 <= MST_LOAD_LISTS, "they fit");
     memcpy(load->labels, labels, sizeof(labels));
     node->meta.labels = (mst_labels){ load->labels, MST_COUNT(labels) };
     if (load->shape.rack_size) {

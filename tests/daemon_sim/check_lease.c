@@ -16,7 +16,7 @@
 
 #define READ_PERIOD_NS (RETRY_NS * 22 / 10 + 250 * MS) /* with the time on the wire */
 
-_Static_assert(TRANSIT_MAX_NS < LEASE_NS - RENEW_DEADLINE_NS, "writes arrive within the margin");
+static_assert(TRANSIT_MAX_NS < LEASE_NS - RENEW_DEADLINE_NS, "writes arrive within the margin");
 
 struct candidate {
     uint32_t life;     /* that has joined the election; 0: none */

@@ -132,7 +132,7 @@ static void note_victim(const struct object *pod)
         note_choice(pod);
 }
 
-__typeof__(mst_writer_effect) __wrap_mst_writer_effect, __real_mst_writer_effect;
+typeof(mst_writer_effect) __wrap_mst_writer_effect, __real_mst_writer_effect;
 
 /* No request says which pods are victims of the same eviction, so the linker wraps this. */
 void __wrap_mst_writer_effect(struct mst_writer *writer, const struct mst_effect *effect,

@@ -37,8 +37,8 @@ static struct {
 
 /* ---- collections; the linker wraps both functions ---- */
 
-__typeof__(mst_collector_due) __wrap_mst_collector_due;
-__typeof__(mst_collector_run) __wrap_mst_collector_run, __real_mst_collector_run;
+typeof(mst_collector_due) __wrap_mst_collector_due;
+typeof(mst_collector_run) __wrap_mst_collector_run, __real_mst_collector_run;
 
 bool __wrap_mst_collector_due(const struct mst_collector *collector)
 {

@@ -163,15 +163,15 @@ static void activate(struct event_base *base, short what, int fd)
 
 /* ---- the C library ---- */
 
-__typeof__(clock_gettime) __wrap_clock_gettime;
-__typeof__(pthread_create) __wrap_pthread_create;
-__typeof__(pthread_join) __wrap_pthread_join;
-__typeof__(eventfd) __wrap_eventfd;
-__typeof__(eventfd_read) __wrap_eventfd_read;
-__typeof__(eventfd_write) __wrap_eventfd_write;
-__typeof__(close) __wrap_close, __real_close;
-__typeof__(getpid) __wrap_getpid;
-__typeof__(gethostname) __wrap_gethostname;
+typeof(clock_gettime) __wrap_clock_gettime;
+typeof(pthread_create) __wrap_pthread_create;
+typeof(pthread_join) __wrap_pthread_join;
+typeof(eventfd) __wrap_eventfd;
+typeof(eventfd_read) __wrap_eventfd_read;
+typeof(eventfd_write) __wrap_eventfd_write;
+typeof(close) __wrap_close, __real_close;
+typeof(getpid) __wrap_getpid;
+typeof(gethostname) __wrap_gethostname;
 
 /* No two clocks agree: each machine has its own boot time, and its wall clock is a little off. */
 int __wrap_clock_gettime(clockid_t id, struct timespec *out)

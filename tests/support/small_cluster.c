@@ -306,7 +306,7 @@ static bool explore(struct small_cluster *c, const int *nodes, int state, bool *
 
 bool small_can_place(const struct small_cluster *c, const int *nodes)
 {
-    _Static_assert(SMALL_NODES == 4 && SMALL_MEMBERS == 6, "the number of states");
+    static_assert(SMALL_NODES == 4 && SMALL_MEMBERS == 6, "the number of states");
     bool seen[5 * 5 * 5 * 5 * 5 * 5] = { false };
     struct small_cluster copy = *c;
     return explore(&copy, nodes, 0, seen);

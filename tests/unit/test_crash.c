@@ -21,7 +21,7 @@ static void die(void *ctx, const struct mst_subject *subject)
 }
 
 /* A gang waits behind a pod, and the process gets the signal when that kind of work begins. */
-static _Noreturn void crash_in(const char *work)
+[[noreturn]] static void crash_in(const char *work)
 {
     struct host *h = host_new(false);
     (void)setrlimit(RLIMIT_CORE, &(struct rlimit){ 0 });

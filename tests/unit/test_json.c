@@ -220,7 +220,7 @@ static void test_tape_shape(struct mst_test *t)
         t_int(t, root[i].line, want[i].line);
         t_int(t, root[i].col, want[i].col);
     }
-    _Static_assert(sizeof(struct mst_value) == 24, "the tape is as dense as promised");
+    static_assert(sizeof(struct mst_value) == 24, "the tape is as dense as promised");
 }
 
 static void test_tape_grows(struct mst_test *t)

@@ -225,7 +225,7 @@ static void test_quantity_add_then_sub_is_nothing(struct mst_test *t)
         }
         struct mst_quantity sum = a;
         mst_nano exact;
-        if (__builtin_add_overflow(a.nano, b.nano, &exact))
+        if (ckd_add(&exact, a.nano, b.nano))
             continue;
         mst_quantity_add(&sum, &b);
         t_ok(t, sum.nano == exact);

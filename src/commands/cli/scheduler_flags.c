@@ -263,7 +263,7 @@ const struct mst_flag mst_scheduler_flags[] = {
       .repeats = true,
       .help = "has no effect: this is v1.37 only" },
 };
-_Static_assert(MST_COUNT(mst_scheduler_flags) == MST_SCHEDULER_FLAG_COUNT, "count the flags");
+static_assert(MST_COUNT(mst_scheduler_flags) == MST_SCHEDULER_FLAG_COUNT, "count the flags");
 
 /* They can be given, so that manifests need not change, and do nothing. */
 static const struct {

@@ -18,7 +18,7 @@ enum { LOOKUP_STEPS = 4 };
 struct mst_what_if {
     struct mst_config config; /* It borrows all that the real one points to. */
     struct mst_run run;
-    __typeof__(((struct mst_scenario *)NULL)->docs) docs;
+    typeof(((struct mst_scenario *)NULL)->docs) docs;
     bool loaded, spoilt;
     uint32_t forecasts;
     uint64_t reloaded;
@@ -34,7 +34,7 @@ struct subject {
 
 static void swap_docs(struct mst_diagnosis *d)
 {
-    const __typeof__(d->scenario->docs) docs = d->scenario->docs;
+    const typeof(d->scenario->docs) docs = d->scenario->docs;
     d->scenario->docs = d->what_if->docs;
     d->what_if->docs = docs;
 }

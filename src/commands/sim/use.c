@@ -42,8 +42,7 @@ static void take_all(struct mst_uses *uses, const struct mst_cluster *cluster)
         take_row(uses, cluster, row);
 }
 
-__attribute__((unused)) static __int128 sum_used(const struct mst_cluster *cluster,
-                                                 uint32_t resource)
+[[maybe_unused]] static __int128 sum_used(const struct mst_cluster *cluster, uint32_t resource)
 {
     __int128 sum = 0;
     for (uint32_t row = 0; row < cluster->nodes.count; row++)

@@ -13,7 +13,7 @@
 
 enum { INTERVAL_MS = 100, USUAL_COLUMNS = 80, COLUMNS_MAX = 256 };
 
-static _Thread_local struct {
+static thread_local struct {
     bool on;
     int64_t from_ms, next_ms; /* monotonic times of the first text, and of its next redraw */
     const char *format;       /* of the text on the screen; NULL: there is none */

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-_Noreturn void mst_assert_failed(const char *condition, const char *file, int line)
+[[noreturn]] void mst_assert_failed(const char *condition, const char *file, int line)
 {
     (void)fprintf(stderr, "%s:%d: assertion failed: %s\n", file, line, condition);
     (void)fflush(stderr);

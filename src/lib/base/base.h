@@ -6,7 +6,7 @@
 #ifndef MST_BASE_H
 #define MST_BASE_H
 
-#include <stdbool.h>
+#include <stdckdint.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
@@ -107,7 +107,7 @@ static inline int mst_order(int64_t a, int64_t b)
 static inline int64_t mst_saturating_add(int64_t a, int64_t b)
 {
     int64_t sum;
-    return __builtin_add_overflow(a, b, &sum) ? INT64_MAX : sum;
+    return ckd_add(&sum, a, b) ? INT64_MAX : sum;
 }
 
 /* An overflow wraps around, as in Go. */
@@ -131,7 +131,7 @@ static inline const char *mst_plural(uint64_t n)
 #define MST_AUTO(tag) __attribute__((cleanup(tag##_done))) struct tag
 
 /* Prints the failed condition with its place and aborts. Never returns. */
-_Noreturn void mst_assert_failed(const char *condition, const char *file, int line);
+[[noreturn]] void mst_assert_failed(const char *condition, const char *file, int line);
 
 /* A bug of ours, never bad input. Stays on in release builds. */
 #define mst_assert(condition)                                                                      \

@@ -34,10 +34,10 @@ struct mst_arena_chunk {
     struct mst_arena_chunk *next;
     size_t bytes; /* with this header */
 };
-_Static_assert(sizeof(struct mst_arena_chunk) == ALIGN, "what follows the header is aligned");
+static_assert(sizeof(struct mst_arena_chunk) == ALIGN, "what follows the header is aligned");
 
 /* Not a bug, so no core dump. Exit handlers are skipped because they may allocate. */
-static _Noreturn void out_of_memory(size_t bytes)
+[[noreturn]] static void out_of_memory(size_t bytes)
 {
     (void)fprintf(
         stderr,
@@ -76,7 +76,7 @@ static inline void *releasing(void *block)
 void *mst_calloc(size_t count, size_t size)
 {
     size_t bytes = 0;
-    mst_assert(!__builtin_mul_overflow(count, size, &bytes));
+    mst_assert(!ckd_mul(&bytes, count, size));
     return allocated(calloc(bytes ? bytes : 1, 1), bytes);
 }
 
@@ -85,7 +85,7 @@ void *mst_realloc(void *old, size_t count, size_t size)
     if (current_observer && !old) /* to a heap scan, leftover bytes look like references */
         return mst_calloc(count, size);
     size_t bytes = 0;
-    mst_assert(!__builtin_mul_overflow(count, size, &bytes));
+    mst_assert(!ckd_mul(&bytes, count, size));
     return allocated(realloc(releasing(old), bytes ? bytes : 1), bytes);
 }
 
@@ -177,7 +177,7 @@ void *mst_arena_alloc_slow_(struct mst_arena *arena, size_t size)
 void *mst_arena_zalloc(struct mst_arena *arena, size_t count, size_t size)
 {
     size_t bytes = 0;
-    mst_assert(!__builtin_mul_overflow(count, size, &bytes));
+    mst_assert(!ckd_mul(&bytes, count, size));
     return memset(mst_arena_alloc(arena, bytes), 0, bytes);
 }
 

@@ -76,7 +76,7 @@ struct mst_str mst_arena_printf(struct mst_arena *arena, const char *format, ...
     }
 
 /* For a vector or a list, which must not grow meanwhile. */
-#define MST_EACH_ITEM(x, list) for (__auto_type x = (list).v; x && x < (list).v + (list).n; x++)
+#define MST_EACH_ITEM(x, list) for (auto x = (list).v; x && x < (list).v + (list).n; x++)
 
 /* Makes room for `want` elements in all, at least doubling. `v` is the address of a pointer. */
 void mst_vec_reserve_(void *v, uint32_t *cap, size_t want, size_t size);

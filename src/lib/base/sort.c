@@ -82,7 +82,7 @@ void mst_sort(void *base, size_t count, size_t size, mst_compare *compare, void 
     if (count < 2)
         return;
     mst_assert(count <= PTRDIFF_MAX / 2 / size);
-    _Alignas(16) char fixed[SCRATCH];
+    alignas(16) char fixed[SCRATCH];
     char *scratch = size <= sizeof(fixed) ? fixed : mst_realloc(NULL, 1, size);
     char *other = count > RUN ? mst_realloc(NULL, count, size) : NULL;
     struct sorter s = { .compare = compare, .ctx = ctx, .scratch = scratch };

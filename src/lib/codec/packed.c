@@ -5,7 +5,7 @@
 #include "codec/packed.h"
 
 enum { TYPE_BITS = 3, ENTRY_BYTES_MAX = 10 };
-_Static_assert(MST_OBJECT < 1 << TYPE_BITS, "every type fits");
+static_assert(MST_OBJECT < 1 << TYPE_BITS, "every type fits");
 
 struct packed {
     const struct mst_syms *texts;

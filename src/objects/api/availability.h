@@ -23,7 +23,7 @@ enum { MST_API_STATES = MST_API_WATCH_REFUSED + 1 };
 
 /* A set of kinds. */
 typedef uint64_t mst_kinds;
-_Static_assert(MST_KIND_COUNT <= 64, "a kind is a bit of mst_kinds");
+static_assert(MST_KIND_COUNT <= 64, "a kind is a bit of mst_kinds");
 #define MST_KIND_BIT(kind) (UINT64_C(1) << (kind))
 
 /* Zero-initialised: every kind is available. */

@@ -81,8 +81,8 @@ bool mst_str_int64(struct mst_str s, int64_t *out)
         return false;
     int64_t value = 0; /* kept negative, so that INT64_MIN fits */
     for (; i < s.n; i++) {
-        if (s.p[i] < '0' || s.p[i] > '9' || __builtin_mul_overflow(value, (int64_t)10, &value) ||
-            __builtin_sub_overflow(value, (int64_t)(s.p[i] - '0'), &value))
+        if (s.p[i] < '0' || s.p[i] > '9' || ckd_mul(&value, value, (int64_t)10) ||
+            ckd_sub(&value, value, (int64_t)(s.p[i] - '0')))
             return false;
     }
     if (!negative && value == INT64_MIN)

@@ -82,8 +82,7 @@ static bool suffix_exponent(struct mst_str suffix, int32_t *ret_exponent)
         if (!mst_is_digit(suffix.p[i]))
             return false;
         uint64_t digit = (uint64_t)(suffix.p[i] - '0');
-        if (__builtin_mul_overflow(value, (uint64_t)10, &value) ||
-            __builtin_add_overflow(value, digit, &value))
+        if (ckd_mul(&value, value, (uint64_t)10) || ckd_add(&value, value, digit))
             return false;
     }
     if (value > (uint64_t)INT64_MAX + (negative ? 1 : 0))
@@ -126,8 +125,7 @@ static bool suffix_interpret(struct mst_str suffix, int32_t *ret_exponent,
 static mst_nano push_digit(mst_nano value, int digit)
 {
     mst_nano next;
-    if (__builtin_mul_overflow(value, (mst_nano)10, &next) ||
-        __builtin_add_overflow(next, (mst_nano)digit, &next))
+    if (ckd_mul(&next, value, (mst_nano)10) || ckd_add(&next, next, (mst_nano)digit))
         return NANO_MAX;
     return next;
 }
@@ -175,8 +173,7 @@ static mst_nano binary_magnitude(const struct pieces *s, int32_t exponent)
         fraction = sum / 10;
     }
     mst_nano value;
-    if (__builtin_mul_overflow(whole, scale, &value) ||
-        __builtin_add_overflow(value, fraction + (rest ? 1 : 0), &value))
+    if (ckd_mul(&value, whole, scale) || ckd_add(&value, value, fraction + (rest ? 1 : 0)))
         return cap;
     return MST_MIN(value, cap);
 }
@@ -193,7 +190,7 @@ static bool is_fast(const struct pieces *s, mst_quantity_format format, int32_t 
         int64_t product, num = 0;
         for (size_t i = 0; i < s->num.n; i++)
             num = num * 10 + (s->num.p[i] - '0');
-        return !__builtin_mul_overflow(num, (int64_t)1 << exponent, &product);
+        return !ckd_mul(&product, num, (int64_t)1 << exponent);
     }
     return num_n + s->denom.n <= FAST_DECIMAL_DIGITS &&
            (int64_t)exponent - (int64_t)s->denom.n >= -9;
@@ -352,7 +349,7 @@ static void add_nano(struct mst_quantity *a, const struct mst_quantity *b, mst_n
     if (a->nano == 0)
         a->format = b->format;
     a->kept = MST_STR_NONE;
-    if (__builtin_add_overflow(a->nano, nano, &a->nano)) {
+    if (ckd_add(&a->nano, a->nano, nano)) {
         a->nano = nano > 0 ? NANO_MAX : -NANO_MAX;
         a->saturated = true;
     }

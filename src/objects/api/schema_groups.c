@@ -24,7 +24,7 @@ static const struct mst_field composite_policy_fields[] = {
     INLINE_OR(mst_group_spec, policy, MST_POLICY_GANG, composite_gang, "gang"),
 };
 SCHEMA(composite_policy, mst_group_spec, NULL);
-_Static_assert((MST_POLICY_BASIC | MST_POLICY_GANG) == MST_POLICY_BOTH, "policies are bits");
+static_assert((MST_POLICY_BASIC | MST_POLICY_GANG) == MST_POLICY_BOTH, "policies are bits");
 
 static const struct mst_field disruption_fields[] = {
     { NAME("single"), .kind = MST_FIELD_OBJECT, .sub = &mst_schema_empty, .flag_op = MST_FLAG_OR,

@@ -10,7 +10,7 @@ static const struct {
 #include "rules/rules.def"
 #undef MST_RULE
 };
-_Static_assert(MST_COUNT(table) <= 64, "mst_rules.off has a bit for each rule");
+static_assert(MST_COUNT(table) <= 64, "mst_rules.off has a bit for each rule");
 
 const char *mst_rule_name(mst_rule rule)
 {

@@ -118,8 +118,8 @@ int64_t mst_unit_protected_until(const struct mst_reclaim *r, const struct mst_t
     if (!leaf->min_runtime_ns || unit->needs != MST_NO_UNIT || unit->expired_ns)
         return MST_EVICTABLE_NOW;
     int64_t end_ns;
-    if (__builtin_add_overflow(unit->start_ns < MST_START_ASSUMED ? unit->start_ns : now_ns,
-                               leaf->min_runtime_ns, &end_ns))
+    if (ckd_add(&end_ns, unit->start_ns < MST_START_ASSUMED ? unit->start_ns : now_ns,
+                leaf->min_runtime_ns))
         return MST_EVICTABLE_NEVER;
     return end_ns > now_ns ? end_ns : MST_EVICTABLE_NOW;
 }

@@ -45,7 +45,7 @@ typedef MST_VEC(struct newcomer) newcomers;
 static void add_amounts(const struct mst_unit_source *s, int64_t *sum, const int64_t *amounts)
 {
     for (uint32_t k = 0; k < s->shared_count; k++)
-        if (__builtin_add_overflow(sum[k], amounts[k], &sum[k]))
+        if (ckd_add(&sum[k], sum[k], amounts[k]))
             sum[k] = INT64_MAX;
 }
 

@@ -67,7 +67,7 @@ static void add(amounts *list, mst_sym name, int64_t amount)
     struct mst_request *r = find(list, name);
     if (!r)
         mst_vec_push(list, (struct mst_request){ name, amount });
-    else if (__builtin_add_overflow(r->amount, amount, &r->amount))
+    else if (ckd_add(&r->amount, r->amount, amount))
         r->amount = INT64_MAX;
 }
 

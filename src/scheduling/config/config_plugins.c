@@ -39,7 +39,7 @@ static const struct {
     [MST_CFG_POD_GROUP_POST_FILTER] = { "podGroupPostFilter", "PodGroupPostFilterPlugin" },
     [MST_CFG_MULTI_POINT] = { "multiPoint", "" },
 };
-_Static_assert(MST_COUNT(points) == MST_CFG_SET_COUNT, "a row for every set");
+static_assert(MST_COUNT(points) == MST_CFG_SET_COUNT, "a row for every set");
 
 /* The order in which upstream looks at them: it decides which error is seen first. */
 static const mst_cfg_point checked_order[] = {
@@ -59,7 +59,7 @@ static const mst_cfg_point checked_order[] = {
     MST_CFG_PLACEMENT_SCORE,
     MST_CFG_POD_GROUP_POST_FILTER,
 };
-_Static_assert(MST_COUNT(checked_order) == MST_CFG_POINT_COUNT, "every point once");
+static_assert(MST_COUNT(checked_order) == MST_CFG_POINT_COUNT, "every point once");
 
 const char *mst_cfg_set_key(uint32_t set)
 {
@@ -558,8 +558,8 @@ static void check_weights(const struct expansion *x, mst_cfg_point point, const 
     int64_t total = 0;
     for (uint32_t i = 0; i < x->out->points[point].n; i++) {
         int64_t most;
-        if (!__builtin_mul_overflow(x->out->points[point].v[i].weight, (int64_t)100, &most) &&
-            !__builtin_add_overflow(total, most, &total))
+        if (!ckd_mul(&most, x->out->points[point].v[i].weight, (int64_t)100) &&
+            !ckd_add(&total, total, most))
             continue;
         const struct mst_str text =
             mst_arena_printf(x->rd->arena, "%s: total score of Score plugins could overflow",

@@ -154,7 +154,7 @@ static bool has_linked_state(const struct mst_eval *eval)
 }
 
 /* The reference for mst_eval_borrow. */
-__attribute__((unused)) static bool is_as_compiled(struct mst_eval *eval, uint32_t pod)
+[[maybe_unused]] static bool is_as_compiled(struct mst_eval *eval, uint32_t pod)
 {
     struct mst_eval *fresh = mst_eval_for_filters(eval->owner, eval->fw, pod, eval->peer);
     bool same = fresh->pre_code == eval->pre_code && fresh->skipped == eval->skipped &&

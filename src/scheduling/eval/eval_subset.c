@@ -114,8 +114,8 @@ static void swap_verdicts(struct mst_eval *eval, mst_verdict *verdict)
 }
 
 /* The scan is the reference implementation of a series. */
-__attribute__((unused)) static bool scan_agrees(struct mst_eval *eval, uint32_t pod,
-                                                const struct mst_pick *pick)
+[[maybe_unused]] static bool scan_agrees(struct mst_eval *eval, uint32_t pod,
+                                         const struct mst_pick *pick)
 {
     const struct mst_evals *evals = eval->owner;
     uint32_t *rows = evals->candidates.v, n = filter_set(eval, pod, evals->frame_verdict.v, rows);

@@ -7,8 +7,6 @@
 #ifndef MST_BEHAVIOUR_H
 #define MST_BEHAVIOUR_H
 
-#include <stdbool.h>
-
 struct mst_behaviour {
 #define MST_BEHAVIOUR(name) bool name;
 #include "framework/behaviour.def"

@@ -22,7 +22,7 @@ static const struct gate_info infos[] = {
     MST_GATES(X)
 #undef X
 };
-_Static_assert(MST_COUNT(infos) == MST_GATE_COUNT, "a row for every gate");
+static_assert(MST_COUNT(infos) == MST_GATE_COUNT, "a row for every gate");
 
 static const char *const policy_names[] = {
 #define X(name, flag) #name,

@@ -8,7 +8,7 @@
 #include "placement/domains_internal.h"
 #include "placement/tree.h"
 
-_Static_assert((int)MST_LEVELS_MAX <= (int)MST_TOPOLOGY_LEVELS_MAX, "each level is a tier");
+static_assert((int)MST_LEVELS_MAX <= (int)MST_TOPOLOGY_LEVELS_MAX, "each level is a tier");
 
 enum { BUDGET_SHARE = 4, TERM_SCANS_MAX = 16 };
 

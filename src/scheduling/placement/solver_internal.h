@@ -86,8 +86,7 @@ static inline int64_t mst_free_amount(const struct mst_problem *p, uint32_t reso
     const uint32_t column = p->resources.v[resource_i];
     const struct mst_nodes *nodes = &p->cluster->nodes;
     int64_t amount;
-    if (__builtin_sub_overflow(nodes->allocatable[column][row], nodes->requested[column][row],
-                               &amount))
+    if (ckd_sub(&amount, nodes->allocatable[column][row], nodes->requested[column][row]))
         return INT64_MAX;
     return MST_MAX(amount, (int64_t)0);
 }

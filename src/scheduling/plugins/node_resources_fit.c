@@ -22,7 +22,7 @@ enum {
     BIT_SCALAR = BIT_FIXED + MST_RES_FIXED,
     BIT_MORE = 23, /* some scalar past the last bit: explain looks again */
 };
-_Static_assert(1 << BIT_MORE <= MST_VERDICT_DETAIL, "the bits fit a verdict's detail");
+static_assert(1 << BIT_MORE <= MST_VERDICT_DETAIL, "the bits fit a verdict's detail");
 
 struct fit_instance {
     struct mst_arena arena;
@@ -213,7 +213,7 @@ static void put_verdicts(const uint64_t *bits, mst_verdict reject, mst_verdict *
         verdict[i] = verdict[i] == MST_VERDICT_OK ? no : verdict[i];
     }
 }
-_Static_assert(MST_VERDICT_UNRESOLVABLE == 1u << 31, "the bit that check_resource sets");
+static_assert(MST_VERDICT_UNRESOLVABLE == 1u << 31, "the bit that check_resource sets");
 
 static void filter(const struct mst_view *view, const void *instance, void *state_, uint32_t begin,
                    uint32_t end, mst_verdict reject, mst_verdict *verdict)

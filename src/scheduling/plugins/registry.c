@@ -12,7 +12,7 @@ static const struct mst_plugin *const plugins[] = {
 #undef MST_PLUGIN
 };
 
-_Static_assert(MST_COUNT(plugins) <= MST_SLOTS_MAX, "a profile has a slot for every plugin");
+static_assert(MST_COUNT(plugins) <= MST_SLOTS_MAX, "a profile has a slot for every plugin");
 
 struct mst_registry mst_plugins_registry(void)
 {

@@ -12,7 +12,7 @@ enum { QUAD = 4 };
 typedef int64_t quad __attribute__((vector_size(QUAD * sizeof(int64_t))));
 typedef int32_t half_quad __attribute__((vector_size(QUAD * sizeof(int32_t))));
 
-_Static_assert(MST_VERDICT_OK == 0, "the lanes compare with zero");
+static_assert(MST_VERDICT_OK == 0, "the lanes compare with zero");
 
 MST_VECTOR
 static struct mst_score_range score_range(const mst_verdict *verdict, const int64_t *raw,

@@ -33,7 +33,7 @@ static bool find_listeners(struct mst_queue *queue, const struct mst_cluster_eve
         queue->listening.v[profile] = mask;
         any |= mask != 0;
     }
-    queue->listened = (__typeof__(queue->listened)){ true, any, event->resource, event->actions };
+    queue->listened = (typeof(queue->listened)){ true, any, event->resource, event->actions };
     return any;
 }
 

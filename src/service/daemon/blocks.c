@@ -29,7 +29,7 @@ struct region {
 
 static _Atomic(struct region *) buckets[BUCKETS];
 static pthread_mutex_t visiting = PTHREAD_MUTEX_INITIALIZER;
-static _Thread_local bool tracked;
+static thread_local bool tracked;
 
 static struct region *find_region(uintptr_t number)
 {

@@ -26,7 +26,7 @@ static const struct {
 static struct sigaction earlier[MST_COUNT(SIGNALS)];
 static const char *own_version;
 static int own_note = -1;
-static _Thread_local const struct mst_engine *own_engine;
+static thread_local const struct mst_engine *own_engine;
 
 static void put_str(struct mst_str text)
 {

@@ -13,7 +13,7 @@ struct amount {
     mst_sym resource;
     uint32_t limit; /* 1: a limit; as wide as this, so that there is no padding in keys */
 };
-_Static_assert(sizeof(struct amount) == 16, "no padding");
+static_assert(sizeof(struct amount) == 16, "no padding");
 
 struct entry {
     uint32_t refs, count;

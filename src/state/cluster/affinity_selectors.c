@@ -63,7 +63,7 @@ struct drawer_key {
     mst_sym ns;
     struct mst_label label;
 };
-_Static_assert(sizeof(struct drawer_key) == 3 * sizeof(mst_sym), "drawer keys have padding");
+static_assert(sizeof(struct drawer_key) == 3 * sizeof(mst_sym), "drawer keys have padding");
 
 /* A Service without labels to select by selects nothing that anybody would add. */
 static bool in_drawer(const struct stored *s)

@@ -10,8 +10,8 @@
 #include "cluster/copy.h"
 
 /* Both element types are plain symbols without padding, so their bytes are their identity. */
-_Static_assert(sizeof(struct mst_taint) == 3 * sizeof(mst_sym), "taints have padding");
-_Static_assert(sizeof(struct mst_label) == 2 * sizeof(mst_sym), "labels have padding");
+static_assert(sizeof(struct mst_taint) == 3 * sizeof(mst_sym), "taints have padding");
+static_assert(sizeof(struct mst_label) == 2 * sizeof(mst_sym), "labels have padding");
 
 static void *keep(struct mst_nodes *nodes, const void *bytes, size_t n)
 {

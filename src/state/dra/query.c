@@ -286,7 +286,7 @@ static uint64_t fit_key(const struct mst_device_query *q)
     return mst_hash(parts, sizeof(parts)) | 1;
 }
 
-__attribute__((unused)) static bool same_fit(struct mst_device_fit a, struct mst_device_fit b)
+[[maybe_unused]] static bool same_fit(struct mst_device_fit a, struct mst_device_fit b)
 {
     return a.outcome == b.outcome && a.resolvable == b.resolvable && a.score == b.score &&
            a.error_id == b.error_id;

@@ -11,7 +11,7 @@
 #include "fit.h"
 
 enum { SIM_CARDS = SIM_RESOURCES, SIM_DEMAND_HOLD_S = 60 };
-_Static_assert(SIM_CARDS + 1 == SIM_COUNTERS, "the resources of a node, and one device class");
+static_assert(SIM_CARDS + 1 == SIM_COUNTERS, "the resources of a node, and one device class");
 extern const char *const sim_counter_names[SIM_COUNTERS];
 
 /* ---- queue_tree.c ---- */
