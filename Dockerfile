@@ -10,14 +10,18 @@
 # The build context is the checkout; .dockerignore leaves out what is built in it. With .git in the
 # context `muster version` names the commit.
 
+FROM mambaorg/micromamba:2 AS micromamba
+
 FROM debian:12 AS build
 RUN apt-get update \
     && apt-get install -y --no-install-recommends git ca-certificates \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 # The packages first: they change less often than the sources.
-COPY tools/deps tools/deps
-RUN tools/deps --install build
+COPY --from=micromamba /bin/micromamba /usr/local/bin/
+COPY tools/deps tools/toolchain tools/
+ENV PATH=/opt/toolchain/bin:/usr/local/bin:/usr/sbin:/usr/bin
+RUN tools/toolchain /opt/toolchain && tools/deps --install build
 COPY . .
 RUN git config --global --add safe.directory /src \
     && cmake --preset release -B /build \

@@ -147,14 +147,14 @@ fuzz: deps-build deps-tests deps-lint ## fuzz all decoders, or those in FUZZ, fo
 
 ### Real control planes
 
-e2e: faulty deps-e2e ## run muster scheduler in a real control plane (builds it once; needs Go 1.26)
+e2e: faulty deps-e2e ## run muster scheduler in a real control plane (builds it once; needs Go 1.27)
 	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/run
 
 .PHONY: e2e-v138
 e2e-v138: faulty deps-e2e ## the same tests on Kubernetes v1.38 (builds it once; needs Go 1.27; ARGS=WORD)
 	@MUSTER=$(BUILD_PATH)/release/muster E2E_KUBERNETES=1.38 K8S_BIN=$${K8S_BIN:+$$K8S_BIN/v1.38} tests/e2e/run $(ARGS)
 
-cluster: release deps-e2e ## a local playground with simulated GPU nodes in racks (ARGS=--help; needs micromamba or Go 1.26)
+cluster: release deps-e2e ## a local playground with simulated GPU nodes in racks (ARGS=--help; needs micromamba or Go 1.27)
 	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/playground $(ARGS)
 
 operators: release deps-e2e ## test muster under five real operators and the real kubelet (builds them once; ARGS=WORD)
@@ -189,7 +189,7 @@ history: release deps-e2e ## replay real jobs from their objects, Prometheus and
 history-memory: release deps-e2e ## measure what the guide's export costs Prometheus (needs 3 GB)
 	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/history-memory
 
-karpenter: release deps-e2e ## test muster with the real Karpenter (builds it once; needs Go 1.26.11)
+karpenter: release deps-e2e ## test muster with the real Karpenter (builds it once)
 	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/karpenter
 
 cluster-autoscaler: release deps-e2e ## test muster with the real Cluster Autoscaler (AUTOSCALER=FOLDER; see tests/e2e/README.md)

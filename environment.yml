@@ -7,10 +7,10 @@
 name: muster
 channels: [conda-forge, nodefaults]
 dependencies:
-- gcc>=11
+- gcc>=16
 - conda-gcc-specs # makes programs find the environment's libraries
 - binutils
-- cmake>=3.22
+- cmake>=4.4
 - ninja>=1.10
 - make
 - pkg-config
@@ -24,7 +24,7 @@ dependencies:
 - zlib # named by libcurl's file for pkg-config
 # Only for the tests. Minimal systems lack the last three.
 - jansson
-- python>=3.10
+- python>=3.15
 - diffutils
 - findutils
 - gawk

@@ -1,4 +1,4 @@
-# This toolchain builds for arm64 with Debian's cross compiler, and runs the tests under qemu-user.
+# This toolchain builds for arm64 with the cross compiler of Debian or tools/toolchain, and runs the tests under qemu-user.
 # `tools/deps --unpack arm64 BUILD_DIRECTORY/sysroot` provides the libraries.
 
 set(CMAKE_SYSTEM_NAME Linux)

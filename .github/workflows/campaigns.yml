@@ -24,7 +24,7 @@ jobs:
         - fuzz
         - lint bench-smoke
         - failover upgrade-test
-        - e2e-v138 GOTOOLCHAIN=go1.27.3
+        - e2e-v138
         - operators
         - kueue
         - launchers

@@ -54,7 +54,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with:
         persist-credentials: false
-    - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+    - uses: ./.github/actions/tools
     - run: make run
     - run: make test
     - run: make package image

@@ -22,12 +22,12 @@ jobs:
       run: echo "Set the variable PACKAGES_HOST or REGISTRY; see Releasing in CONTRIBUTING.md." && exit 1
     - if: vars.REGISTRY != '' && env.HAS_LOGIN != 'true'
       run: echo "The variable REGISTRY needs the secrets REGISTRY_USER and REGISTRY_TOKEN." && exit 1
-    - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make python3
+    - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with:
         persist-credentials: false
+    - uses: ./.github/actions/tools
     - run: |
-        git config --global --add safe.directory "$GITHUB_WORKSPACE"
         tools/version --tag "$GITHUB_REF_NAME"
         make package
         tools/release/check-deb build/release/muster_*.deb
@@ -56,9 +56,8 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       with:
         persist-credentials: false
-    - run: |
-        git config --global --add safe.directory "$GITHUB_WORKSPACE"
-        make --keep-going seeds queue-seeds hold-seeds daemon-seeds
+    - uses: ./.github/actions/tools
+    - run: make --keep-going seeds queue-seeds hold-seeds daemon-seeds
 
   publish:
     needs: [ci, seeds]
@@ -76,6 +75,7 @@ jobs:
         pattern: package-*
         merge-multiple: true
         path: build/assets
+    - uses: ./.github/actions/tools
     - run: sudo tools/deps --install oci
     - name: Choose the registry
       env:

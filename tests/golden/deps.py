@@ -23,7 +23,7 @@ class Installation(unittest.TestCase):
         (self.home / "bin").mkdir()
         for name in "env", "sed", "sort", "tail":
             (self.home / "bin" / name).symlink_to(shutil.which(name))
-        for name in "cc", "cmake", "ninja", "openssl", "python3":
+        for name in "ar", "cc", "cmake", "ninja", "openssl", "python3":
             self.command(name, "echo 100.0")
         self.command("id", "echo 1000")
         self.command("sleep", ":")
@@ -80,14 +80,14 @@ class Installation(unittest.TestCase):
         self.command("cmake", "echo cmake version 3.9.6")
         self.command("python3", "echo Python 3.8.10")
         self.libraries(curl="7.76.1")
-        self.expect(1, "    gcc: found 9, but 11 or later is needed\n"
-                       "    cmake: found 3.9.6, but 3.22 or later is needed\n"
+        self.expect(1, "    gcc: found 9, but 16 or later is needed\n"
+                       "    cmake: found 3.9.6, but 4.4 or later is needed\n"
                        "    libcurl: found 7.76.1, but 7.81 or later is needed\n"
-                       "    python3: found 3.8.10, but 3.10 or later is needed\n", CONDA)
+                       "    python3: found 3.8.10, but 3.15 or later is needed\n", "tools/toolchain", CONDA)
         self.assertFalse((self.home / "installed").exists())
 
     def test_lowest_versions(self):
-        self.command("cc", "echo 11")
+        self.command("cc", "echo 16")
         self.command("ninja", "echo 1.10.2.git.kitware.jobserver-1")
         self.libraries(curl="7.81.0")
         self.expect(0, groups=["build"])
@@ -103,7 +103,7 @@ class Installation(unittest.TestCase):
 
     def test_another_compiler(self):
         self.expect(1, "CC=clang does not run", CC="clang")
-        self.command("clang", "echo 14.0.6")
+        self.command("clang", "echo 22.1.8")
         self.command("cc", "echo 9")
         self.expect(0, groups=["build"], CC="clang")
 

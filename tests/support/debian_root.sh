@@ -24,3 +24,12 @@ bootstrap() {
     apt-config dump | grep -E '^Acquire::(https?|Check-)' >"$1/etc/apt/apt.conf.d/host" || true
     echo force-unsafe-io >"$1/etc/dpkg/dpkg.cfg.d/temporary"
 }
+
+# add_micromamba ROOT - it trusts the authorities that this machine trusts
+add_micromamba() {
+    local program
+    program=$(command -v micromamba) || fail "needs micromamba on PATH"
+    install "$program" "$1/usr/bin"
+    install -D -m 644 /etc/ssl/certs/ca-certificates.crt "$1/etc/conda/authorities.crt"
+    echo 'ssl_verify: /etc/conda/authorities.crt' >"$1/etc/conda/.condarc"
+}

@@ -18,7 +18,7 @@ select_platform() {
     oldest) conda='s/>=/=/; s/^- make$/&=4.3/; s/^- xxhash=0.8$/&.0/' cflags=-D_FORTIFY_SOURCE=2 ;;
     like-ubuntu-24.04)
         cflags=-D_FORTIFY_SOURCE=3
-        for pin in gcc=13 cmake=3.28 ninja=1.11 xxhash=0.8.2 libcurl=8.5 pcre2=10.42 python=3.12; do
+        for pin in ninja=1.11 xxhash=0.8.2 libcurl=8.5 pcre2=10.42; do
             conda+="s/^- ${pin%=*}>=.*/- $pin/;"
         done
         ;;
@@ -49,7 +49,10 @@ bare() {
 
 # inside SHELL_COMMAND - in the clone, as the platform's user and with its tools
 inside() {
-    bare "$user" "${cflags:+CFLAGS=$cflags} ${conda:+micromamba run -n muster} bash -ec $(printf %q "$1")"
+    # shellcheck disable=SC2016 # The root's shell expands it.
+    local tools='PATH=~/toolchain/bin:$PATH'
+    [ -z "$conda" ] || tools='micromamba run -n muster'
+    bare "$user" "${cflags:+CFLAGS=$cflags} $tools bash -ec $(printf %q "$1")"
 }
 
 # copy_bare_root FOLDER - of the platform's Debian release, with make and a user
@@ -58,6 +61,7 @@ copy_bare_root() {
     if [ ! -d "$base" ]; then
         SUITE=$release bootstrap "$base" --include=make
         echo '127.0.0.1 localhost' >"$base/etc/hosts"
+        add_micromamba "$base"
         chroot "$base" useradd --create-home --uid "$NEWCOMER" "$LOGIN"
     fi
     cp -a "$base" "$1"
@@ -73,9 +77,6 @@ clone_head() {
 }
 
 create_conda_environment() {
-    local authorities=/etc/ssl/certs/ca-certificates.crt
-    install "$(command -v micromamba)" "$root/usr/bin"
-    install -D -m 644 "$authorities" "$root$authorities"
     sed "$conda" "$root$CLONE/environment.yml" >"$root/tmp/environment.yml"
-    bare "$user" "micromamba create --yes --quiet --ssl-verify $authorities -f /tmp/environment.yml"
+    bare "$user" "micromamba create --yes --quiet -f /tmp/environment.yml"
 }

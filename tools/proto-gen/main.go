@@ -2,7 +2,6 @@
 // src/objects/api/proto_{tables,volumes}.c, and the vectors that prove them, tests/golden/proto/vectors.txt.
 //
 //	cd tools/proto-gen
-//	export GOTOOLCHAIN=go1.27.3
 //	go run . tables
 //	go run . vectors >../../tests/golden/proto/vectors.txt
 //

@@ -18,7 +18,7 @@ REMEDIES = f"""\
 no control plane is available. Do one of these, then try again:
   - install micromamba, which downloads one from conda-forge
   - put {', '.join(NAMES)} on PATH (Kubernetes v1.{OLDEST_MINOR} or later)
-  - install Go 1.26, which compiles one"""
+  - install Go 1.27, which compiles one"""
 
 Programs = dict[str, Path]
 

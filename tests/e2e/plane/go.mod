@@ -1,6 +1,6 @@
 module muster.local/plane
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/google/cadvisor/lib v0.60.5

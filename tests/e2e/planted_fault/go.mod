@@ -1,6 +1,6 @@
 module planted_fault
 
-go 1.23
+go 1.27.0
 
 require go.etcd.io/bbolt v1.4.3
 
