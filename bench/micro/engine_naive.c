@@ -1,7 +1,5 @@
 /*
  * engine_naive.c - the obvious scheduler loop.
- *
- * Source: spec/scheduling.md 3, plugins.md 2.
  */
 #include "engine_naive.h"
 

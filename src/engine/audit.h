@@ -5,7 +5,6 @@
  * could keep it waiting for ever. The audit relies on none of those caches.
  *
  * Invariants: while the caches are right, the audit changes no decision and writes nothing.
- * Source:     spec/reservations.md 10.
  */
 #ifndef MST_AUDIT_H
 #define MST_AUDIT_H

@@ -1,7 +1,5 @@
 /*
  * device_events.c - resource.k8s.io objects: into the device store, then to PreBind and the queue.
- *
- * Source: spec/dra.md 5.
  */
 #include "context/engine_marks.h"
 #include "dra/devices.h"

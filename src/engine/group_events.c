@@ -1,7 +1,5 @@
 /*
  * group_events.c - PodGroups and CompositePodGroups that are added, changed or deleted.
- *
- * Source: spec/scheduling.md 1.2, 1.7; spec/composite.md 5, 12.
  */
 #include "adapters/adapters.h"
 #include "cluster/tree.h"

@@ -2,7 +2,6 @@
  * node_events.c - nodes that are added, changed or deleted.
  *
  * Invariants: the queue learns of a deletion while the node's row still exists.
- * Source:     spec/scheduling.md 1.2, 1.7.
  */
 #include "cluster/tree.h"
 #include "context/engine_marks.h"

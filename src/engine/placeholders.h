@@ -3,8 +3,6 @@
  *
  * A placeholder is a member without an API object. It is placed, reserved for and preempted like
  * any other, but never bound: it stays assumed until a real member takes over its node.
- *
- * Source: spec/adapters.md 7.
  */
 #ifndef MST_PLACEHOLDERS_H
 #define MST_PLACEHOLDERS_H

@@ -1,7 +1,7 @@
 /*
  * storage_events.c - volumes, claims and what drivers say: into the cluster, then to the queue.
  *
- * Source: spec/scheduling.md 1.7; kubernetes v1.37 pkg/scheduler/eventhandlers.go.
+ * Source: kubernetes v1.37 pkg/scheduler/eventhandlers.go.
  */
 #include "cluster/volumes.h"
 #include "context/engine_marks.h"

@@ -2,7 +2,7 @@
  * server.h - the model API server: routes (server.c), lists and watches (server_watch.c), writes
  * (server_write.c). It answers in JSON, and fails the seed on a request that it does not know.
  *
- * Source: spec/api.md; kubernetes v1.37 pkg/registry/core/pod/storage.
+ * Source: kubernetes v1.37 pkg/registry/core/pod/storage.
  */
 #ifndef MST_DAEMON_SIM_SERVER_H
 #define MST_DAEMON_SIM_SERVER_H

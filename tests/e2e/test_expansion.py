@@ -85,7 +85,7 @@ def digest(text):
 
 
 def check_changes_of_v138(ours, real):
-    """The simulator models v1.37. It must differ from v1.38 exactly as docs/spec/v1.38.md says."""
+    """The simulator models v1.37. It must differ from v1.38 only in the ways below."""
     def comparable(found):
         """The hash in a PodGroup's name has changed, and the server now keeps its preemptionPolicy."""
         return collections.Counter(

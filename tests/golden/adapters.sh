@@ -1,5 +1,5 @@
 #!/bin/sh
-# adapters.sh - the worked examples of docs/spec/adapters.md, and foreign gangs in each command.
+# adapters.sh - worked examples of the adapters, and foreign gangs in each command.
 set -eu
 docs=$(realpath "$(dirname "$0")/../../docs")
 examples=$docs/spec/adapters-examples

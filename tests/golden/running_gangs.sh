@@ -1,6 +1,5 @@
 #!/bin/sh
 # running_gangs.sh - health, release, partialSuccess and ProvisioningRequests in the simulator.
-# Examples 7 to 9 are those of docs/spec/reservations.md 9.
 # shellcheck source=tests/support/gangs.sh
 . "$(dirname "$0")/../support/gangs.sh"
 

@@ -50,7 +50,7 @@ struct mst_str naive_left_out_text(struct rig *r, const struct naive *n);
 /* "0/3 nodes are available: 1 x, 2 y." */
 void naive_message(struct rig *r, struct naive *n);
 
-/* How many feasible nodes are enough for N candidates (scheduling.md 3.3). */
+/* How many feasible nodes are enough for N candidates. */
 uint32_t naive_enough(const struct rig *r, uint32_t candidates);
 
 /*

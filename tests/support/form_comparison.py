@@ -1,6 +1,6 @@
 """Compares a timeline in one form (job_forms.py) with its baseline, in which labels make each job a gang.
 
-Both have the same workloads, and so the same controllers. docs/spec/testing.md says what must agree.
+Both have the same workloads, and so the same controllers.
 """
 
 import json

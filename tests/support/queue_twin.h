@@ -1,5 +1,5 @@
 /*
- * queue_twin.h - the naive twin of the queue: spec/scheduling.md 1 written down as plainly as it
+ * queue_twin.h - the naive twin of the queue: its rules written down as plainly as it
  * goes.
  *
  * No heaps, no lists, no early stops: every member is asked by PreEnqueue every time, every hint is

@@ -1,5 +1,5 @@
 /*
- * test_adapters.c - foreign gangs through the engine: the cases of spec/adapters.md 12 that need a
+ * test_adapters.c - foreign gangs through the engine: the cases that need a
  * sequence of events, and malformed input.
  */
 #include "adapters/adapters.h"

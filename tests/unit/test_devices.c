@@ -88,7 +88,7 @@ static void test_search_decides_on_many_partitions(struct mst_test *t)
     }
 }
 
-/* spec/dra.md, E8, but the first node reaches both devices. */
+/* The first node reaches both devices. */
 static void test_search_chooses_the_device_of_a_group_claim(struct mst_test *t)
 {
     struct host *h = device_host_new();

@@ -1,4 +1,4 @@
-/* What happens in the world, as the engine takes it: scheduling.md 1.2, 1.3, 1.7, 6. */
+/* What happens in the world, as the engine takes it. */
 #include "engine_helper.h"
 #include "tap.h"
 

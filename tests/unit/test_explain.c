@@ -1,4 +1,4 @@
-/* The record of why something is pending: scheduling.md, plus what would change it. */
+/* The record of why something is pending, and what would change it. */
 #include "engine_helper.h"
 #include "tap.h"
 

@@ -1,4 +1,4 @@
-/* One attempt for a PodGroup: scheduling.md 2.2-2.6, 4.2, 4.4, 4.6, 6. */
+/* One attempt for a PodGroup. */
 #include "engine_helper.h"
 #include "tap.h"
 

@@ -67,7 +67,7 @@ static void test_fit_score_worked_values(struct mst_test *t)
     }
 }
 
-/* The broken line of plugins.md 3.8, through a node that has 100 units. */
+/* RequestedToCapacityRatio's broken line, through a node that has 100 units. */
 static void test_fit_score_broken_line(struct mst_test *t)
 {
     static const int64_t used[] = { 0, 35, 70, 71, 85, 99, 100 };

@@ -1,4 +1,4 @@
-/* The loop over a group's members, on an open transaction: scheduling.md 2.4. */
+/* The loop over a group's members, on an open transaction. */
 #include "context/context.h"
 #include "cycle/attempt.h"
 #include "engine/engine.h"

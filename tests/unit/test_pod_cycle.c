@@ -1,4 +1,4 @@
-/* One attempt for a lone pod: scheduling.md 2.1, 2.7, 4.5, 4.6. */
+/* One attempt for a lone pod. */
 #include "engine_helper.h"
 #include "tap.h"
 

@@ -37,7 +37,7 @@ static const struct {
     uint32_t hidden; /* bits of n1.. */
     int64_t raw[4], normal[4];
 } cases[] = {
-    /* plugins.md 9: weights ln 6 for hosts, ln 5 for the zones z1, z2 and "" */
+    /* Weights ln 6 for hosts, ln 5 for the zones z1, z2 and "" */
     { "default", 0, { 13, 9, 9, 2 }, { 15, 46, 46, 100 } },
     /* ln 4: z1 has 2, z2 has 1; n4 is ignored */
     { "zones", 0, { 3, 3, 1, 0 }, { 33, 33, 100, 0 } },

@@ -1,6 +1,5 @@
 /*
- * test_preempt_examples.c - the worked examples of spec/preemption.md 12.2 in both profiles. The
- * one about devices (E10) is not here.
+ * test_preempt_examples.c - worked examples of preemption, in both profiles.
  */
 #include "preempt_helper.h"
 #include "tap.h"

@@ -1,6 +1,5 @@
 /*
- * test_queue_cycle.c - pop, pods that come back, the end of a group's cycle (scheduling.md 1.4,
- * 1.8).
+ * test_queue_cycle.c - pop, pods that come back, the end of a group's cycle.
  */
 #include "queue_helper.h"
 #include "tap.h"

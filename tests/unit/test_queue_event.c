@@ -1,5 +1,5 @@
 /*
- * test_queue_event.c - what wakes whom: hints, gates, timers (scheduling.md 1.6, 1.7).
+ * test_queue_event.c - what wakes whom: hints, gates, timers.
  */
 #include "queue_helper.h"
 #include "tap.h"

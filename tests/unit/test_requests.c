@@ -1,4 +1,4 @@
-/* test_requests.c - the pod's effective request, by hand and by spec/plugins.md 3. */
+/* test_requests.c - the pod's effective request, by hand and by Kubernetes' formula. */
 #include "api/api.h"
 #include "codec/yaml.h"
 #include "tap.h"

@@ -1,4 +1,4 @@
-/* Topology-aware placement through the engine, in both profiles. T1 to T9: spec/topology.md 13. */
+/* Topology-aware placement through the engine, in both profiles. */
 #include "base/rng.h"
 #include "engine_helper.h"
 #include "tap.h"

@@ -1,6 +1,5 @@
 /*
- * test_tree_cycle.c - trees of groups through the engine. C1 to C12 are the worked examples of
- * spec/composite.md 15.
+ * test_tree_cycle.c - trees of groups through the engine. C1 to C12 are worked examples.
  */
 #include "tap.h"
 #include "tree_helper.h"

@@ -1,7 +1,5 @@
 /*
  * scheduler_flags.c - the flags of `muster scheduler`: kube-scheduler's, and a few of muster's own.
- *
- * Source: spec/plugins.md 7.
  */
 #include "cli/scheduler_flags.h"
 

@@ -1,7 +1,7 @@
 /*
  * serving_flags.c - the flags of `muster scheduler` about its HTTPS port.
  *
- * Source: spec/plugins.md 7; kubernetes v1.37 apiserver pkg/server/options.
+ * Source: kubernetes v1.37 apiserver pkg/server/options.
  */
 #include "cli/serving_flags.h"
 

@@ -2,8 +2,7 @@
  * published.h - what only the whole cluster tells about each job, as stored in a few ConfigMaps.
  *
  * `forecast -A --publish` writes them. With them, `jobs` reads one namespace, `jobs -A` reads
- * nothing else, and `explain` needs no forecast for a running job. Section 10 of
- * docs/spec/explain.md has the format.
+ * nothing else, and `explain` needs no forecast for a running job.
  *
  * Invariants: an answer completes a live row only for the very pods that it was made for. Nothing
  *             that a tenant submits can spoil the answers for another namespace. A list of all

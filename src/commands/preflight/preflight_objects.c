@@ -1,7 +1,5 @@
 /*
  * preflight_objects.c - what one object reveals: gates, API versions, schedulers, metric names.
- *
- * Source: spec/v1.38.md 2 to 4 and 8, spec/api.md 1.
  */
 #include <ctype.h>
 

@@ -3,7 +3,6 @@
  *
  * Invariants: work is queued while an object is published and done afterwards, because creating an
  *             object moves `served`. A reservation for a pod that the scenario never had is kept.
- * Source:     spec/controllers.md 7.
  */
 #include "api/devices.h"
 #include "api/kinds.h"

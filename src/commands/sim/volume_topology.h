@@ -4,7 +4,7 @@
  * A volume for one node is a disk in one domain, such as a zone. A volume for many nodes is a file
  * system that spans all that its class allows. A real driver decides this, and no object says how.
  *
- * Source: spec/controllers.md 12; kubernetes-csi/external-provisioner v5, topology.go.
+ * Source: kubernetes-csi/external-provisioner v5, topology.go.
  */
 #ifndef MST_VOLUME_TOPOLOGY_H
 #define MST_VOLUME_TOPOLOGY_H

@@ -3,7 +3,7 @@
  *
  * Invariants: one attempt of the entity alone, on transactions that are rolled back; the rotation
  *             of nodes and the generator of ties are put back: looking never changes a decision.
- * Source:     the oracle's mode `preempt`; spec/preemption.md.
+ * Source:     the oracle's mode `preempt`.
  */
 #include "cluster/aside.h"
 #include "cluster/victims.h"

@@ -1,7 +1,7 @@
 /*
  * explain_scores.c - what every plugin says of one pod on every node.
  *
- * Source: the oracle's mode `plugins`; spec/plugins.md 2.
+ * Source: the oracle's mode `plugins`.
  */
 #include "cycle/preview.h"
 #include "engine/engine.h"

@@ -5,7 +5,6 @@
  * sink. A root is named SYSTEM:NAME and a group below it SYSTEM:NAME:PART. API names have no colon.
  *
  * Owns:   copies of the group objects and of the members' metadata.
- * Source: spec/adapters.md.
  */
 #ifndef MST_ADAPTERS_H
 #define MST_ADAPTERS_H

@@ -5,8 +5,6 @@
  * Healthy counts only on a bound pod, Reserved only on a pending one and Placeholders on either,
  * until the pod terminates. No pod returns to these states, so a copy that is left behind needs no
  * removal.
- *
- * Source: spec/adapters.md 1.8.
  */
 #include "adapters/store_internal.h"
 #include "api/conditions.h"

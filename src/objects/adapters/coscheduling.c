@@ -1,7 +1,5 @@
 /*
  * coscheduling.c - the PodGroup of scheduler-plugins.
- *
- * Source: spec/adapters.md 3.
  */
 #include "adapters/adapter_internal.h"
 

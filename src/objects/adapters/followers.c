@@ -5,7 +5,7 @@
  * been bound once. A follower that is lost later is missing like the member of any other gang.
  *
  * Not here: a follower's spec (follower_model.c), and how many get placeholders (grants.c).
- * Source:   spec/adapters.md 15; JobSet v0.13.0, LeaderWorkerSet v0.10.0.
+ * Source:   JobSet v0.13.0, LeaderWorkerSet v0.10.0.
  */
 #include "adapters/followers.h"
 

@@ -20,7 +20,7 @@ struct mst_gang_evidence {
 struct mst_gang_evidence mst_gang_evidence_find(mst_kind kind, const struct mst_value *manifest);
 /*
  * Returns whether the pods of a Job meet at one of them, however few it needs. Otherwise they are
- * independent tasks. Source: spec/adapters.md 1.9.
+ * independent tasks.
  */
 bool mst_job_pods_meet(const struct mst_value *manifest);
 /* Returns the chips of a TPU topology such as 2x2x4, or 0. */

@@ -6,7 +6,6 @@
  * namespace.
  *
  * Invariants: the gangs' weights add up to grants.weight, and by namespace to grants.weights.
- * Source:     spec/adapters.md 7.
  */
 #include "adapters/store_internal.h"
 #include "api/names.h"

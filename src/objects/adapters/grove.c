@@ -1,7 +1,5 @@
 /*
  * grove.c - Grove's PodGang: a leaf per clique, and a composite per set of cliques that is packed.
- *
- * Source: spec/adapters.md 10.
  */
 #include "adapters/adapter_internal.h"
 

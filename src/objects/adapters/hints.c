@@ -1,7 +1,5 @@
 /*
  * hints.c - the likely reason why a gang has not started, from the marks of its controller.
- *
- * Source: spec/adapters.md 1.4, 8.
  */
 #include "adapters/store_internal.h"
 

@@ -4,7 +4,6 @@
  * The scheduler and the offline commands both use this rule. It has no state.
  *
  * Not here: waiting for an owner, and the layout of its gangs (owners.c).
- * Source:   spec/adapters.md 15.
  */
 #ifndef MST_ADAPTERS_INFERENCE_H
 #define MST_ADAPTERS_INFERENCE_H

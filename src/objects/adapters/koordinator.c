@@ -2,8 +2,6 @@
  * koordinator.c - Koordinator's gangs, declared by annotations or by a PodGroup.
  *
  * Gangs that must start together are one tree, named after the first of them in bytewise order.
- *
- * Source: spec/adapters.md 6.
  */
 #include "adapters/network.h"
 #include "api/unmodelled.h"

@@ -1,7 +1,5 @@
 /*
  * kueue.c - Kueue's groups of plain pods, and the pod sets of its Workloads as "WORKLOAD+SET".
- *
- * Source: spec/adapters.md 8.
  */
 #include "adapters/store_internal.h"
 

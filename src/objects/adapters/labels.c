@@ -1,7 +1,5 @@
 /*
  * labels.c - a gang declared by two pod labels, without any custom resource.
- *
- * Source: spec/adapters.md 2.
  */
 #include "adapters/store_internal.h"
 #include "api/names.h"

@@ -3,8 +3,6 @@
  *
  * The engine knows topology only by node labels. HyperNodes list their nodes instead, so each tier
  * becomes a label in memory, whose value is the node's widest HyperNode of at most that tier.
- *
- * Source: spec/adapters.md 4, 6.
  */
 #ifndef MST_ADAPTERS_NETWORK_H
 #define MST_ADAPTERS_NETWORK_H

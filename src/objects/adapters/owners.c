@@ -8,7 +8,6 @@
  *             Of an ordinary object of an optional kind, which is no gang, only a hash of the UID.
  * Invariants: a record lives while a gang points to it, or its object exists and is not ordinary.
  *             A dormant gang is idle, and has published nothing.
- * Source:     spec/adapters.md 15.
  */
 #include <ctype.h>
 

@@ -5,7 +5,6 @@
  *             create no pods, only while the group awaits admission (admission.h).
  *             It leaves Running only after SETTLE_NS, because Unknown can
  *             restart a job, and because the watches of finished pods lag behind the main one.
- * Source:     spec/adapters.md 4.
  */
 #include "adapters/store_internal.h"
 

@@ -1,7 +1,5 @@
 /*
  * publish.c - turns a layout into PodGroups, CompositePodGroups and memberships for the sink.
- *
- * Source: spec/adapters.md 1.1, 1.5.
  */
 #include "adapters/store_internal.h"
 

@@ -3,8 +3,6 @@
  *
  * Succeeded members make up the difference first. If a running gang is still short after a grace
  * period, the missing members are taken to be gone and the pending ones need not wait for them.
- *
- * Source: spec/adapters.md 1.3, 1.5.
  */
 #include "adapters/store_internal.h"
 

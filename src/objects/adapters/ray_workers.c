@@ -3,8 +3,6 @@
  *
  * The gang keeps one minimum for all groups. With one for each, a single lost worker of a small
  * group would end the whole cluster.
- *
- * Source: spec/adapters.md 1.9.
  */
 #include "adapters/owners_internal.h"
 #include "base/sort.h"

@@ -1,7 +1,5 @@
 /*
  * registry.c - the adapters in order of precedence, and lookups by their names.
- *
- * Source: spec/adapters.md 1.2.
  */
 #include "adapters/adapter_internal.h"
 

@@ -3,8 +3,6 @@
  *
  * A tree has no minimum of pods at its root. The part of minMember that roles and subgroups do not
  * cover becomes the minimum of a leaf with the remaining pods, and then more required subgroups.
- *
- * Source: spec/adapters.md 4.
  */
 #include "adapters/network.h"
 #include "adapters/waits.h"

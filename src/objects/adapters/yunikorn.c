@@ -3,8 +3,6 @@
  *
  * A task group without pods does not hold the others, because they may be what creates it. Its
  * members are reported as expected instead; those that get placeholders count towards the minimum.
- *
- * Source: spec/adapters.md 7.
  */
 #include "adapters/adapter_internal.h"
 #include "api/unmodelled.h"

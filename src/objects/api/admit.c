@@ -1,7 +1,7 @@
 /*
  * admit.c - what the API server's admission plugins and creation strategies do to a new object.
  *
- * Source: spec/api.md 4.1, 4.2, 5.2, 5.3; kubernetes v1.37 plugin/pkg/admission/priority and the
+ * Source: kubernetes v1.37 plugin/pkg/admission/priority and the
  *         strategies of pkg/registry.
  */
 #include "api/admit.h"

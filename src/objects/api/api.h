@@ -15,11 +15,11 @@ struct mst_api {
     struct mst_syms *syms;
     struct mst_arena *arena; /* where objects are made */
     struct mst_diags *diags; /* unknown fields and kinds, wrong types, validation errors */
-    /* feature gates that change what a server keeps or fills in (api.md 4.2, 5) */
+    /* feature gates that change what a server keeps or fills in */
     bool composite, topology, preemption_policy, claims, comparison;
     /*
      * The upstream profile: a group's preemptionPolicy is defaulted before admission instead of
-     * after it, and CompositePodGroups get no protection finalizer (api.md 5.2, 5.3).
+     * after it, and CompositePodGroups get no protection finalizer.
      */
     bool upstream;
     /* Receives documents of kinds without a descriptor; true means no warning. May be NULL. */
@@ -57,7 +57,7 @@ bool mst_keep_object(void *ctx, struct mst_object *object);
 uint32_t mst_api_decode_item(struct mst_api *api, const struct mst_value *item, uint32_t item_i,
                              bool (*each)(void *ctx, struct mst_object *object), void *ctx);
 
-/* Fills in what the API server fills in on decoding (api.md 5.1, 10.1, 12.1, 13). */
+/* Fills in what the API server fills in on decoding. */
 void mst_api_default(struct mst_api *api, struct mst_object *object);
 
 /* Priority classes known to admission. Values only; `found` false and name empty = no default. */
@@ -74,7 +74,7 @@ typedef bool mst_class_lookup(void *ctx, struct mst_str name, struct mst_class_r
  * PodScheduled=False/SchedulingGated for gated pods, phase Pending, generation 1 for pods, the
  * namespace's own name label, matchLabelKeys merged into selectors, fields dropped whose gate is
  * off. Status that is there already stays. `lookup` with an empty name asks for the global default.
- * Errors go to diags with upstream's texts (api.md 5.2). False when the object is refused.
+ * Errors go to diags with upstream's texts. False when the object is refused.
  */
 bool mst_api_admit(struct mst_api *api, struct mst_object *object, mst_class_lookup *lookup,
                    void *ctx);
@@ -92,7 +92,7 @@ bool mst_kind_namespaced(mst_kind kind);
 /* "ns/name", or "name" when cluster-scoped, in the arena. */
 struct mst_str mst_meta_key(const struct mst_api *api, const struct mst_meta *meta);
 
-/* ---- requests (plugins.md 3.2) ---- */
+/* ---- requests ---- */
 
 typedef enum {
     MST_REQUEST_STATUS = 1,         /* max of spec, allocated, actuated */
@@ -114,7 +114,7 @@ uint64_t mst_source_hash(const char *name, const struct mst_value *value);
  *
  * mode     bits of mst_request_mode.
  * out      cpu in milli, everything else in whole units; sorted by the name's text; in `arena`.
- *          Kept are only the resource names of plugins.md 3.1.
+ *          Kept are only the resource names that kube-scheduler counts.
  */
 struct mst_request {
     mst_sym name;
@@ -130,7 +130,7 @@ void mst_pod_requests(struct mst_syms *syms, const struct mst_pod *pod, uint32_t
  */
 mst_resources mst_pod_exact(struct mst_syms *syms, const struct mst_pod *pod, bool limits,
                             struct mst_arena *arena);
-/* NodeInfo.NonZeroRequested of plugins.md 3.3. Of `mode`, EXTRA and OVERHEAD_ONCE count. */
+/* kube-scheduler's NodeInfo.NonZeroRequested. Of `mode`, EXTRA and OVERHEAD_ONCE count. */
 void mst_pod_nonzero(struct mst_syms *syms, const struct mst_pod *pod, uint32_t mode,
                      int64_t *ret_cpu_milli, int64_t *ret_memory);
 
@@ -146,7 +146,7 @@ typedef enum {
 /* What the scheduler makes of a resource's name; total, allocates nothing. */
 mst_resource_class mst_resource_classify(struct mst_str name);
 
-/* ---- matching (api.md 16, plugins.md 3.4, 3.5) ---- */
+/* ---- matching ---- */
 
 /* The annotation's value, or an absent span. */
 struct mst_str mst_meta_annotation(const struct mst_meta *meta, const char *key);

@@ -2,7 +2,7 @@
  * defaults.c - what the API server fills in while it decodes.
  *
  * Only what muster models; a host that prints whole objects fills in the rest on the document.
- * Source: spec/api.md 5.1, 10.1, 12.1, 13; kubernetes v1.37 pkg/apis/core/v1/defaults.go,
+ * Source: kubernetes v1.37 pkg/apis/core/v1/defaults.go,
  *         pkg/api/pod/util.go (DefaultPodLevelResources).
  */
 #include "api/api_internal.h"

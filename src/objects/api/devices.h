@@ -2,7 +2,6 @@
  * devices.h - the nested types of resource.k8s.io/v1; the objects themselves are in types.h.
  *
  * Invariants: entries decoded from a JSON map start with their key, as a symbol.
- * Source:     spec/dra.md 2.
  */
 #ifndef MST_API_DEVICES_H
 #define MST_API_DEVICES_H

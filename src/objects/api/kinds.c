@@ -1,7 +1,7 @@
 /*
  * kinds.c - the kinds muster models, the versions they come in, and what to say about all others.
  *
- * Source: spec/api.md 1, 3; KEP-4671 history for the versions that are gone.
+ * Source: KEP-4671 history for the versions that are gone.
  */
 #include "api/api_internal.h"
 

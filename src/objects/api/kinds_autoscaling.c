@@ -2,8 +2,6 @@
  * kinds_autoscaling.c - descriptors of ProvisioningRequest and PodTemplate.
  *
  * The scheduler watches requests only if it creates them.
- *
- * Source: spec/reservations.md 6.
  */
 #include "api/schema_fields.h"
 

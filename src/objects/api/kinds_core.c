@@ -1,7 +1,7 @@
 /*
  * kinds_core.c - descriptors of the core, storage and scheduling kinds.
  *
- * Source: spec/api.md 1; kubernetes v1.37 pkg/scheduler/eventhandlers.go for what is watched.
+ * Source: kubernetes v1.37 pkg/scheduler/eventhandlers.go for what is watched.
  */
 #include "api/schema_fields.h"
 #include "api/validate_internal.h"

@@ -1,7 +1,7 @@
 /*
  * kinds_devices.c - schemas and descriptors of the resource.k8s.io kinds.
  *
- * Source: spec/dra.md 2; kubernetes v1.38 staging k8s.io/api resource/v1.
+ * Source: kubernetes v1.38 staging k8s.io/api resource/v1.
  */
 #include "api/devices_internal.h"
 #include "api/schema_fields.h"

@@ -4,7 +4,6 @@
  *
  * Invariants: `spec` and `status` are not checked here. A malformed object must reach its adapter,
  *             which holds the group and reports the field.
- * Source:     spec/adapters.md 1.2, 9.
  */
 #include "api/devices_internal.h"
 #include "api/foreign_fields.h"

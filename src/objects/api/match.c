@@ -3,7 +3,7 @@
  *
  * These are the plain answers for one object at a time; what is asked of every node is compiled by
  * `cluster` from the same structs.
- * Source: spec/api.md 16, spec/plugins.md 3.4, 3.5; kubernetes v1.37 component-helpers
+ * Source: kubernetes v1.37 component-helpers
  *         scheduling/corev1/nodeaffinity, apimachinery pkg/labels.
  */
 #include "api/api_internal.h"

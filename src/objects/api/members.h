@@ -3,8 +3,6 @@
  *
  * These rules hold for native and foreign gangs. cluster/members.h applies them to the engine's
  * rows, the adapters to their copies of pods, and inspect/gangs.h to API objects.
- *
- * Source: spec/adapters.md 1.3.
  */
 #ifndef MST_API_MEMBERS_H
 #define MST_API_MEMBERS_H

@@ -3,7 +3,7 @@
  *
  * Invariants: parsing is exact for everything that fits; what is finer than a nano-unit rounds away
  *             from zero; what is larger saturates and says so.
- * Source:     spec/api.md 15; kubernetes v1.37 apimachinery pkg/api/resource/{quantity,suffix}.go.
+ * Source:     kubernetes v1.37 apimachinery pkg/api/resource/{quantity,suffix}.go.
  */
 #include "api/quantity.h"
 

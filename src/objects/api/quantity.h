@@ -2,7 +2,7 @@
  * quantity.h - resource.Quantity, exact: parse, compare, add, round, print.
  *
  * The value is a whole number of nano-units in 128 bits (±1.7e29 units). Larger inputs saturate.
- * Source: spec/api.md 15; kubernetes v1.37 apimachinery pkg/api/resource/quantity.go.
+ * Source: kubernetes v1.37 apimachinery pkg/api/resource/quantity.go.
  */
 #ifndef MST_QUANTITY_H
 #define MST_QUANTITY_H

@@ -3,7 +3,7 @@
  *
  * Invariants: sums are exact quantities and are rounded once, at the end; upstream's maps become
  *             small lists searched linearly, since a pod names a handful of resources.
- * Source:     spec/plugins.md 3.1-3.3; kubernetes v1.38 component-helpers resource/helpers.go.
+ * Source:     kubernetes v1.38 component-helpers resource/helpers.go.
  */
 #include "api/api_internal.h"
 #include "api/names.h"

@@ -2,7 +2,7 @@
  * schema_storage.c - the fields of volumes, claims, storage classes and what CSI drivers say of
  * nodes.
  *
- * Source: kubernetes v1.37 staging k8s.io/api, types.go of core/v1 and storage/v1; spec/api.md 14.
+ * Source: kubernetes v1.37 staging k8s.io/api, types.go of core/v1 and storage/v1.
  */
 #include "api/schema_fields.h"
 

@@ -6,7 +6,6 @@
  * Invariants: absent lists are {NULL, 0}; text that decisions compare is interned (mst_sym), text
  *             that is only shown stays a span; absent optional text is MST_SYM_NONE or an absent
  *             span.
- * Source:     spec/api.md 2, 10, 12-14.
  */
 #ifndef MST_TYPES_H
 #define MST_TYPES_H

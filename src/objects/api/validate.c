@@ -3,7 +3,7 @@
  *
  * Invariants: hand-written rules of upstream come first, then its generated ones, as its API server
  *             reports them; where upstream walks a map (at random), we walk the document.
- * Source:     spec/api.md 4, 17; kubernetes v1.37 field.Error.
+ * Source:     kubernetes v1.37 field.Error.
  */
 #include "api/validate_internal.h"
 

@@ -2,7 +2,6 @@
  * validate_devices.c - the rules for resource.k8s.io objects that affect allocation.
  *
  * Not here: CEL syntax, which is reported when a selector is first used.
- * Source:   spec/dra.md 2.
  */
 #include "api/devices_internal.h"
 

@@ -1,7 +1,7 @@
 /*
  * validate_group.c - PodGroup, CompositePodGroup and the fields they share with templates.
  *
- * Source: spec/api.md 2.1-2.4, 4.3-4.5; kubernetes v1.37 pkg/apis/scheduling/validation and the
+ * Source: kubernetes v1.37 pkg/apis/scheduling/validation and the
  *         generated validation of scheduling.k8s.io/v1beta1 and v1alpha3.
  */
 #include "api/validate_internal.h"

@@ -17,7 +17,7 @@ struct mst_validator {
 };
 
 /*
- * Each adds "PATH: Kind[: value][: detail]" (api.md 17). A NULL `detail` is none. `shown` is a
+ * Each adds "PATH: Kind[: value][: detail]". A NULL `detail` is none. `shown` is a
  * value
  * as it is to be printed; `text` is quoted.
  */

@@ -1,7 +1,7 @@
 /*
  * validate_kinds.c - the small ones: Node, PriorityClass, PodDisruptionBudget.
  *
- * Source: spec/api.md 10.1, 10.2, 13; kubernetes v1.37
+ * Source: kubernetes v1.37
  * pkg/apis/{core,scheduling,policy}/validation.
  */
 #include "api/validate_internal.h"

@@ -1,7 +1,7 @@
 /*
  * validate_meta.c - ObjectMeta: names, labels, annotations, owners, finalizers.
  *
- * Source: spec/api.md 4.6; kubernetes v1.37 apimachinery pkg/api/validation/objectmeta.go.
+ * Source: kubernetes v1.37 apimachinery pkg/api/validation/objectmeta.go.
  */
 #include "api/validate_internal.h"
 

@@ -2,7 +2,7 @@
  * validate_pod.c - pods: the parts of core validation that say something about placement.
  *
  * Not here:   probes, environment, mounts, security: what muster does not model it does not judge.
- * Source:     spec/api.md 4.4 rule 20, 8; kubernetes v1.37 pkg/apis/core/validation/validation.go,
+ * Source:     kubernetes v1.37 pkg/apis/core/validation/validation.go,
  *             ValidatePodCreate, in its order.
  */
 #include "api/validate_internal.h"

@@ -1,7 +1,7 @@
 /*
  * validate_selectors.c - selectors, affinity, spreading, tolerations.
  *
- * Source: spec/api.md 12.1, 16; kubernetes v1.37 pkg/apis/core/validation/validation.go,
+ * Source: kubernetes v1.37 pkg/apis/core/validation/validation.go,
  * apimachinery
  *         pkg/apis/meta/v1/validation.
  */

@@ -3,7 +3,7 @@
  *
  * Invariants: the tree is walked by an order computed once, never by recursion; a broken list (too
  *             long) hides what is below it from the generated rules, as upstream does.
- * Source:     spec/api.md 2.1, 4.4 rules 1-8; kubernetes v1.37 pkg/apis/scheduling/validation.
+ * Source:     kubernetes v1.37 pkg/apis/scheduling/validation.
  */
 #include "api/validate_internal.h"
 

@@ -3,7 +3,6 @@
  *
  * Invariants: the result depends on the expression and the device alone, so callers may cache it.
  *             An expression that cannot be evaluated is an error, never false.
- * Source:     spec/dra.md 9.
  */
 #ifndef MST_CEL_H
 #define MST_CEL_H

@@ -13,7 +13,7 @@ struct cel_quantity {
     storage storage;
 };
 
-/* `text` is a valid quantity. Source: spec/api.md 15. */
+/* `text` is a valid quantity. */
 static storage storage_of(const char *text)
 {
     static const char prefixes[] = "num kMGTPE";

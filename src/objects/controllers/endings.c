@@ -2,7 +2,6 @@
  * endings.c - decides when a workload or one of its Jobs fails, restarts or succeeds early.
  *
  * Not here: counting failed pods (observe.c), and deleting pods (reconcile.c).
- * Source:   spec/controllers.md 14.
  */
 #include "controllers/reconcile_internal.h"
 

@@ -6,7 +6,6 @@
  *
  * Owns:       nothing; a plan lives in the arena of its mst_api and borrows the manifest.
  * Not here:   when pods are created and replaced (reconcile.h).
- * Source:     spec/controllers.md 3, 4, 8.3.
  */
 #ifndef MST_PLAN_H
 #define MST_PLAN_H

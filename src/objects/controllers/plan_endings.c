@@ -2,7 +2,7 @@
  * plan_endings.c - reads the policies that end or restart a Job, a JobSet or a RayJob.
  *
  * Not here: how they are applied (endings.c).
- * Source:   spec/controllers.md 14; kubernetes v1.37, JobSet v0.13.0, KubeRay v1.8.0.
+ * Source:   kubernetes v1.37, JobSet v0.13.0, KubeRay v1.8.0.
  */
 #include "api/unmodelled.h"
 #include "cel/cel.h"

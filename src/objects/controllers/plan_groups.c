@@ -1,7 +1,5 @@
 /*
  * plan_groups.c - the Workloads and PodGroups that the Job controller and operators create.
- *
- * Source: spec/controllers.md 3.1-3.5, 4, 8.3.
  */
 #include "adapters/adapters.h"
 #include "adapters/inference.h"

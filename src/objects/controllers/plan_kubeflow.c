@@ -1,7 +1,7 @@
 /*
  * plan_kubeflow.c - the Kubeflow kinds with one pod template per role.
  *
- * Source: spec/controllers.md 8; training-operator v1.9.4, mpi-operator v0.8.2.
+ * Source: training-operator v1.9.4, mpi-operator v0.8.2.
  */
 #include <strings.h>
 

@@ -4,7 +4,7 @@
  * KubeRay's batch scheduler is a flag of the operator. It is recognised by the labels that only
  * that scheduler reads.
  *
- * Source: spec/controllers.md 8; KubeRay v1.8.0; the podgrouper of KAI v0.16.
+ * Source: KubeRay v1.8.0; the podgrouper of KAI v0.16.
  */
 #include "adapters/inference.h"
 #include "api/unmodelled.h"

@@ -1,7 +1,7 @@
 /*
  * plan_replicated.c - JobSet and LeaderWorkerSet, which replicate whole groups of pods.
  *
- * Source: spec/controllers.md 8; JobSet v0.13.0, LeaderWorkerSet v0.10.0.
+ * Source: JobSet v0.13.0, LeaderWorkerSet v0.10.0.
  */
 #include "api/unmodelled.h"
 #include "base/map.h"

@@ -1,7 +1,7 @@
 /*
  * progress.c - what a stored Job and its pods say about the time before the simulation.
  *
- * Source: spec/controllers.md 14; kubernetes v1.37 pkg/controller/job/indexed_job_utils.go.
+ * Source: kubernetes v1.37 pkg/controller/job/indexed_job_utils.go.
  */
 #include "api/unmodelled.h"
 #include "controllers/plan_internal.h"

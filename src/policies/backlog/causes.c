@@ -2,7 +2,6 @@
  * causes.c - what is reported when a waiter fails again, and while it is parked.
  *
  * Not here: the Event on its workload (notices.c).
- * Source:   spec/reservations.md 10.
  */
 #include "backlog/backlog_internal.h"
 #include "cluster/nominees.h"

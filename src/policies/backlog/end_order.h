@@ -4,7 +4,6 @@
  * It is found on demand, because most plans need a short prefix.
  *
  * Borrows: the pods and the arena.
- * Source:  spec/reservations.md 3.
  */
 #ifndef MST_END_ORDER_H
 #define MST_END_ORDER_H

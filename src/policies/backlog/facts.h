@@ -4,8 +4,6 @@
  *
  * A message is prose, then facts in brackets, then the kept nodes. Versions that know no facts read
  * labelled times from the prose, and take all words after the label of kept nodes for node names.
- *
- * Source: spec/reservations.md 5.
  */
 #ifndef MST_BACKLOG_FACTS_H
 #define MST_BACKLOG_FACTS_H

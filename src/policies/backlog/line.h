@@ -6,7 +6,6 @@
  * of the line asks for, and the line is searched only while that count is met.
  *
  * Invariants: a line is not empty, its jobs are parked, and none of them has a reservation.
- * Source:     spec/reservations.md 10.
  */
 #ifndef MST_BACKLOG_LINE_H
 #define MST_BACKLOG_LINE_H

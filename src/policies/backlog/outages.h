@@ -6,7 +6,6 @@
  *
  * Invariants: an outage changes only plans; attempts see the node as it is.
  * Not here:   which plan a job takes (reservation_choice.c).
- * Source:     spec/reservations.md 4.1.
  */
 #ifndef MST_OUTAGES_H
 #define MST_OUTAGES_H

@@ -3,8 +3,6 @@
  *
  * A reservation assigns members to nodes. While an entity that must respect it is attempted, those
  * members are nominated in memory, so filters, the search and preemption need no rule of their own.
- *
- * Source: spec/reservations.md 2-5.
  */
 #ifndef MST_RESERVATION_H
 #define MST_RESERVATION_H

@@ -3,8 +3,6 @@
  *
  * A tree below its minimum reserves for that minimum. One that has reached it reserves for a branch
  * that has not, such as a child that was added later.
- *
- * Source: spec/reservations.md 4.1.
  */
 #include "backlog/backlog_internal.h"
 

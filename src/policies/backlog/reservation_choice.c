@@ -4,8 +4,6 @@
  *
  * A gang that awaits new nodes takes a plan for only some members if that holds more free capacity.
  * Without a sign of an autoscaler, it gets older nodes only by the ordinary rules.
- *
- * Source: spec/reservations.md 3, 4.1.
  */
 #include "backlog/facts.h"
 #include "backlog/growth.h"

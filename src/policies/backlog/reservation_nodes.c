@@ -2,8 +2,6 @@
  * reservation_nodes.c - the nodes of a plan as a stored fact, and back.
  *
  * The fact is "n1 n2*4" for equal members, and else "n1 n2 for pods like w-0, n3 for pods like ps".
- *
- * Source: spec/reservations.md 5.
  */
 #include "api/api.h"
 #include "backlog/backlog_internal.h"

@@ -1,8 +1,6 @@
 /*
  * reservation_restore.c - takes waiting times and reservations from the conditions, for a new
  * leader and for a command that reads a snapshot.
- *
- * Source: spec/reservations.md 5.
  */
 #include "backlog/facts.h"
 #include "backlog/growth.h"

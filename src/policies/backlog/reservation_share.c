@@ -3,7 +3,6 @@
  *
  * Invariants: a namespace that is refused a reservation has at most one fewer than any other,
  *             unless a job of the same sweep has one.
- * Source:     spec/reservations.md 4.1.
  */
 #include "backlog/backlog_internal.h"
 #include "cluster/victims.h"

@@ -4,7 +4,6 @@
  * A release needs evidence of a loss. A minimum can rise in too many ways to watch for those.
  *
  * Not here: how much a gang has lost (losses.h).
- * Source:   spec/reservations.md 7.
  */
 #ifndef MST_HEALTH_CASUALTIES_H
 #define MST_HEALTH_CASUALTIES_H

@@ -5,7 +5,6 @@
  * for what mst_release_obstacle names, but does so without an Event.
  *
  * Invariants: the state only says when to look again, so a new leader decides alike.
- * Source:     spec/reservations.md 7.
  */
 #ifndef MST_HEALTH_DEADLOCKS_H
 #define MST_HEALTH_DEADLOCKS_H

@@ -4,7 +4,6 @@
  * Invariants: a gang that was never unhealthy causes no write, unless it has a release delay; no
  *             gang becomes Broken or is released while successes may be missing; a gang that has
  *             lost no member is never released for being Broken.
- * Source:     spec/reservations.md 7.
  */
 #ifndef MST_HEALTH_H
 #define MST_HEALTH_H

@@ -1,7 +1,5 @@
 /*
  * incomplete.h - gangs that are partly bound and cannot be completed.
- *
- * Source: spec/scheduling.md 2.7.
  */
 #ifndef MST_INCOMPLETE_H
 #define MST_INCOMPLETE_H

@@ -1,7 +1,5 @@
 /*
  * release.h - evicts what is left of a broken gang, or a stuck job. The callers decide when.
- *
- * Source: spec/reservations.md 7.
  */
 #ifndef MST_CYCLE_RELEASE_H
 #define MST_CYCLE_RELEASE_H

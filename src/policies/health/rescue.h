@@ -1,7 +1,5 @@
 /*
  * rescue.h - finds the broken gangs that need no release, because room is about to become free.
- *
- * Source: spec/reservations.md 7.
  */
 #ifndef MST_HEALTH_RESCUE_H
 #define MST_HEALTH_RESCUE_H

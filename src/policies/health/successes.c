@@ -7,7 +7,6 @@
  * Owns:       a record of each succeeded pod that names a PodGroup.
  * Invariants: minimums are up to date before every attempt; they stay while bindings are in flight,
  *             so a failed binding keeps its backoff.
- * Source:     spec/scheduling.md 2.3.
  */
 #include "health/successes.h"
 

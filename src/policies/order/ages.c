@@ -6,7 +6,6 @@
  *
  * Owns:       mst_runtime.submitted_s and workload_s.
  * Invariants: a job is never younger than its pod.
- * Source:     spec/reservations.md 3.
  */
 #include "adapters/inference.h"
 #include "api/refusal.h"

@@ -2,8 +2,6 @@
  * small_jobs.c - derives the head start of jobs that are smaller than a node from the cluster.
  *
  * All jobs have the present value, so a new leader needs no memory.
- *
- * Source: spec/reservations.md 3.
  */
 #include "backlog/backlog.h"
 #include "base/sort.h"

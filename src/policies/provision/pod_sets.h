@@ -2,7 +2,6 @@
  * pod_sets.h - the members that a gang lacks for its minimum, as templates for a node autoscaler.
  *
  * Invariants: a template has only fields that affect placement: no command, environment or secret.
- * Source:     spec/reservations.md 6.
  */
 #ifndef MST_POD_SETS_H
 #define MST_POD_SETS_H

@@ -4,7 +4,6 @@
  * Invariants: a gang has at most one request, which is created after its templates; only a failed
  *             attempt creates one. Members are hidden from ordinary scale-up only during a try
  *             or after the autoscaler has refused one, and every try has a deadline.
- * Source:     spec/reservations.md 6.
  */
 #ifndef MST_PROVISION_H
 #define MST_PROVISION_H

@@ -3,8 +3,6 @@
  *
  * They are not in the scheduling queue: each has one candidate node, and is evaluated again when
  * that node or a pod on it changes.
- *
- * Source: spec/v1.38.md 5, spec/plugins.md 4.21.
  */
 #ifndef MST_RESIZES_H
 #define MST_RESIZES_H

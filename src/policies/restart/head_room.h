@@ -1,7 +1,5 @@
 /*
  * head_room.h - whether a Ray head on some node would leave its workers enough room.
- *
- * Source: spec/adapters.md 1.9.
  */
 #ifndef MST_HEAD_ROOM_H
 #define MST_HEAD_ROOM_H

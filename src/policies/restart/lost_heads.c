@@ -6,7 +6,6 @@
  * for it. No worker starts without it.
  *
  * Not here: which heads replace a lost one (adapters/ray_heads.c).
- * Source:   spec/adapters.md 1.9.
  */
 #include "adapters/adapters.h"
 #include "cluster/aside.h"

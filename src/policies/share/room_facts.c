@@ -2,8 +2,6 @@
  * room_facts.c - keeps room, pauses and the turn within a team in the conditions of their jobs.
  *
  * The facts are read whenever the ledger is built: by a new leader, or after queues are edited.
- *
- * Source: spec/reservations.md 5.
  */
 #include "backlog/facts.h"
 #include "backlog/reservation.h"

@@ -15,7 +15,6 @@
  * for that, or a sweep of gangs could hand the turn from one to the next.
  *
  * Invariants: only mst_users_settle changes what the order reads, and sorts the rosters at once.
- * Source:     spec/reservations.md 3.
  */
 #ifndef MST_SHARE_USERS_H
 #define MST_SHARE_USERS_H

@@ -9,7 +9,6 @@
  * Invariants: a claim holds nodes for three times bindTimeoutSeconds from its first order. After
  *             that it is overdue, and its gangs neither hold, reserve nor evict. The claim stores
  *             that time.
- * Source:     spec/scheduling.md 2.7.
  */
 #ifndef MST_VOLUME_ORDERS_H
 #define MST_VOLUME_ORDERS_H

@@ -1,7 +1,5 @@
 /*
  * volume_zone.h - for which node a gang orders its shared volume, which may reach only that zone.
- *
- * Source: spec/scheduling.md 2.7.
  */
 #ifndef MST_VOLUME_ZONE_H
 #define MST_VOLUME_ZONE_H

@@ -2,8 +2,6 @@
  * rivals.h - notices another scheduler that serves one of this scheduler's names.
  *
  * Its bindings are the only evidence: Volcano and scheduler-plugins run without a Lease.
- *
- * Source: spec/adapters.md 9.
  */
 #ifndef MST_RIVALS_H
 #define MST_RIVALS_H

@@ -1,8 +1,6 @@
 /*
  * config.h - KubeSchedulerConfiguration v1: read, completed with the defaults, checked, expanded
  * into the plugins of each profile.
- *
- * Source: spec/plugins.md 6.
  */
 #ifndef MST_CONFIG_H
 #define MST_CONFIG_H
@@ -48,7 +46,7 @@ struct mst_cfg_used {
     const struct mst_value *args;    /* of pluginConfig; NULL: none */
 };
 
-/* One profile after merge and expansion (plugins.md 6.3): what runs where, in which order. */
+/* One profile after merge and expansion: what runs where, in which order. */
 struct mst_cfg_profile {
     struct mst_str scheduler_name;
     struct mst_opt_int percentage_of_nodes; /* percentageOfNodesToScore */
@@ -86,7 +84,7 @@ struct mst_cfg_client_connection {
     int64_t burst;
 };
 
-/* ---- extenders (plugins.md 6.5) ---- */
+/* ---- extenders ---- */
 
 enum { MST_EXTENDERS_MAX = 64 }; /* of one document; sets of them are 64-bit masks */
 

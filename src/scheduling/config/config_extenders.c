@@ -4,7 +4,7 @@
  * Owns:       nothing: texts are kept where the document has them.
  * Invariants: config->extenders has the ignorable ones last; a resource is managed at most once.
  * Not here:   asking them (extender.h), carrying out the calls (client/).
- * Source:     spec/plugins.md 6.5, 4.8; kubernetes v1.37 pkg/scheduler/scheduler.go
+ * Source:     kubernetes v1.37 pkg/scheduler/scheduler.go
  *             (buildExtenders), pkg/scheduler/apis/config/validation.
  */
 #include "api/names.h"

@@ -59,7 +59,7 @@ struct mst_cfg_raw {
 
 /* "preEnqueue", ..., "multiPoint". */
 const char *mst_cfg_set_key(uint32_t set);
-/* Merges the default set into the sets of the profile (plugins.md 6.3, step 1). */
+/* Merges the default set into the sets of the profile. */
 void mst_cfg_merge(const struct mst_config *config, const struct mst_registry *registry,
                    struct mst_arena *arena, struct mst_cfg_raw *raw);
 /* Steps 2 and 3 and the final checks. Errors begin "creating profile for scheduler name p: ". */

@@ -1,8 +1,6 @@
 /*
  * config_newer.c - settings that kube-scheduler v1.38 added. They are validated, so that one file
  * serves both schedulers, and a value that muster cannot honour gives a warning.
- *
- * Source: spec/v1.38.md 3.
  */
 #include "config/config_internal.h"
 

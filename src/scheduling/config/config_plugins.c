@@ -6,7 +6,7 @@
  * Invariants: names resolve against that table first, then against the registry, so a plugin that
  *             this version lacks is known but not run, and a plugin of an embedder needs no row
  *             here.
- * Source:     spec/plugins.md 1, 6.3; kubernetes v1.37
+ * Source:     kubernetes v1.37
  *             pkg/scheduler/apis/config/v1/default_plugins.go,
  *             pkg/scheduler/framework/runtime/framework.go.
  */

@@ -6,7 +6,7 @@
  * Invariants: reading what is written, under the same profile and gates, gives the same
  *             configuration, and writing that gives the same text.
  * Not here:   YAML, files, the table (cli/cmd_config.c).
- * Source:     spec/plugins.md 6; kubernetes v1.37 pkg/scheduler/apis/config/v1/defaults.go.
+ * Source:     kubernetes v1.37 pkg/scheduler/apis/config/v1/defaults.go.
  */
 #include "base/sort.h"
 #include "codec/yaml.h"

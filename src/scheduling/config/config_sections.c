@@ -4,7 +4,7 @@
  *
  * Owns:       nothing: texts are kept where the document has them.
  * Invariants: a section that is absent or wrong still leaves its defaults behind.
- * Source:     spec/plugins.md 6.1; kubernetes v1.37 pkg/scheduler/apis/config/validation,
+ * Source:     kubernetes v1.37 pkg/scheduler/apis/config/validation,
  *             component-base config/validation.
  */
 #include "config/config_internal.h"

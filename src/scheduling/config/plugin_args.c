@@ -3,7 +3,7 @@
  *
  * Owns:       nothing: values live in the reader's arena.
  * Not here:   the fields of each plugin, which its check_args and print_args hooks handle.
- * Source:     spec/plugins.md 6.4; kubernetes v1.37 pkg/scheduler/apis/config/validation
+ * Source:     kubernetes v1.37 pkg/scheduler/apis/config/validation
  *             (validation_pluginargs.go), v1/defaults.go.
  */
 #include "config/plugin_args.h"

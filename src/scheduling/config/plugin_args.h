@@ -5,7 +5,7 @@
  * wants the values. Errors go to `diags` with upstream's wording and the path of the field; strict
  * decoding errors (unknown fields, wrong types) too.
  *
- * Source: spec/plugins.md 6.4; kubernetes v1.37 pkg/scheduler/apis/config/validation.
+ * Source: kubernetes v1.37 pkg/scheduler/apis/config/validation.
  */
 #ifndef MST_PLUGIN_ARGS_H
 #define MST_PLUGIN_ARGS_H
@@ -68,7 +68,7 @@ mst_sym_list mst_args_syms(const struct mst_args_reader *r, const struct mst_val
 /* The member `resources`; `object` may be NULL. */
 mst_resource_weights mst_args_resources(const struct mst_args_reader *r,
                                         const struct mst_value *object, struct mst_str path);
-/* The member `shape` of an object, and what is wrong with it (rules of plugins.md 6.4). */
+/* The member `shape` of an object, and what is wrong with it. */
 mst_shape mst_args_shape(const struct mst_args_reader *r, const struct mst_value *object,
                          struct mst_str path);
 void mst_args_shape_check(const struct mst_args_reader *r, const struct mst_value *at,

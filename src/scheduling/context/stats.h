@@ -6,7 +6,6 @@
  * mst_engine_options.stats NULL nothing is counted.
  *
  * Owns:   its lists. Zero-initialised is valid and empty.
- * Source: spec/scheduling.md 5.
  */
 #ifndef MST_STATS_H
 #define MST_STATS_H

@@ -18,7 +18,7 @@ void mst_group_leave_out_deleting(struct mst_engine *engine, struct mst_group_tr
 
 /*
  * Why the members are not even tried, in the engine's arena, or an absent span: the first rule that
- * they break (scheduling.md 2.2), which is an error.
+ * they break, which is an error.
  */
 struct mst_str mst_group_refusal(struct mst_engine *engine, const struct mst_group_try *t);
 
@@ -38,7 +38,7 @@ void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try 
 /* Returns the plugins that have rejected some member. */
 uint64_t mst_group_rejecters(const struct mst_group_try *t);
 
-/* The texts of scheduling.md 4.2. */
+/* kube-scheduler's texts about a group. */
 struct mst_group_texts {
     struct mst_str condition, untried, placed;
 };

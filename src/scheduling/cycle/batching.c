@@ -3,8 +3,6 @@
  *
  * Profile upstream only: a hint never gives a better node than a look at all of them does, and that
  * look costs next to nothing here (docs/compatibility.md).
- *
- * Source: spec/scheduling.md 3.7, plugins.md 5.
  */
 #include "cycle/batching.h"
 #include "context/engine_marks.h"

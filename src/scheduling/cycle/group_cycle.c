@@ -4,7 +4,6 @@
  *
  * Invariants: the members are placed on one transaction that is either committed whole (quorum met)
  *             or rolled back whole.
- * Source:     spec/scheduling.md 2.2, 2.4-2.6.
  */
 #include "api/installation.h"
 #include "cluster/affinity.h"

@@ -3,7 +3,7 @@
  *
  * Turns the result of preempt/ into messages and nominations; evict.c executes the evictions.
  *
- * Source: spec/preemption.md 3, 6, 7; kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
+ * Source: kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
  */
 #include "cluster/budgets.h"
 #include "cluster/victims.h"
@@ -76,7 +76,7 @@ static void take_seats(struct mst_engine *engine, struct mst_group_try *t,
     }
 }
 
-/* Too few pods exist: evicting cannot help (profile muster, spec/preemption.md 14). */
+/* Too few pods exist: evicting cannot help (profile muster). */
 static bool is_pointless(const struct mst_engine *engine, const struct mst_group_try *t)
 {
     return engine->config->behaviour.no_preemption_below_quorum && t->refused_early;

@@ -1,7 +1,5 @@
 /*
  * group_texts.c - the messages of a group that was not scheduled, and of its members.
- *
- * Source: spec/scheduling.md 4.2.
  */
 #include "context/context.h"
 #include "cycle/attempt.h"

@@ -1,7 +1,5 @@
 /*
  * partial_success.h - a running gang that grows preempts before it binds (option partialSuccess).
- *
- * Source: spec/reservations.md 8.
  */
 #ifndef MST_PARTIAL_SUCCESS_H
 #define MST_PARTIAL_SUCCESS_H

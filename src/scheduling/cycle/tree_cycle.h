@@ -1,8 +1,6 @@
 /*
  * tree_cycle.h - the parts of the group cycle that differ for a tree: every group has its own
  * result and condition.
- *
- * Source: spec/composite.md 4, 6, 8.
  */
 #ifndef MST_TREE_CYCLE_H
 #define MST_TREE_CYCLE_H

@@ -5,7 +5,7 @@
  * its nearest failed ancestor. An error of the root overrules everything, and so does its wait for
  * a volume. The children of a split gang that has failed take its messages.
  *
- * Source: spec/composite.md 8; kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
+ * Source: kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
  */
 #include "context/context.h"
 #include "cycle/tree_cycle.h"

@@ -2,7 +2,7 @@
  * answers.c - what became of the engine's effects: binds above all.
  *
  * Owns:   the list of binds that are not answered.
- * Source: spec/scheduling.md 2.7; kubernetes v1.37 pkg/scheduler/schedule_one.go (bindingCycle).
+ * Source: kubernetes v1.37 pkg/scheduler/schedule_one.go (bindingCycle).
  */
 #include "context/counts.h"
 #include "context/engine_marks.h"

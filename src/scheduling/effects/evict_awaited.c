@@ -9,7 +9,6 @@
  * eviction failed) is waited for no longer than that either.
  *
  * Invariants: profile muster alone. A restart of the process ends all waits.
- * Source:     spec/preemption.md 11 (After eviction).
  */
 #include "cluster/tree.h"
 #include "effects/evict_internal.h"

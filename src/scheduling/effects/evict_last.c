@@ -2,7 +2,6 @@
  * evict_last.c - the last victim's turn has come: is its going still needed?
  *
  * Invariants: a unit goes whole; in profile upstream nobody is spared.
- * Source:     spec/preemption.md 8, 14.
  */
 #include "cluster/eligible.h"
 #include "cluster/tree.h"

@@ -11,7 +11,6 @@
  * Invariants: a preemptor has at most one record. That has one probe in flight, unless the job is
  *             evicting other pods than its protected ones. While it has, nothing is evicted for a
  *             set of victims that includes one of its pods. All but the last of them are protected.
- * Source:     spec/preemption.md 8.
  */
 #include "cluster/tree.h"
 #include "effects/effects.h"

@@ -6,7 +6,6 @@
  * Invariants: nothing of an eviction is sent or marked on an object while it is being rehearsed.
  *             The rest of a half-evicted unit and a release are not rehearsed, because each of
  *             their deletions frees capacity that no job can use.
- * Source:     spec/preemption.md 8.
  */
 #include "cluster/eligible.h"
 #include "cluster/tree.h"

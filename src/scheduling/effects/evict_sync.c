@@ -6,7 +6,7 @@
  * failure takes back what it said: the promise, and the condition.
  *
  * Invariants: victims that need a call come first, so that their ids ascend.
- * Source:     spec/preemption.md 8; kubernetes v1.37 pkg/scheduler/framework/preemption/executor.go
+ * Source:     kubernetes v1.37 pkg/scheduler/framework/preemption/executor.go
  *             (prepareCandidate), schedule_one_podgroup.go.
  */
 #include "cluster/tree.h"

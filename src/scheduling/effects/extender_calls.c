@@ -4,7 +4,7 @@
  *
  * Invariants: while a question is open nothing is attempted; a bind by an extender is like any
  *             other bind, the pod is assumed until it is answered.
- * Source:     spec/plugins.md 6.5; kubernetes v1.37 schedule_one.go (extendersBinding).
+ * Source:     kubernetes v1.37 schedule_one.go (extendersBinding).
  */
 #include "effects/extender_calls.h"
 

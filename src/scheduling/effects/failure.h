@@ -1,7 +1,5 @@
 /*
  * failure.h - requeues a pod that was not scheduled, and reports why.
- *
- * Source: spec/scheduling.md 4.3.
  */
 #ifndef MST_FAILURE_H
 #define MST_FAILURE_H
@@ -9,7 +7,7 @@
 #include "context/protocol.h"
 #include "preempt/preempt.h"
 
-/* Why a pod was not scheduled (scheduling.md 4.3). */
+/* Why a pod was not scheduled. */
 struct mst_failure {
     bool error;             /* reason SchedulerError instead of Unschedulable */
     bool own;               /* of a member: no node took this very pod */

@@ -5,7 +5,6 @@
  *             gang also wait at a barrier for each other's plugins that hold the group. Each
  *             attempt has its own; members move on to another if their minimum needs its pods.
  *             Every write is answered exactly once, also after its pod has gone.
- * Source:     spec/scheduling.md 2.7, spec/plugins.md 4.15, spec/dra.md 5.
  */
 #ifndef MST_PRE_BIND_H
 #define MST_PRE_BIND_H

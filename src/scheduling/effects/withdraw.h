@@ -3,8 +3,6 @@
  *
  * The API server accepts a binding to a node that does not exist. Only the driver knows which
  * bindings it has not sent yet; it answers those with EFFECT_FAILED, which requeues the pods.
- *
- * Source: spec/scheduling.md 2.7.
  */
 #ifndef MST_WITHDRAW_H
 #define MST_WITHDRAW_H

@@ -8,7 +8,7 @@
  *
  * Owns:       the list of nodes by name with their scores.
  * Invariants: nothing here changes what a pod's own evaluation says of a node.
- * Source:     kubernetes v1.37 pkg/scheduler/framework/runtime/batch.go; spec/scheduling.md 3.7.
+ * Source:     kubernetes v1.37 pkg/scheduler/framework/runtime/batch.go.
  */
 #ifndef MST_BATCH_H
 #define MST_BATCH_H

@@ -192,7 +192,7 @@ struct mst_evals {
     MST_VEC(int64_t) frame_total; /* without the plugins that count pods */
     MST_VEC(int64_t) frame_sum;   /* with them */
     MST_VEC(int64_t) frame_score[MST_DOMAIN_SCORES_MAX];
-    uint32_t next_start;          /* rotation of node sampling (scheduling.md 3.3) */
+    uint32_t next_start;          /* rotation of node sampling */
     uint32_t rejected_first;      /* the row that mst_pick_first found unfit, or MST_ROW_NONE */
     MST_VEC(uint32_t) list_order; /* of all rows */
     MST_VEC(uint32_t) candidates; /* of the pick at hand */
@@ -270,7 +270,7 @@ struct mst_pick {
 };
 
 /*
- * The single-pod algorithm of scheduling.md 3 on all nodes: nominated node first, filters with
+ * kube-scheduler's algorithm for one pod, on all nodes: nominated node first, filters with
  * nominated pods, scores, tie-break by lowest name or by `rng` when it is not NULL; extenders that
  * care for the pod are asked through evals->asks (extender.h).
  * Leaves no trace in the cluster. O(changed rows * log n) for a warm class, O(rows) for a new one.
@@ -342,7 +342,7 @@ static inline bool mst_verdict_excludes(const struct mst_framework *fw, mst_verd
 }
 /* False for a row that PreFilter left out. */
 bool mst_eval_allows(const struct mst_eval *eval, uint32_t row);
-/* The Filter plugins' verdict with the nominated pods that count against this pod (plugins.md 2.2).
+/* The Filter plugins' verdict with the nominated pods that count against this pod.
  */
 mst_verdict mst_eval_verdict(struct mst_eval *eval, uint32_t pod, uint32_t row);
 /* The same without asking the node-local Filter plugin in `slot`. */

@@ -1,7 +1,5 @@
 /*
  * eval_compile.c - a class before it meets the nodes: PreFilter, PreScore, and who must be asked.
- *
- * Source: spec/plugins.md 2.1, 2.4.
  */
 #include "eval/eval_internal.h"
 

@@ -11,7 +11,6 @@
  *             cached arrays and the heap decide. The rows that a frame finds feasible are among the
  *             cached ones. The order of plugins is the configured one: a row that a later
  *             node-local plugin rejected is still asked of an earlier one here.
- * Source:     spec/plugins.md 2.2, 2.4.
  */
 #include "eval/eval_internal.h"
 

@@ -8,7 +8,7 @@
  *             have no pods and no images on them; what Score plugins then see is copied in profile
  *             upstream, while in profile muster they see the nodes as they are. Labels and taints
  *             are the cluster's in both, and a node that was not sent is an error.
- * Source:     spec/plugins.md 2.3, 2.4, scheduling.md 3.2-3.6; kubernetes v1.37
+ * Source:     kubernetes v1.37
  *             pkg/scheduler/schedule_one.go (findNodesThatPassExtenders, prioritizeNodes).
  */
 #include "base/map.h"

@@ -58,7 +58,7 @@ void mst_eval_force(struct mst_eval *eval, uint32_t row, mst_verdict verdict);
 bool mst_eval_allows(const struct mst_eval *eval, uint32_t row);
 /* Recomputes one row. */
 void mst_eval_update(struct mst_eval *eval, uint32_t row);
-/* Score of a normalised plugin (plugins.md 3.7). */
+/* Score of a normalised plugin. */
 int64_t mst_normalized_score(mst_normalize how, int64_t raw, int64_t max);
 void mst_eval_build_heap(struct mst_eval *eval);
 

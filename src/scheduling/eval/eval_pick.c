@@ -1,7 +1,5 @@
 /*
  * eval_pick.c - the single-pod algorithm: which node, or why none.
- *
- * Source: spec/scheduling.md 3, plugins.md 2.2-2.4.
  */
 #include "eval/eval_internal.h"
 
@@ -149,7 +147,7 @@ static uint32_t spare_racks(const struct mst_eval *eval, uint32_t best)
     return best;
 }
 
-/* ---- sampling: how many feasible nodes are enough (scheduling.md 3.3) ---- */
+/* ---- sampling: how many feasible nodes are enough ---- */
 
 uint32_t mst_pick_wanted(const struct mst_framework *fw, uint32_t n)
 {

@@ -6,7 +6,6 @@
  * that count pods) run the general algorithm on a frame in which all other rows are hidden.
  *
  * Invariants: both ways choose the same node. Plugins still count pods on the whole cluster.
- * Source:     spec/topology.md 4.
  */
 #include "eval/batch.h"
 #include "eval/eval_internal.h"

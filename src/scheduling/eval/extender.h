@@ -63,7 +63,7 @@ uint64_t mst_extenders_of(const struct mst_config *config, const struct mst_syms
 /* The one that binds, among those of a mask; UINT32_MAX: none. */
 uint32_t mst_extender_binder(const struct mst_config *config, uint64_t mask);
 
-/* The pseudo plugin that a pod carries when an extender rejected nodes (scheduling.md 1.7). */
+/* The pseudo plugin that a pod carries when an extender rejected nodes. */
 extern const struct mst_plugin mst_extender_plugin;
 /* Its state during a pick: text by detail - 1 of a verdict; detail 0: no words. */
 struct mst_extender_texts {

@@ -4,7 +4,7 @@
  * The engine does not keep whole objects, so it only names them; the host, which has them, writes
  * them into the body. Everything here is pure: sending is client/extender_client.h.
  *
- * Source: spec/plugins.md 2.3, 6.5; kubernetes v1.37 pkg/scheduler/extender.go, staging
+ * Source: kubernetes v1.37 pkg/scheduler/extender.go, staging
  * kube-scheduler extender/v1/types.go.
  */
 #ifndef MST_EXTENDER_CALL_H

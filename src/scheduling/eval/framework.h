@@ -92,7 +92,7 @@ void mst_framework_pre_enqueue(const struct mst_framework *fw, uint32_t pod, uin
                                const struct mst_marks *marks, struct mst_arena *arena,
                                struct mst_status *out);
 
-/* True if the plugin registered for the event (scheduling.md 1.7 "Matching"). */
+/* True if the plugin registered for the event. */
 bool mst_framework_listens(const struct mst_framework *fw, uint32_t slot,
                            const struct mst_cluster_event *event);
 /* The plugin's hint; MST_HINT_SKIP when it did not register for the event. */
@@ -106,7 +106,7 @@ mst_hint mst_framework_hint(const struct mst_framework *fw, uint32_t slot, uint3
 void mst_framework_post_filter(const struct mst_framework *fw, struct mst_post_filter *in,
                                struct mst_status *out);
 
-/* PlacementFeasible for what is placed so far (scheduling.md 0.1); without a plugin: feasible. */
+/* PlacementFeasible for what is placed so far; without a plugin: feasible. */
 void mst_framework_feasible(const struct mst_framework *fw, uint32_t group,
                             struct mst_progress progress, struct mst_arena *arena,
                             struct mst_status *out);

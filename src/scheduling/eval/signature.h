@@ -7,7 +7,7 @@
  *
  * Invariants: two pods have equal signatures exactly if v1.37.2 would print the same bytes for
  *             them, but for the spelling of quantities inside of volumes.
- * Source:     spec/plugins.md 5; kubernetes v1.37 pkg/scheduler/framework/runtime/framework.go,
+ * Source:     kubernetes v1.37 pkg/scheduler/framework/runtime/framework.go,
  *             SignPod; staging kube-scheduler framework/signers.go.
  */
 #ifndef MST_SIGNATURE_H

@@ -1,7 +1,7 @@
 /*
  * event.h - cluster events as plugins see them: what changed, and whether that may help a pod.
  *
- * Source: spec/scheduling.md 1.7; kubernetes v1.37 staging kube-scheduler framework/types.go.
+ * Source: kubernetes v1.37 staging kube-scheduler framework/types.go.
  */
 #ifndef MST_FW_EVENT_H
 #define MST_FW_EVENT_H

@@ -1,7 +1,5 @@
 /*
  * gate_history.c - the table of added and removed gates.
- *
- * Source: spec/v1.38.md 2, spec/api.md 1.
  */
 #include "framework/gate_history.h"
 

@@ -3,7 +3,7 @@
  *
  * Owns:       nothing but the constant tables.
  * Invariants: a locked gate always has its default.
- * Source:     spec/scheduling.md 5.2, spec/plugins.md 7; kubernetes v1.37 component-base
+ * Source:     kubernetes v1.37 component-base
  *             featuregate.
  */
 #include "framework/gates.h"

@@ -1,7 +1,5 @@
 /*
  * gates.h - feature gates: names, defaults of both behaviour profiles, locks, dependencies.
- *
- * Source: spec/scheduling.md 5.2, spec/api.md 1.
  */
 #ifndef MST_GATES_H
 #define MST_GATES_H

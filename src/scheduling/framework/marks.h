@@ -7,8 +7,6 @@
  *
  * Every part has a stopwatch of its own at the host. They may run at the same time: a search for
  * victims of a group contains whole picks.
- *
- * Source: spec/scheduling.md 5.
  */
 #ifndef MST_MARKS_H
 #define MST_MARKS_H

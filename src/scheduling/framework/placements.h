@@ -1,7 +1,5 @@
 /*
  * placements.h - the input and output of PlacementGenerate and PlacementScore plugins.
- *
- * Source: spec/topology.md 3-6.
  */
 #ifndef MST_FRAMEWORK_PLACEMENTS_H
 #define MST_FRAMEWORK_PLACEMENTS_H

@@ -5,7 +5,7 @@
  * arrays. It is asked once per pod class, not per pod: `pre_filter` and `pre_score` compile the
  * class into a state that lives as long as the class is cached. Adding one: CONTRIBUTING.md.
  *
- * Source: spec/plugins.md 1-2; kubernetes v1.37 staging kube-scheduler framework/interface.go.
+ * Source: kubernetes v1.37 staging kube-scheduler framework/interface.go.
  */
 #ifndef MST_PLUGIN_H
 #define MST_PLUGIN_H
@@ -195,7 +195,7 @@ enum {
 };
 
 /*
- * What of a pod its answers depend on, for signatures (eval/signature.h, plugins.md 5).
+ * What of a pod its answers depend on, for signatures (eval/signature.h).
  */
 enum {
     MST_SIGNS_NOTHING = 1 << 0, /* it can sign, and adds nothing */
@@ -287,7 +287,7 @@ struct mst_plugin {
      * begin_pick     the numbers stand; called before the filters of one pick.
      * skips_pick     after begin_pick: upstream's PreFilter would answer Skip for the cluster as it
      * is. The plugin rejects no row then; profile upstream does not ask it about nominated pods
-     *                either (plugins.md 2.2), profile muster does. NULL: never.
+     *                either, profile muster does. NULL: never.
      * pre_score_pick after the filters of one pick: verdict[] says which rows are feasible.
      * MST_SKIP leaves the plugin's score out of this pick. normalize_pick raw[] to 0..100 in place
      * for feasible rows, instead of `normalize`.
@@ -385,7 +385,7 @@ struct mst_plugin {
      */
     void (*preemption)(const void *instance, struct mst_preemption_args *out);
 
-    /* GangScheduling only (scheduling.md 0.1). */
+    /* GangScheduling only. */
     void (*budgets)(const void *instance, struct mst_step_budgets *out);
     void (*reservation)(const void *instance, struct mst_reservation_args *out);
     void (*levels)(const void *instance, struct mst_level_args *out);
@@ -398,7 +398,7 @@ struct mst_plugin {
     uint32_t event_count;
 };
 
-/* The registry: every plugin that is linked in, in the order of the default set (plugins.md 1). */
+/* The registry: every plugin that is linked in, in the order of the default set. */
 struct mst_registry {
     const struct mst_plugin *const *v;
     uint32_t n;

@@ -4,8 +4,6 @@
  * At each level: the domains where members run, then the largest ones, and for the remainder the
  * smallest that holds it. The plan only orders nodes, so a wrong capacity estimate costs
  * compactness and excludes no node.
- *
- * Source: spec/topology.md 14.1 (BestFit), 14.6.
  */
 #include "base/sort.h"
 #include "cluster/tree.h"

@@ -6,7 +6,6 @@
  * that takes every member.
  *
  * Invariants: each attempt has its own transaction; only the winner's is kept.
- * Source:     spec/topology.md 4, 9, 10; composite.md 9.
  */
 #include "placement/domains_internal.h"
 #include "placement/tree.h"

@@ -1,7 +1,5 @@
 /*
  * placement.c - the greedy pass over a group's members, and the entry point for a root group.
- *
- * Source: spec/scheduling.md 2.4.
  */
 #include "placement/placement.h"
 

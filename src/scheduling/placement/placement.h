@@ -7,7 +7,6 @@
  * reported, some of them may still be assumed, and the caller must call mst_placer_rollback.
  *
  * Not here:   effects, the queue, condition texts (cycle/).
- * Source:     spec/scheduling.md 2.4.
  */
 #ifndef MST_PLACEMENT_H
 #define MST_PLACEMENT_H

@@ -3,7 +3,6 @@
  *
  * Invariants: an attempt has at most MST_ATTEMPT_DEPTH_MAX levels, which bounds every recursion
  *             over mst_group_try.children.
- * Source:     spec/composite.md 7.
  */
 #ifndef MST_PLACEMENT_TREE_H
 #define MST_PLACEMENT_TREE_H

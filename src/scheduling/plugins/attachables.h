@@ -6,7 +6,7 @@
  * has no volume yet stands for the one that it will get.
  *
  * Owns:       nothing.
- * Source:     spec/plugins.md 4.13, spec/preemption.md 11; kubernetes v1.37
+ * Source:     kubernetes v1.37
  *             pkg/scheduler/framework/plugins/nodevolumelimits/csi.go
  */
 #ifndef MST_PLUGINS_ATTACHABLES_H

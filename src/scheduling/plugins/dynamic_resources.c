@@ -2,7 +2,6 @@
  * DynamicResources - keeps pods to nodes where their ResourceClaims can be allocated, prefers nodes
  * that satisfy earlier subrequests, and writes the allocations before the pod is bound.
  * Reads: the device store (dra/).  Requeue on: node, slice, class and claim changes.
- * Source: spec/dra.md 5.
  */
 #include "plugins/dynamic_resources.h"
 

@@ -1,8 +1,6 @@
 /*
  * dynamic_resources_post_filter.c - releases claims that tie an unschedulable pod to a node, and
  * postpones preemption while the devices of departed pods are being released.
- *
- * Source: spec/dra.md 5, spec/preemption.md 11.
  */
 #include "cluster/strangers.h"
 #include "dra/binding.h"

@@ -3,7 +3,7 @@
  *
  * The C library's log may differ in the last bit, and PodTopologySpread rounds what it multiplies
  * with it.
- * Source: spec/plugins.md 0.2; FreeBSD e_log.c (fdlibm), golang/go src/math/log.go.
+ * Source: FreeBSD e_log.c (fdlibm), golang/go src/math/log.go.
  */
 #ifndef MST_GO_LOG_H
 #define MST_GO_LOG_H

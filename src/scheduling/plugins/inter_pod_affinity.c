@@ -4,7 +4,7 @@
  * Reads: class->labels, class->affinity; labels and affinities of the pods on each node, labels of
  * namespaces, the label columns of topology keys.
  * Requeue on: pods that come, go or change labels; nodes that come or change labels.
- * Source: spec/plugins.md 4.12; kubernetes v1.37
+ * Source: kubernetes v1.37
  *         pkg/scheduler/framework/plugins/interpodaffinity/plugin.go, filtering.go, scoring.go
  *
  * Differs: a pair of the counters vanishes at zero and is never negative, in both profiles: counts

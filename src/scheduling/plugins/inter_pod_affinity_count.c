@@ -7,7 +7,7 @@
  *
  * Invariants: as in inter_pod_affinity_internal.h. Answers about labels and affinities stand until
  *             some namespace's labels change; then all is counted anew.
- * Source:     spec/plugins.md 4.12; kubernetes v1.37
+ * Source:     kubernetes v1.37
  *             pkg/scheduler/framework/plugins/interpodaffinity/filtering.go, scoring.go
  */
 #include "plugins/inter_pod_affinity_internal.h"

@@ -4,7 +4,7 @@
  * Differs: profile upstream neither expands namespace selectors nor looks up the labels of
  * namespaces here (it takes an empty label set); profile muster uses the labels, and wakes the pod
  * where a selector meets a namespace that is not known.
- * Source: spec/plugins.md 4.12 "Hints"; kubernetes v1.37
+ * Source: kubernetes v1.37
  *         pkg/scheduler/framework/plugins/interpodaffinity/plugin.go
  */
 #include "plugins/inter_pod_affinity_internal.h"

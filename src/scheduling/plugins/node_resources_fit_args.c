@@ -1,7 +1,5 @@
 /*
  * node_resources_fit_args.c - reads and prints NodeResourcesFitArgs.
- *
- * Source: spec/plugins.md 6.4.
  */
 #include "plugins/node_resources_fit.h"
 

@@ -1,8 +1,6 @@
 /*
  * node_resources_fit_placement.c - NodeResourcesFit at PlacementScore: MostAllocated over a whole
  * domain, whatever the strategy for nodes is.
- *
- * Source: spec/topology.md 6.
  */
 #include "framework/placements.h"
 #include "plugins/node_resources_fit.h"

@@ -6,7 +6,7 @@
  * Invariants: the vector loops give the same integers as 64-bit division; where that is not certain
  *             (a block with amounts of 2^46 or more, a row in doubt) the plain loop runs.
  * Not here:   the filter (node_resources_fit.c).
- * Source:     spec/plugins.md 3.8, 4.8; kubernetes v1.37
+ * Source:     kubernetes v1.37
  *             pkg/scheduler/framework/plugins/noderesources/{least,most}_allocated.go,
  *             requested_to_capacity_ratio.go
  *

@@ -4,7 +4,7 @@
  * A term becomes comparisons of symbols on label columns; columns are looked up at each use,
  * because they move when nodes are added.
  *
- * Source: spec/plugins.md 3.4; kubernetes v1.37 component-helpers
+ * Source: kubernetes v1.37 component-helpers
  *         scheduling/corev1/nodeaffinity/nodeaffinity.go
  */
 #ifndef MST_PLUGINS_NODE_SELECTOR_H

@@ -7,8 +7,7 @@
  * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/nodevolumelimits/csi.go
  *
  * Differs: profile muster counts no attachments that a preemption in question would end, and keeps
- *          pods from volumes that victims leave behind for a more important pod
- *          (spec/preemption.md 11).
+ *          pods from volumes that victims leave behind for a more important pod.
  */
 #include "cluster/awaited.h"
 #include "cluster/strangers.h"

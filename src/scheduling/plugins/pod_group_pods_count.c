@@ -1,6 +1,6 @@
 /*
  * PodGroupPodsCount - prefers the placement in which the most members run.
- * Source: spec/topology.md 6; kubernetes v1.37 pkg/scheduler/framework/plugins/podgrouppodscount.
+ * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/podgrouppodscount.
  */
 #include "cluster/tree.h"
 #include "framework/placements.h"

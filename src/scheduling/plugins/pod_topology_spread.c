@@ -4,7 +4,7 @@
  * Reads: class->spread, default_selector, labels, node selector, tolerations; namespaces, labels
  * and deletion of the pods on each node; the label columns of topology keys, nodes->taint_set.
  * Requeue on: pods that come, go or change labels; nodes that come, go or change labels or taints.
- * Source: spec/plugins.md 4.11; kubernetes v1.37
+ * Source: kubernetes v1.37
  *         pkg/scheduler/framework/plugins/podtopologyspread/plugin.go, filtering.go
  *
  * Differs: the minimum over the domains is exact in both profiles. Upstream keeps the two smallest

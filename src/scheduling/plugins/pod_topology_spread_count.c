@@ -5,7 +5,7 @@
  * Invariants: as in pod_topology_spread_internal.h. Whether a row is eligible depends on its
  *             labels, taints and name alone, and is asked again only when its label or taint set
  * is another.
- * Source:     spec/plugins.md 4.11; kubernetes v1.37
+ * Source:     kubernetes v1.37
  *             pkg/scheduler/framework/plugins/podtopologyspread/common.go, filtering.go, scoring.go
  */
 #include "plugins/pod_topology_spread_internal.h"

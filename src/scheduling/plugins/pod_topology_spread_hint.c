@@ -1,7 +1,7 @@
 /*
  * pod_topology_spread_hint.c - which events may help a pod that PodTopologySpread rejected.
  *
- * Source: spec/plugins.md 4.11 "Hints"; kubernetes v1.37
+ * Source: kubernetes v1.37
  *         pkg/scheduler/framework/plugins/podtopologyspread/plugin.go
  */
 #include "plugins/pod_topology_spread_internal.h"

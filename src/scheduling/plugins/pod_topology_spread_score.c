@@ -4,7 +4,7 @@
  * What a row adds per constraint depends on its domain alone (but for kubernetes.io/hostname, where
  * it is the row's own count), so it is computed per domain and looked up per row.
  *
- * Source: spec/plugins.md 4.11; kubernetes v1.37
+ * Source: kubernetes v1.37
  *         pkg/scheduler/framework/plugins/podtopologyspread/scoring.go
  */
 #include "plugins/go_log.h"

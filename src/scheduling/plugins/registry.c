@@ -2,7 +2,7 @@
  * registry.c - the list of the plugins that are linked in.
  *
  * Owns:       nothing but the constant table.
- * Invariants: the order is that of the default set (spec/plugins.md 1); names are unique.
+ * Invariants: the order is that of the default set; names are unique.
  */
 #include "plugins/registry.h"
 

@@ -1,8 +1,6 @@
 /*
  * resource_inputs.h - what the resource scorers look at: for each configured resource that counts
  * for a class, its columns and the class's request.
- *
- * Source: spec/plugins.md 4.8 "Scoring inputs", 4.9.
  */
 #ifndef MST_PLUGINS_RESOURCE_INPUTS_H
 #define MST_PLUGINS_RESOURCE_INPUTS_H

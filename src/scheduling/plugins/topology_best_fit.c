@@ -2,7 +2,7 @@
  * TopologyBestFit - prefers the domain with the least free capacity that holds the whole group, so
  * that large domains stay free for large groups. Capacity is counted in members, so every resource
  * they request matters, GPUs included. A domain that holds only some members scores their share.
- * Source: spec/topology.md 14.6; kube-scheduler has no such plugin.
+ * kube-scheduler has no such plugin.
  */
 #include "framework/placements.h"
 #include "plugins/registry.h"

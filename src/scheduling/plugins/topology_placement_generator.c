@@ -3,7 +3,7 @@
  * muster, first those of its preferred levels.
  * Reads: node labels, the nodes of running members.  Requeue on: a node added or relabelled, a
  * running member deleted.
- * Source: spec/topology.md 7, 8; kubernetes v1.37 pkg/scheduler/framework/plugins/topologyaware.
+ * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/topologyaware.
  */
 #include "api/names.h"
 #include "cluster/tree.h"

@@ -1,7 +1,5 @@
 /*
  * assignments.c - the members that a trial placed, for which victims must make room.
- *
- * Source: spec/preemption.md 6 (G5).
  */
 #include "placement/placement.h"
 #include "preempt/preempt_internal.h"

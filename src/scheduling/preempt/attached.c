@@ -1,7 +1,5 @@
 /*
  * attached.c - is what victims left behind still attached, and does the preemptor wait for it?
- *
- * Source:     spec/preemption.md 11 (After eviction).
  */
 #include "plugins/attachables.h"
 #include "preempt/preempt_internal.h"

@@ -1,7 +1,5 @@
 /*
  * choice.c - which of two sets of victims is better, and what a set costs in disruption budgets.
- *
- * Source: spec/preemption.md 12.1.
  */
 #include "base/sort.h"
 #include "cluster/budgets.h"

@@ -1,7 +1,5 @@
 /*
  * domain_choice.h - the topology domain in which a group's preemption costs least.
- *
- * Source: spec/topology.md 11.
  */
 #ifndef MST_DOMAIN_CHOICE_H
 #define MST_DOMAIN_CHOICE_H

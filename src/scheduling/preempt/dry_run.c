@@ -6,7 +6,7 @@
  * that it has it, it takes upstream's if that is better.
  *
  * Invariants: a unit comes back whole or not at all.
- * Source:     spec/preemption.md 5; kubernetes v1.37 defaultpreemption (SelectVictimsOnNode).
+ * Source:     kubernetes v1.37 defaultpreemption (SelectVictimsOnNode).
  */
 #include "preempt/preempt_internal.h"
 

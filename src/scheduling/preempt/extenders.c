@@ -11,7 +11,7 @@
  *             refuses victims that do not make room, and also asks about nodes where nobody would
  *             have to go; profile upstream takes any pod of the node. Both name a pod once, however
  *             often the answer does.
- * Source:     spec/preemption.md 5, 9; kubernetes v1.37 framework/preemption (callExtenders),
+ * Source:     kubernetes v1.37 framework/preemption (callExtenders),
  *             pkg/scheduler/extender.go (ProcessPreemption).
  */
 #include "codec/url_secrets.h"

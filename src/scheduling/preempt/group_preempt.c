@@ -4,7 +4,7 @@
  *
  * Invariants: the placement is made once, on the emptied cluster, and stays; a unit comes back if
  *             every placed member still passes its filters, asked in scheduling order.
- * Source:     spec/preemption.md 3, 6; kubernetes v1.37 pkg/scheduler/framework/preemption
+ * Source:     kubernetes v1.37 pkg/scheduler/framework/preemption
  *             (podgrouppreemption.go).
  */
 #include "base/sort.h"

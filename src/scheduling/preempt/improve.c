@@ -1,7 +1,7 @@
 /*
  * improve.c - the best victims, not the first ones: exact as long as the steps last.
  *
- * Two orders of sets (spec/preemption.md 12.1). By importance: few budget violations first, then
+ * Two orders of sets. By importance: few budget violations first, then
  * whoever matters most stays, whatever that costs among those who matter less. Smallest: few
  * violations, then few pods, at the highest priorities first.
  *

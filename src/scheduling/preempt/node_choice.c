@@ -5,7 +5,7 @@
  *             of victims, unless `improve` is off.
  * Invariants: costs decide like the full comparison as far as they go; where they are equal it has
  *             the last word, and then the node's name.
- * Source:     spec/preemption.md 5, 12.1; kubernetes v1.37 pickOneNodeForPreemption.
+ * Source:     kubernetes v1.37 pickOneNodeForPreemption.
  */
 #include "preempt/preempt_internal.h"
 

@@ -8,7 +8,7 @@
  * Invariants: a unit (a pod, or the running pods of a group that is disrupted as a whole) goes or
  *             stays as one; nobody goes whom cluster/victims.h protects; a foreign gang that
  *             declares no disruption mode is not left below its minimum.
- * Source:     spec/preemption.md; kubernetes v1.37 pkg/scheduler/framework/preemption.
+ * Source:     kubernetes v1.37 pkg/scheduler/framework/preemption.
  */
 #ifndef MST_PREEMPT_H
 #define MST_PREEMPT_H
@@ -44,7 +44,7 @@ struct mst_victims {
     const uint32_t *pods;
     const uint32_t *groups; /* see mst_victims_unit; NULL: those of mst_pod_victim_unit */
     uint32_t n;
-    uint32_t violations;        /* of disruption budgets, counted as spec/preemption.md 4 does */
+    uint32_t violations;        /* of disruption budgets, counted as upstream does */
     uint32_t group_disruptions; /* units that are groups, or pods of groups in upstream's count */
 };
 
@@ -86,7 +86,7 @@ struct mst_preempt_trial {
 typedef MST_VEC(struct mst_preempt_trial) mst_preempt_trials;
 
 /*
- * For a lone pod that fits nowhere (spec/preemption.md 5).
+ * For a lone pod that fits nowhere.
  *
  * pick     the failed pick of this pod, before anything else was asked.
  * trials   NULL, or gets every dry run: then all nodes that could help are tried, however many.
@@ -96,7 +96,7 @@ void mst_preempt_pod(const struct mst_preempt *x, uint32_t pod, const struct mst
 /* For a standalone pod that a limit stops: its victims may be on any node (limited_pod.c). */
 void mst_preempt_limited_pod(const struct mst_preempt *x, const struct mst_placer *placer,
                              uint32_t pod, struct mst_preemption *out);
-/* False: the pod may not preempt now; *ret_why says why (spec/preemption.md 3). */
+/* False: the pod may not preempt now; *ret_why says why. */
 bool mst_preempt_eligible(const struct mst_preempt *x, uint32_t pod, const struct mst_pick *pick,
                           struct mst_str *ret_why);
 
@@ -129,7 +129,7 @@ bool mst_awaited_is_attached(const struct mst_view *view, const struct mst_await
 /* Does the preemptor of this UID wait for volumes to be detached from the node? */
 bool mst_awaits_volumes(const struct mst_view *view, struct mst_str uid, mst_sym node);
 
-/* For a group that is unschedulable (spec/preemption.md 6). */
+/* For a group that is unschedulable. */
 void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_group *group,
                        struct mst_preemption *out);
 

@@ -339,7 +339,7 @@ const struct mst_ranker *mst_ranking_ranker(const struct mst_ranking *r);
 
 /* ---- the better choice (improve.c), profile muster ---- */
 
-/* Which of two sets of victims is better; see spec/preemption.md 12.1. */
+/* Which of two sets of victims is better. */
 typedef enum { MST_ORDER_IMPORTANCE, MST_ORDER_SMALLEST } mst_victim_order;
 static inline mst_victim_order mst_order_of(const struct mst_preempt *x)
 {

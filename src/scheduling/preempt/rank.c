@@ -10,7 +10,6 @@
  * Invariants: a row's summary is that of its units that are not condemned; `unplaced`
  *             undoes the ranker's `placed` exactly.
  * Differs:    the cost is an overestimate (most of the units may stay); improve.c looks further.
- * Source:     spec/preemption.md 15 (Cost-aware G4).
  */
 #include "preempt/preempt_internal.h"
 

@@ -4,8 +4,6 @@
  * A gang's minimum is reprieved as one step, from whichever members fit; its spare members come
  * after everything else of their priority. If the minimum of a gang that goes whole does not fit,
  * none of its members stays, and the units after it can use their capacity.
- *
- * Source: spec/preemption.md 12.3.
  */
 #include "base/sort.h"
 #include "preempt/preempt_internal.h"

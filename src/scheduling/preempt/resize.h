@@ -1,7 +1,5 @@
 /*
  * resize.h - selects the victims that let a running pod grow on its node.
- *
- * Source: spec/v1.38.md 5.2.
  */
 #ifndef MST_PREEMPT_RESIZE_H
 #define MST_PREEMPT_RESIZE_H

@@ -5,7 +5,6 @@
  * those that it is linked to (framework/links.h).
  *
  * Invariants: between calls none of the pods is on a node.
- * Source:     spec/preemption.md 6 (G7), 12.
  */
 #include "cluster/copy.h"
 #include "cluster/limits.h"

@@ -7,7 +7,6 @@
  *
  * Invariants: a result without such a pod stands, so no other job pays for a second search. A job's
  *             slow victims are those on its nominated nodes, so a new leader finds the same ones.
- * Source:     spec/queues.md 2; spec/preemption.md 8.
  */
 #include "cluster/elastic.h"
 #include "preempt/preempt_internal.h"

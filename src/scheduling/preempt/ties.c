@@ -3,8 +3,6 @@
  *
  * The fewest victims among equals is a packing problem. The search does not prove it: it tries
  * these orders beside that of the UIDs, and takes the best result.
- *
- * Source: spec/preemption.md 12.1.
  */
 #include "base/sort.h"
 #include "preempt/preempt_internal.h"

@@ -8,7 +8,6 @@
  *             has members; a member is incomplete only while its group is not resolvable; pending
  *             is empty unless the group is popped. mst_queue_check asserts them.
  * Not here:   stores (queue_store.c), events (queue_event.c), cycles (queue_cycle.c).
- * Source:     spec/scheduling.md 1.1, 1.2.
  */
 #include "cluster/tree.h"
 #include "queue/queue_backlog.h"

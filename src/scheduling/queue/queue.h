@@ -17,7 +17,7 @@
  * Invariants: a pod is in exactly one place; the order of every heap is total (a serial number
  *             breaks ties of time), so it is the same on every run.
  * Not here:   deciding (cycle/); which event helps (plugins' hints).
- * Source:     spec/scheduling.md 1; kubernetes v1.37 pkg/scheduler/backend/queue.
+ * Source:     kubernetes v1.37 pkg/scheduler/backend/queue.
  */
 #ifndef MST_QUEUE_H
 #define MST_QUEUE_H
@@ -197,7 +197,7 @@ uint32_t mst_queue_attempts(const struct mst_queue *queue, struct mst_ref entity
 int64_t mst_queue_backoff_end(const struct mst_queue *queue, uint32_t pod);
 /*
  * Members that have been held for 10 s or longer and whose text is new since the last call
- * (profile muster, scheduling.md 1.3): writes up to `max` into out, returns how many.
+ * (profile muster): writes up to `max` into out, returns how many.
  */
 uint32_t mst_queue_held(struct mst_queue *queue, int64_t now_ns, struct mst_arena *arena,
                         struct mst_held *out, uint32_t max);

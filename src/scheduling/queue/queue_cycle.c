@@ -6,7 +6,6 @@
  *             reads and does not change; members that come back or arrive wait in `pending`, and
  *             mst_queue_group_done makes the next entity of them. So a big group is taken apart and
  *             put together in O(n log n), whatever the order in which its members come back.
- * Source:     spec/scheduling.md 1.4, 1.8.
  */
 #include "base/sort.h"
 #include "queue/queue_internal.h"
@@ -206,7 +205,7 @@ void mst_queue_pod_failed(struct mst_queue *queue, uint32_t pod, uint64_t unsche
 
 /*
  * The pod's group was handed back or dropped and nothing of it is queued: the pod alone is the
- * group's next entity (scheduling.md 1.8, last paragraphs). Upstream starts it without backoff and
+ * group's next entity. Upstream starts it without backoff and
  * so retries a lasting failure as fast as it can; here only the first retry is at once in profile
  * upstream, and none in profile muster.
  */
@@ -286,7 +285,7 @@ void mst_queue_pod_scheduled(struct mst_queue *queue, uint32_t pod)
 
 /* ---- the end of a group's cycle ---- */
 
-/* The table of scheduling.md 1.8. `had`: some popped member came back. */
+/* Decides where a group goes after its attempt. `had`: some popped member came back. */
 static void settle(struct mst_queue *queue, struct mst_entity *e, mst_group_end end, bool had,
                    int64_t now_ns)
 {

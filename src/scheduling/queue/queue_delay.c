@@ -5,7 +5,6 @@
  * a deadline counts like one with the longest, so that leaving it out gains nothing.
  *
  * Invariants: a delay lies between 0 and smallJobsFirst, or the head start where that is not set.
- * Source:     spec/reservations.md 3.
  */
 #include "api/gpu_names.h"
 #include "cluster/tree.h"

@@ -6,9 +6,8 @@
  *             is looked at once, and only those whose rejectors registered run hints. A hint is a
  *             function of the pod's class, profile and group and of the event, so equal members of
  *             a group are asked once.
- * Differs:    profile muster also wakes groups in backoff (scheduling.md 1.7): their backoff grows
+ * Differs:    profile muster also wakes groups in backoff: their backoff grows
  *             to 10 s times the root of their size, and nothing else would end it early.
- * Source:     spec/scheduling.md 1.6, 1.7.
  */
 #include "queue/queue_internal.h"
 

@@ -8,7 +8,7 @@
  * Invariants: a held member has one valid entry: in the line (WAITS), in `again` (AGAIN), or none
  *             because it was looked at and nothing changed since (DONE). An entry is stale when the
  *             hold it was made for is over.
- * Source:     spec/scheduling.md 1.3; K-5501.
+ * Source:     K-5501.
  */
 #include "cluster/aside.h"
 #include "cluster/tree.h"

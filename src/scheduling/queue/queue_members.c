@@ -12,7 +12,7 @@
 
 enum { MEMBERS_MIN = 4 };
 
-/* Priority desc, an adapter's order, attempts desc, time asc, name asc (scheduling.md 1.1). */
+/* Priority desc, an adapter's order, attempts desc, time asc, name asc. */
 bool mst_q_member_before(const struct mst_queue *queue, uint32_t a, uint32_t b)
 {
     const struct mst_entity *x = &queue->pods.v[a].e, *y = &queue->pods.v[b].e;

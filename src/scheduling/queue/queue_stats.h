@@ -4,8 +4,7 @@
  * Only counting: nothing here is ever read by a decision, and without a place to count in
  * (queue_options.stats NULL) nothing is done.
  *
- * Source: kubernetes v1.37 pkg/scheduler/backend/queue (recordIncomingEntitiesMetrics);
- *         spec/scheduling.md 5.
+ * Source: kubernetes v1.37 pkg/scheduler/backend/queue (recordIncomingEntitiesMetrics).
  */
 #ifndef MST_QUEUE_STATS_H
 #define MST_QUEUE_STATS_H

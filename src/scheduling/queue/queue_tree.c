@@ -3,8 +3,6 @@
  *
  * A tree is one entity: the pods of all its PodGroups are queued under the root's row. While a
  * PodGroup has no root, its pods are incomplete under its own row.
- *
- * Source: spec/composite.md 5, 12.
  */
 #include "cluster/tree.h"
 #include "queue/queue_internal.h"

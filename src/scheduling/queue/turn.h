@@ -3,7 +3,6 @@
  *
  * Invariants: the jobs of one mst_user keep their order, whatever that user runs.
  * Not here:   the order of teams (share/order.c), ages (order/ages.c), delays (queue_delay.c).
- * Source:     spec/reservations.md 3.
  */
 #ifndef MST_QUEUE_TURN_H
 #define MST_QUEUE_TURN_H

@@ -6,7 +6,7 @@
  *             acknowledged, measured with the monotonic clock, so that a step of the wall clock
  *             changes nothing. Another may take the lease a lease's time after it saw that renewal,
  *             which is later. After `stopped` nothing is tried any more: the process ends.
- * Source:     kubernetes v1.37 client-go tools/leaderelection; spec/plugins.md 6.1, 7.
+ * Source:     kubernetes v1.37 client-go tools/leaderelection.
  */
 #ifndef MST_LEASE_H
 #define MST_LEASE_H

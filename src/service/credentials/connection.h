@@ -3,7 +3,7 @@
  * or a pod's service account say, as plain data.
  *
  * Source: kubernetes v1.37 client-go tools/clientcmd (loader, client_config, overrides), rest
- * (InClusterConfig); spec/plugins.md 7.
+ * (InClusterConfig).
  */
 #ifndef MST_CONNECTION_H
 #define MST_CONNECTION_H

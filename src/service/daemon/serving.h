@@ -6,7 +6,6 @@
  * Threads:    the server, access checks and health checks run on the control thread. Every other
  *             page is rendered on the main thread and may use the engine. The functions below are
  *             for the main thread; mst_serving_seen and mst_serving_plugin_ended are for both.
- * Source:     spec/scheduling.md 5, 5.1; spec/plugins.md 7 (flags).
  */
 #ifndef MST_SERVING_H
 #define MST_SERVING_H

@@ -5,7 +5,7 @@
  * Families whose feature gate is off are not there, as upstream.
  *
  * Owns:    the registry. Borrows: the configuration.
- * Source:  spec/scheduling.md 5; kubernetes v1.37 pkg/scheduler/metrics.
+ * Source:  kubernetes v1.37 pkg/scheduler/metrics.
  */
 #ifndef MST_METRICS_SCHEDULER_H
 #define MST_METRICS_SCHEDULER_H

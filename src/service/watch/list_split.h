@@ -8,7 +8,6 @@
  * Invariants: the items come in their order; each is passed on as a document that readers of lists
  *             understand; the envelope without its items is one as well.
  * Not here:   reading the items (api/stream.h).
- * Source:     spec/api.md 11.1, 11.2.
  */
 #ifndef MST_LIST_SPLIT_H
 #define MST_LIST_SPLIT_H

@@ -9,7 +9,7 @@
  *             one of its versions then, and never at an older one than before, unless the server
  *             has lost its newest versions); a new list tells what differs and no more; nothing is
  *             told twice for one version.
- * Source:     kubernetes v1.37 client-go tools/cache (reflector.go), spec/api.md on watches.
+ * Source:     kubernetes v1.37 client-go tools/cache (reflector.go).
  */
 #ifndef MST_REFLECTOR_H
 #define MST_REFLECTOR_H

@@ -10,7 +10,6 @@
  * reference is gone and `serial` tells the lives apart; `namespace_generation` moves with every
  * change of a namespace's labels, `selector_generation` with every change of a Service,
  *             ReplicationController, ReplicaSet or StatefulSet.
- * Source:     spec/plugins.md 3.4, 4.11, 4.12.
  */
 #ifndef MST_AFFINITY_H
 #define MST_AFFINITY_H
@@ -90,7 +89,7 @@ bool mst_cluster_namespace_known(const struct mst_cluster *cluster, mst_sym name
 void mst_cluster_selector_set(struct mst_cluster *cluster, const struct mst_object *object);
 void mst_cluster_selector_remove(struct mst_cluster *cluster, const struct mst_object *object);
 /*
- * The default selector of a pod: the union of what selects it (plugins.md 4.11). `set` false:
+ * The default selector of a pod: the union of what selects it. `set` false:
  * nothing does. Allocated in `arena`.
  */
 void mst_default_selector(struct mst_cluster *cluster, const struct mst_pod *pod,

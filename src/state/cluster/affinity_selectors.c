@@ -6,7 +6,7 @@
  *             asks only those that may mean it.
  * Invariants: a waiting pod without constraints of its own always has the class of its present
  *             default selector: whatever changes a selector renews the classes concerned.
- * Source:     spec/plugins.md 4.11; kubernetes v1.37
+ * Source:     kubernetes v1.37
  *             pkg/scheduler/framework/plugins/helper/spread.go.
  */
 #include "base/sort.h"

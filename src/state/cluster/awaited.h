@@ -10,7 +10,6 @@
  *             awaited there.
  * Not here:   whether a volume is still attached (preempt/attached.c), when a wait ends
  *             (effects/evict_awaited.c).
- * Source:     spec/preemption.md 11 (After eviction).
  */
 #ifndef MST_AWAITED_H
 #define MST_AWAITED_H

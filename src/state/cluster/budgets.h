@@ -2,7 +2,7 @@
  * budgets.h - PodDisruptionBudgets, as far as choosing victims needs them.
  *
  * Owns:       copies of the selectors and names. Invariants: the list is in order of namespace and
- * name, bytewise. Source: spec/preemption.md 4.
+ * name, bytewise.
  */
 #ifndef MST_BUDGETS_H
 #define MST_BUDGETS_H

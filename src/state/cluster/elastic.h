@@ -1,7 +1,5 @@
 /*
  * elastic.h - what a job needs to start and what it can add later, for flat groups and trees alike.
- *
- * Source: spec/reservations.md 3.
  */
 #ifndef MST_ELASTIC_H
 #define MST_ELASTIC_H

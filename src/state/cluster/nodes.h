@@ -111,7 +111,7 @@ struct mst_nodes {
     uint32_t overflow_column;            /* 0: none */
     bool overflow_changed;               /* freeing columns may help a resource that has none */
     mst_sym resource_name[MST_RES_MAX];  /* MST_SYM_NONE: a free column, all zero */
-    bool resource_extended[MST_RES_MAX]; /* plugins.md 3.1 "extended" */
+    bool resource_extended[MST_RES_MAX]; /* Kubernetes' extended resources */
     int64_t *allocatable[MST_RES_MAX];   /* milli-CPU, bytes, units */
     int64_t *requested[MST_RES_MAX];
     int64_t *nonzero_cpu, *nonzero_memory; /* NonZeroRequested */

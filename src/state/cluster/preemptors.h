@@ -6,7 +6,7 @@
  * seen to go, even before the answer.
  *
  * Owns:       the records, by UID of the preemptor (a pod or a group).
- * Source:     spec/preemption.md 8; kubernetes v1.37 pkg/scheduler/framework/preemption/executor.go
+ * Source:     kubernetes v1.37 pkg/scheduler/framework/preemption/executor.go
  *             (isRunningPreemption).
  */
 #ifndef MST_PREEMPTORS_H

@@ -4,8 +4,6 @@
  * Reserved members are nominated to their nodes. The running pods that they wait for are
  * "replaced": both need the same capacity, but never at the same time. Members and replaced pods
  * carry the "turn" of their gang: 1 for the reservation that is expected to start first, and so on.
- *
- * Source: spec/reservations.md 4.2.
  */
 #ifndef MST_RESERVED_H
 #define MST_RESERVED_H

@@ -1,7 +1,5 @@
 /*
  * runtime.h - what a pod or a group declares about how long it runs.
- *
- * Source: spec/reservations.md 3.
  */
 #ifndef MST_RUNTIME_H
 #define MST_RUNTIME_H

@@ -6,7 +6,6 @@
  * `split`, and the row of its child with the masters has `masters`.
  *
  * Invariants: only messages and reports use these functions; no decision does.
- * Source:     spec/adapters.md 1.9.
  */
 #ifndef MST_SPLIT_H
 #define MST_SPLIT_H

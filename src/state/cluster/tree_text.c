@@ -1,7 +1,5 @@
 /*
  * tree_text.c - why a tree of groups cannot be scheduled, as far as its objects alone show that.
- *
- * Source: spec/composite.md 4-6, 17.
  */
 #include "cluster/tree.h"
 

@@ -12,8 +12,7 @@ static void put(struct mst_buf *buf, const void *bytes, size_t n)
     mst_buf_add(buf, bytes, n);
 }
 
-/* Host ports of ordinary and restartable init containers, with upstream's defaults
- * (plugins.md 3.6). */
+/* Host ports of ordinary and restartable init containers, with upstream's defaults. */
 static void collect_ports(struct mst_cluster *cluster, const struct mst_container *containers,
                           uint32_t n, uint32_t flags, struct mst_port *out, uint32_t *count)
 {

@@ -9,7 +9,7 @@
  *             every change of an object or an assumption, and comes back when a transaction takes
  *             assumptions back; an object that was replaced or removed can still be read until the
  *             next change. Id 0 of a volume list is "no volumes".
- * Source:     spec/plugins.md 3.3, 4.13-4.16; kubernetes v1.37
+ * Source:     kubernetes v1.37
  *             pkg/scheduler/framework/plugins/volumebinding/passive_assume_cache.go
  */
 #ifndef MST_VOLUMES_H

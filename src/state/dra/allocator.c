@@ -3,7 +3,6 @@
  *
  * Invariants: the first solution is kube-scheduler's. Pruning skips only branches that hold neither
  *             a solution nor an error. The recursion is bounded by MST_PICKS_MAX.
- * Source:     spec/dra.md 4.1, 4.2.
  */
 #include "dra/allocator_internal.h"
 

@@ -1,7 +1,5 @@
 /*
  * allocator_internal.h - the search for devices on one node, and the queries that drive it.
- *
- * Source: spec/dra.md 4, 6.
  */
 #ifndef MST_ALLOCATOR_INTERNAL_H
 #define MST_ALLOCATOR_INTERNAL_H

@@ -1,7 +1,5 @@
 /*
  * binding.h - from a placed pod to written claims, and the writes that release claims again.
- *
- * Source: spec/dra.md 5, 7; spec/preemption.md 11.
  */
 #ifndef MST_DRA_BINDING_H
 #define MST_DRA_BINDING_H

@@ -1,7 +1,5 @@
 /*
  * capacity.c - consumable capacity: rounding a request by the device's policy, and whether it fits.
- *
- * Source: spec/dra.md 6.2.
  */
 #include "dra/allocator_internal.h"
 #include "dra/cards.h"

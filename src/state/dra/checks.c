@@ -2,7 +2,6 @@
  * checks.c - whether one device can serve one request, and the messages of the errors.
  *
  * Invariants: the order is kube-scheduler's, because it decides which CEL errors surface.
- * Source:     spec/dra.md 4.1, 4.3.
  */
 #include "dra/allocator_internal.h"
 

@@ -1,7 +1,5 @@
 /*
  * claim_json.c - the JSON bodies of writes to claims.
- *
- * Source: spec/dra.md 2, 4.5, 6.3.
  */
 #include "base/time_text.h"
 #include "dra/allocator_internal.h"

@@ -1,7 +1,5 @@
 /*
  * constraints.c - matchAttribute and distinctAttribute, checked against the picks so far.
- *
- * Source: spec/dra.md 4.4.
  */
 #include "cluster/copy.h"
 #include "dra/allocator_internal.h"

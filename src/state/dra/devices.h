@@ -6,7 +6,6 @@
  *             claims, removing every user of a claim in a trial frees its devices, and a rollback
  *             undoes both. An allocation that was sent to the API server stays charged until the
  *             watch has caught up with the write, or the write is refused.
- * Source:     spec/dra.md, spec/preemption.md 11.
  */
 #ifndef MST_DEVICES_H
 #define MST_DEVICES_H

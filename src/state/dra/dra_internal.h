@@ -109,7 +109,7 @@ struct mst_counter_balance {
     mst_nano *left; /* [set->counters.n] */
 };
 
-/* A pool as one node sees it (dra.md 3). */
+/* A pool as one node sees it. */
 struct mst_node_pool {
     struct mst_pool *pool;
     mst_pool_state state;

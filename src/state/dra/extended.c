@@ -1,7 +1,5 @@
 /*
  * extended.c - the claim for a pod's extended resources on nodes without a device plugin for them.
- *
- * Source: spec/dra.md 6.3.
  */
 #include "base/sort.h"
 #include "cluster/copy.h"

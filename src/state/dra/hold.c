@@ -10,7 +10,7 @@
 #include "dra/allocator_internal.h"
 #include "dra/binding.h"
 
-/* ---- from picks to an allocation (dra.md 4.5) ---- */
+/* ---- from picks to an allocation ---- */
 
 static bool covers(mst_sym_list set, mst_sym_list values)
 {

@@ -3,7 +3,6 @@
  *
  * Invariants: the charges are a function of the claims' current state (mst_claim_refresh), so
  *             reversing a change of that state restores them.
- * Source:     spec/dra.md 8, spec/preemption.md 11.
  */
 #include "dra/dra_internal.h"
 

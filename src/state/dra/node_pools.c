@@ -2,7 +2,6 @@
  * node_pools.c - the pools that a node can allocate from, in order, with their counter balances.
  *
  * Invariants: the list is cached per node until its labels, its features or a slice change.
- * Source:     spec/dra.md 3, 6.1.
  */
 #include "base/sort.h"
 #include "dra/cards.h"

@@ -2,7 +2,6 @@
  * pod_claims.c - which claims a pod refers to, and whether it or its PodGroup is the consumer.
  *
  * Invariants: a pod uses a claim at most once, and is among the claim's users exactly then.
- * Source:     spec/dra.md 5, 7.
  */
 #include "dra/cards.h"
 #include "dra/dra_internal.h"

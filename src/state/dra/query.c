@@ -1,7 +1,5 @@
 /*
  * query.c - see query.h.
- *
- * Source: spec/dra.md 4.6, 4.7, 5.
  */
 #include "dra/allocator_internal.h"
 

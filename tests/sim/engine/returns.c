@@ -5,7 +5,7 @@
  * in the one run must start in the other. Only a gang that keeps the nodes in vain may delay it.
  *
  * Among teams, a first job that is a standalone pod or whose team runs something can lose its turn,
- * because shares grow with each node (docs/spec/reservations.md). counts.def bounds how often.
+ * because shares grow with each node. counts.def bounds how often.
  */
 #include "script.h"
 

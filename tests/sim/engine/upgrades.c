@@ -145,7 +145,7 @@ static bool all_are_whole(const struct sim *s, const struct upgrade *x)
 static void drain(struct sim *s, struct upgrade *x, int node)
 {
     struct sim_world *w = &s->world;
-    /* A hold that is restored without a running member cannot move (docs/spec/reservations.md). */
+    /* A hold that is restored without a running member cannot move. */
     const bool with_leader = sim_chance(w, 20) && all_are_whole(s, x);
     const bool has_standby = x->peers_fail || sim_chance(w, 50);
     if (with_leader && has_standby)
