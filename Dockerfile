@@ -3,7 +3,7 @@
 #   docker build -t muster .
 #   docker run --rm --read-only muster version
 #
-# That image has only the builder's architecture. deploy/README.md explains this command for both:
+# That image has only the builder's architecture. docs/install.md explains this command for both:
 #
 #   docker buildx build --platform linux/amd64,linux/arm64 -t REGISTRY/muster:TAG --push .
 #

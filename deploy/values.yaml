@@ -12,11 +12,11 @@ dedicatedNodes: {}
 # and tolerations for dedicatedNodes. Needs Kubernetes v1.36.
 adoptNamespaces: false
 # In those namespaces, a new Job with several pods and fewer retries ignores drained pods. Its pod
-# on a dead node is then replaced only when that Node is deleted; see README.md.
+# on a dead node is then replaced only when that Node is deleted; see docs/install.md.
 surviveEvictions: false
 
 image:
-  # Required unless a release has set it. README.md shows how to build and push the image.
+  # Required unless a release has set it. docs/install.md shows how to build and push the image.
   repository: ""
   # Default: the chart's appVersion.
   tag: ""
@@ -60,7 +60,7 @@ pluginConfig: []
 # GangScheduling: placeholders (Never, WithinQuota, Always), maxPlaceholders, maxPlaceholderTimeout,
 # trustGroupPriority, trustNonPreemptible, trustRuntimes.
 tenants: {}
-# Team queues (docs/queues.md). They are off unless source or list is set, or mode is replace-volcano.
+# Team queues (docs/teams.md). They are off unless source or list is set, or mode is replace-volcano.
 queues:
   # ConfigMap, Volcano, KAI or None. With ConfigMap and no list, you write muster-queues yourself.
   # Default: ConfigMap for a list; else Volcano in the mode replace-volcano; else None.
@@ -83,14 +83,14 @@ queues:
   withinTeam: ""
   # The pod label that names the user. Default: scheduling.muster/user.
   userLabel: ""
-  # A node label such as nvidia.com/gpu.product, for amounts per pool (docs/node-pools.md).
+  # A node label such as nvidia.com/gpu.product, for amounts per pool (docs/teams.md).
   poolLabel: ""
   # Queues do not apply to the pods of these namespaces, such as that of a GPU driver.
   exemptNamespaces: []
   # Nor do they apply to the pods with these scheduler names.
   exemptSchedulers: []
 # Where queues.list limits a device, the API server refuses the pods that would get it without muster
-# (docs/queues.md). Needs Kubernetes v1.30.
+# (docs/teams.md). Needs Kubernetes v1.30.
 limitPolicy: true
 # Grants the permissions for ProvisioningRequests, if only pluginConfig names their class.
 provisioningRBAC: false

@@ -1,6 +1,6 @@
 """Hooks for MkDocs that add the man pages and the linked files outside docs/.
 
-The pages are written to be read in a checkout, so their links lead to deploy/README.md, examples and manifests.
+The pages are written to be read in a checkout, so their links lead to docs/install.md, examples and manifests.
 On the site, those files are under repository/. The text `man muster-COMMAND` becomes a link to that man page.
 """
 import os

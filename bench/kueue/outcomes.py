@@ -67,7 +67,7 @@ def owed_gpus(unused: int, waiting: Counter[int]) -> int:
 
 
 def owed_gpu_hours(team: list[Outcome], guarantee: int) -> float:
-    """The definition is that of `muster simulate`, in docs/traces.md."""
+    """The definition is that of `muster simulate`, in docs/replay.md."""
     changes = []  # (time, GPUs of the job, change of the waiting jobs, change of the running jobs)
     for outcome in team:
         gpus = outcome.job.gpus

@@ -221,7 +221,7 @@ TABLES = {
     "kueue-stream": Table(kueue.stream, ["kueue/run stream"]),
     "kueue-check": Table(kueue.check, ["kueue/run check DATA"], simulated=False),
     "kueue-live": Table(kueue.live, ["kueue/run live"], simulated=False),
-    "notebooks": Table(notebooks, ["notebooks --json"], "docs/guide/launchers.md"),
+    "notebooks": Table(notebooks, ["notebooks --json"], "docs/frameworks.md"),
     "gains": Table(gains, [*STREAMS, WEEK, CARDS], "README.md"),
     "guarantees": Table(kueue.guarantees, [DRAWS], "README.md"),
 }

@@ -5,7 +5,7 @@
  * gives the GPU hours of a job that still runs, or whose leader has stopped. A line also repeats
  * the run's last change of size, since the line of that change may have left the log.
  *
- * Source: docs/operations.md, "The log of decisions".
+ * Source: docs/monitoring.md, "The log of decisions".
  */
 #include "dra/cards.h"
 #include "engine/runs_internal.h"

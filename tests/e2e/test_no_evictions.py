@@ -125,7 +125,7 @@ def no_evictions_component(env) -> None:
 @test("after the manual's steps, a static pod may not delete pods")
 def no_evictions_static_pod(env) -> None:
     user, manifests = "system:kube-scheduler", os.path.join(env.root, "deploy/static-pod")
-    steps = Path(env.root, "deploy/README.md").read_text().partition("To delete no pods")[2].partition("\n## ")[0]
+    steps = Path(env.root, "docs/install.md").read_text().partition("To delete no pods")[2].partition("\n## ")[0]
     before = env.api.get(f"{ROLES}/{user}")
     env.api.delete(INSTALLATION)
     env.plane.kubectl("apply", "-k", manifests)

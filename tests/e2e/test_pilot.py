@@ -1,4 +1,4 @@
-"""docs/guide/pilot.md, executed as it is written, beside jobs that run and wait."""
+"""docs/pilot.md, executed as it is written, beside jobs that run and wait."""
 import contextlib
 import json
 import os
@@ -12,7 +12,7 @@ from harness.charts import helm_program
 from harness.process_pods import PodProcess
 from harness.tap import Skip, test
 
-PAGE = Path(__file__).resolve().parents[2] / "docs/guide/pilot.md"
+PAGE = Path(__file__).resolve().parents[2] / "docs/pilot.md"
 GPU = "nvidia.com/gpu"
 TEAMS = "vision", "speech"
 HANDED = [f"pilot-{i}" for i in range(4)]  # kube-scheduler keeps a fifth node.

@@ -1,8 +1,7 @@
 #!/bin/sh
 # adapters.sh - worked examples of the adapters, and foreign gangs in each command.
 set -eu
-docs=$(realpath "$(dirname "$0")/../../docs")
-examples=$docs/spec/adapters-examples
+examples=$(realpath "$(dirname "$0")/adapters-examples")
 # shellcheck source=tests/support/expect.sh
 . "$(dirname "$0")/../support/expect.sh"
 

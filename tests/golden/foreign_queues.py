@@ -10,7 +10,7 @@ from guide_pages import edited, findings, inputs, read, sample
 from timeline import main, node, pod
 
 Json = dict[str, Any]
-KAI = "switch.md", "Switch from KAI"
+KAI = "other-schedulers.md", "Switch from KAI"
 POOL = "kai.scheduler/node-pool"
 NODES = [node(f"{name}{i}", labels={POOL: pool} if pool else {})
          for name, pool in (("a", "prod"), ("b", "research"), ("c", "")) for i in range(2)]

@@ -40,7 +40,7 @@ whole() {
     binds 4 4
     binds 0 3 --record run.jsonl
     reason=$(sed -n 's/.*start together because //p' out)
-    check "the manual has $1: $reason" grep -qF "| \`${1%=*}\` | $reason |" "$root/docs/inferred-gangs.md"
+    check "the manual has $1: $reason" grep -qF "| \`${1%=*}\` | $reason |" "$root/docs/gangs.md"
     expect 0 '' simulate --replay run.jsonl
     grep gang-evidence run.jsonl >out || true
     has "gang-evidence\":\"$1\""

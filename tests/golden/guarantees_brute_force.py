@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks the promises of team queues (docs/queues.md) by brute force on small random clusters.
+"""Checks the promises of team queues (docs/teams.md) by brute force on small random clusters.
 
 Each cluster has running jobs and one pending job. `muster simulate` may evict only a permitted set of pods, and must
 start the job if any permitted set makes room for it. The arithmetic follows the promises, not the scheduler's code.

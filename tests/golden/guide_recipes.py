@@ -13,9 +13,9 @@ from timeline import HOUR, Case, Run, job, main, nodes, team, times
 SOONER = "run-a-job.md", "Start sooner on a full cluster"
 OVERRUN = "run-a-job.md", "End a job that overruns"
 HOLD = "run-a-job.md", "Put a job on hold"
-PRIORITY = "operate.md", "Raise a job's priority"
-SIZES = "operate.md", "Favour large or small jobs"
-GATHER = "operate.md", "Gather scattered GPUs"
+PRIORITY = "preemption.md", "Raise a job's priority"
+SIZES = "reservations.md", "Favour large or small jobs"
+GATHER = "packing.md", "Gather scattered GPUs"
 
 
 def declared(name, size, hours, **how):

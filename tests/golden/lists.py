@@ -10,7 +10,6 @@
   condition has which reason.
 - The node labels of docs/topology.md are those of levels.def, each with its kind.
 - The workload kinds in the help of `explain` and in remedy_internal.h follow the table of workload_kinds.c.
-- The map in docs/spec/queues.md has each C file of the module `share`.
 """
 import json
 import os
@@ -292,12 +291,6 @@ def check_kinds(source: dict[str, str]) -> None:
     compare("MST_BATCH_KINDS", named("MST_BATCH_KINDS"), kinds - OTHER_KINDS | launched)
 
 
-def check_map() -> None:
-    table = (ROOT / "docs/spec/queues.md").read_text().partition("\n## ")[0]
-    files = {path.name for path in (ROOT / "src/policies/share").glob("*.c")}
-    compare("files of share", set(re.findall(r"`(\w+\.c)`", table)), files)
-
-
 def main() -> int:
     source = read_sources()
     check_arguments(source)
@@ -305,7 +298,6 @@ def main() -> int:
     check_kept_annotations(source)
     check_levels(source)
     check_kinds(source)
-    check_map()
     print(*faults, ", ".join(f"{n} {what}" for what, n in sorted(checked.items())), sep="\n")
     return 1 if faults else 0
 

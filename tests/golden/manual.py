@@ -1,4 +1,4 @@
-"""manual - checks README.md, deploy/README.md, docs/*.md and the guide as a reader would use them.
+"""manual - checks README.md and docs/*.md as a reader would use them.
 
     MUSTER=PROGRAM manual.py [PAGE...]
 
@@ -11,9 +11,8 @@
 - A command that reads only files is run, and exits with 0 or 3. READERS_FILES stand in for the reader's own.
   The lines after `$ COMMAND` appear in its output, in order; "..." stands for anything.
 - The commands and flags of all other calls exist, in running text too.
-- Without PAGE: the relative links and anchors of all Markdown files resolve, and so do the sections of
-  docs/spec that code, tests and documents cite as "PAGE.md NUMBER", with or without "spec/". Within a page,
-  "section NUMBER" and "§NUMBER" count too. A section is a numbered heading, or a bold number in a table.
+- Without PAGE: the relative links and anchors of all Markdown files resolve, and so does each page of docs/
+  that a message, an alert, a man page or a comment names.
 """
 import functools
 import os
@@ -57,10 +56,7 @@ CALL = re.compile(r"(?:^|[|$] |kubectl |-- )muster ([a-z]+)([^|#<>;]*)")
 READS_FILES = re.compile(r"^(sacct .*\|\s*)?muster (config|(?!ui|scheduler).* (-f|--trace|--replay) (?!/|cluster))")
 NEEDS_CLUSTER = re.compile(r"--context|--kubeconfig|kubectl |\| *jq ")
 FOLDERS = ("bench", "deploy", "docs", "examples", "src", "tests", "tools")
-NUMBER = r"\d+(?:\.\d+)*"
-GAP = r"(?: |\n[ *#]*)"  # A pointer can continue on the next line of its comment.
-LABEL = r'(?: \([^()\n]*\)| "[^"\n]*"| rules? [\d-]+)?'
-POINTER = re.compile(rf"(?<![\w.-])([\w.-]+\.md){GAP}({NUMBER}(?:{LABEL}(?:-|(?:,| and| to){GAP}){NUMBER})*)")
+POINTER = re.compile(r"(?<![\w/])docs/([\w/-]+\.md)(?:#([\w-]+))?")
 
 
 def split(page: Path) -> tuple[list[tuple[int, str]], str]:
@@ -97,18 +93,6 @@ def anchors(page: Path) -> set[str]:
 def project_files() -> list[Path]:
     nested = [path for folder in FOLDERS for path in (ROOT / folder).rglob("*") if "node_modules" not in path.parts]
     return sorted(path for path in [*ROOT.glob("*.md"), *nested] if path.is_file())
-
-
-def sections(text: str) -> set[str]:
-    rows = "\n".join(re.findall(r"^\|.*", text, re.M))
-    return {*re.findall(rf"^#+ ({NUMBER})", text, re.M), *re.findall(rf"\*\*({NUMBER})\*\*", rows)}
-
-
-def pointers(text: str) -> Iterator[tuple[int, str, str]]:
-    """The line, page and number of each cited section. A range gives its two ends."""
-    for found in POINTER.finditer(text) if ".md" in text else ():
-        for number in re.findall(rf"({NUMBER}){LABEL}", found[2]):
-            yield text.count("\n", 0, found.start()) + 1, found[1], number
 
 
 class Checker:
@@ -210,23 +194,19 @@ class Checker:
                              f"{os.path.relpath(page, ROOT)}:{line}", f"broken link {path}#{anchor}")
 
     def citations(self) -> None:
-        known = {page.name: sections(page.read_text()) for page in ROOT.glob("docs/spec/*.md")}
         for source in project_files():
-            if source.suffix not in ("", ".c", ".def", ".go", ".h", ".js", ".md", ".py", ".sh", ".yaml"):
+            if source.suffix not in ("", ".1", ".c", ".def", ".h", ".js", ".py", ".sh", ".tpl", ".txt", ".yaml"):
                 continue
-            text = source.read_text(errors="replace")
-            if source.parent == ROOT / "docs/spec":
-                text = re.sub(r"§|\b[Ss]ections? ", f" {source.name} ", text)
-            for line, name, number in pointers(text):
+            for name, anchor in POINTER.findall(source.read_text(errors="replace").replace("\\-", "-")):
                 self.checked["citations"] += 1
-                self.require(number in known.get(name, ()), f"{os.path.relpath(source, ROOT)}:{line}",
-                             f"docs/spec/{name} has no section {number}")
+                page = ROOT / "docs" / name
+                self.require(page.is_file() and (not anchor or anchor in self.anchors(page)),
+                             os.path.relpath(source, ROOT), f"names docs/{name}#{anchor}, which does not exist")
 
 
 def main() -> int:
     named = [Path(page).resolve() for page in sys.argv[1:]]
-    pages = named or [ROOT / "README.md", ROOT / "deploy/README.md", *sorted(ROOT.glob("docs/*.md")),
-                      *sorted(ROOT.glob("docs/guide/*.md"))]
+    pages = named or [ROOT / "README.md", *sorted(ROOT.glob("docs/*.md"))]
     linked = named or [path for path in project_files() if path.suffix == ".md"]
     with tempfile.TemporaryDirectory() as work:
         checker = Checker(os.environ["MUSTER"], Path(work))

@@ -51,8 +51,8 @@ pod late 0s 'activeDeadlineSeconds: 60' >late.yaml
 expect 0 'phase: Failed' simulate -f late.yaml --nodes 1:cpu=1 -o yaml
 
 # A Spark driver holds capacity for two executors, which it creates at 20 s.
-spark=$root/docs/spec/adapters-examples/spark-yunikorn.yaml
-config=$root/docs/spec/adapters-examples/spark-yunikorn.config.yaml
+spark=$root/tests/golden/adapters-examples/spark-yunikorn.yaml
+config=$root/tests/golden/adapters-examples/spark-yunikorn.config.yaml
 expect 3 'pods: 1 bound, 1 pending' simulate --config "$config" -f "$spark" --until 15s
 expect 3 'pods: 3 bound, 1 pending' simulate --config "$config" -f "$spark" --record recording
 check 'the older pod waits' grep -q '^other .* Unschedulable' out

@@ -9,7 +9,7 @@ from pool_builders import queues
 from timeline import HOUR, Case, Run, job, main, node, nodes, pod, replica, revision, team
 
 NEXT = pod("next", at=9)
-README = Path(__file__).resolve().parents[2] / "deploy/README.md"
+README = Path(__file__).resolve().parents[2] / "docs/install.md"
 
 
 def says(text, *parts, never=()):

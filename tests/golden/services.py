@@ -8,7 +8,7 @@ from builders import make, muster
 from timeline import GANG, HOUR, Case, Run, job, main, node, nodes, pod, replica, revision, service, team
 
 KINDS = ("Deployment", "StatefulSet", "LeaderWorkerSet")
-GUIDE = Path(__file__).resolve().parents[2] / "docs/guide/serve-a-model.md"
+GUIDE = Path(__file__).resolve().parents[2] / "docs/frameworks.md"
 NEXT = pod("next", at=9)
 
 
@@ -187,7 +187,7 @@ class Guide(Case):
         for kind in kinds.split():
             Path("in.yaml").write_text(json.dumps(make(kind, "chat", "example.com/v1", spec={})))
             text = muster("simulate", "-f", "in.yaml", "--nodes", "1:cpu=1")
-            assert "docs/guide/" + GUIDE.name in text and re.search(rf"\b{kind}\b", GUIDE.read_text()), text
+            assert "docs/" + GUIDE.name in text and re.search(rf"\b{kind}\b", GUIDE.read_text()), text
 
 
 if __name__ == "__main__":

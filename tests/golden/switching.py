@@ -1,12 +1,12 @@
-"""The settings of guide/switch.md do what the page says, and doctor names what is left of Kueue."""
+"""The settings of other-schedulers.md do what the page says, and doctor names what is left of Kueue."""
 
 import dumps
 from builders import GPU, make
 from guide_pages import Practice, findings, read, sample
 from timeline import HOUR, Case, job, main, pod
 
-VOLCANO = "switch.md", "Switch from Volcano"
-KUEUE = "switch.md", "Switch from Kueue"
+VOLCANO = "other-schedulers.md", "Switch from Volcano"
+KUEUE = "other-schedulers.md", "Switch from Kueue"
 TEAMS = "queues: {list: [{name: vision, namespaces: [vision]}]}"
 PREFIX = "kueue.x-k8s.io/"
 

@@ -43,7 +43,7 @@ class UpdateService(Case):
         return Practice(two_teams(), steps, busy, job("vision/waits", gpus=4, at=120))
 
     def test_only_a_surge_evicts_the_training(self):
-        deployment = sample(("serve-a-model.md", "Run replicas that fit one node"))
+        deployment = sample(("frameworks.md", "Run replicas that fit one node"))
         run = self.update(deployment)
         self.assertEqual(run.evicted, {})
         self.assertEqual(run.bound["chat"], [0, 0, HOUR + 1 + GRACE, HOUR + 301 + GRACE])

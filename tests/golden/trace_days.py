@@ -17,7 +17,7 @@ LAST_RUNNING = "no completion time, so the pod ends when it was last seen runnin
 
 def run_guide(curl, days=3, until=3 * DAY):
     """Runs the guide's commands with the shell code `curl` in place of that program."""
-    (commands,) = re.findall(r"```sh\n(\(\n.*?)```", (ROOT / "docs/guide/evaluate.md").read_text(), re.S)
+    (commands,) = re.findall(r"```sh\n(\(\n.*?)```", (ROOT / "docs/replay.md").read_text(), re.S)
     script = f"curl() {{ {curl}; }}; date() {{ echo {T + until}; }}\n" + commands.replace("days=30", f"days={days}")
     with tempfile.TemporaryDirectory() as folder:
         done = subprocess.run(["sh", "-c", script], cwd=folder, check=False)

@@ -398,7 +398,7 @@ class Series(Case):
 
     def test_errors(self):
         self.assertIn("says: too many samples", self.refusal('{"status":"error","error":"too many samples"}'))
-        self.assertIn("docs/guide/evaluate.md", self.refusal(response()))
+        self.assertIn("docs/replay.md", self.refusal(response()))
         self.assertIn("needs a name", self.refusal(response({"metric": {}, "value": [T, "1"]})))
         text = response(*pod_series("p", 0, 0, H), warnings=["partial response"])
         self.assertIn("cut off", self.refusal(text[:-30]))

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from builders import muster
 
-GUIDE = Path(__file__).resolve().parents[2] / "docs/guide"
+GUIDE = Path(__file__).resolve().parents[2] / "docs"
 
 
 def read(section, pattern):

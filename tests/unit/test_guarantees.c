@@ -1,4 +1,4 @@
-/* The promises of team queues (docs/queues.md) on unequal nodes. */
+/* The promises of team queues (docs/teams.md) on unequal nodes. */
 #include "reclaim_helper.h"
 
 #define ON(node) "nodeSelector: {kubernetes.io/hostname: n" #node "}"

@@ -1,7 +1,7 @@
 # muster in kube-scheduler's place: it schedules the pods of default-scheduler.
 #
 # It takes part in the election for kube-scheduler's own Lease, so at any time one of them
-# schedules, never both. README.md says how to hand over, and back.
+# schedules, never both. docs/install.md says how to hand over, and back.
 #
 # kube-scheduler must run with --feature-gates=GenericWorkload=true. It can win the Lease whenever
 # muster restarts, and without the gate it binds gangs in part.

@@ -1,4 +1,4 @@
-# As second-scheduler, with team queues (docs/queues.md). Edit queues.yaml and apply again: the
+# As second-scheduler, with team queues (docs/teams.md). Edit queues.yaml and apply again: the
 # ConfigMap keeps its name, so the scheduler takes the change without a restart.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -28,7 +28,7 @@ struct mst_str mst_survival_job_advice(uint32_t retries, struct mst_arena *arena
         "to outlast a drain or a time limit, a Job needs completionMode: Indexed with "
         "backoffLimitPerIndex: %u (six, plus one for each pod) and maxFailedIndexes: 0 instead of "
         "a backoffLimit, and a podFailurePolicy whose first rule ignores DisruptionTarget "
-        "(docs/guide/run-a-job.md#recover-from-a-lost-pod)",
+        "(docs/run-a-job.md#recover-from-a-lost-pod)",
         retries);
 }
 

@@ -16,8 +16,7 @@
 #include "manifest/workloads.h"
 #include "share/ledger.h"
 
-#define LOST_POD_REMEDY                                                                            \
-    "give a long job more retries (docs/guide/run-a-job.md#recover-from-a-lost-pod)"
+#define LOST_POD_REMEDY "give a long job more retries (docs/run-a-job.md#recover-from-a-lost-pod)"
 
 enum { JOBS_SHOWN = 5 };
 

@@ -30,7 +30,7 @@ static void report_bypass(struct doctor *d, mst_sym queue, const struct bypass *
                                  MST_FINDING_WARNING, "queue-bypassed",
                                  TEXT(d, "queue %s", text_of(d, queue)), message,
                                  MST_STR("give such pods muster's schedulerName, or route their "
-                                         "namespace to muster (docs/guide/launchers.md)") });
+                                         "namespace to muster (docs/frameworks.md)") });
 }
 
 /* Without a configuration, the run has a profile for other schedulers too. NULL: go by profiles. */
@@ -133,12 +133,12 @@ static void check_ignored(struct doctor *d, const struct mst_team_tree *tree)
 {
     MST_EACH_ITEM (team, tree->teams)
         if (team->ignored.n)
-            mst_findings_add(d->out,
-                             (struct mst_finding){
-                                 MST_FINDING_WARNING, "queue-ignored",
-                                 TEXT(d, "queue %s", text_of(d, team->name)),
-                                 TEXT(d, "ignored: %.*s", MST_ARG(team->ignored)),
-                                 MST_STR("docs/guide/switch.md says what carries over, and how") });
+            mst_findings_add(
+                d->out, (struct mst_finding){
+                            MST_FINDING_WARNING, "queue-ignored",
+                            TEXT(d, "queue %s", text_of(d, team->name)),
+                            TEXT(d, "ignored: %.*s", MST_ARG(team->ignored)),
+                            MST_STR("docs/other-schedulers.md says what carries over, and how") });
 }
 
 void mst_doctor_check_amounts(struct doctor *d)

@@ -1,5 +1,5 @@
 /*
- * parts_log.c - the log of decisions (docs/operations.md) as the parts of a history. Lines may have
+ * parts_log.c - the log of decisions (docs/monitoring.md) as the parts of a history. Lines may have
  * any order, and may be repeated, as in several leaders' logs.
  *
  * Not here: joining the lines of a run (log_runs.c).

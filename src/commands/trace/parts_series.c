@@ -217,7 +217,7 @@ static void read_series(struct reader *r, const struct mst_value *v)
     if (!metric.n || !ns.n || !name.n || number_in(last, 2) < 0) {
         MST_ODD_ROW(all->rows, v->line, v->col,
                     "a series needs a name, a namespace, a pod or job, and a number; use the query "
-                    "in docs/guide/evaluate.md");
+                    "in docs/replay.md");
         return;
     }
     const struct mst_part named = { .cluster = label(all, labels, "cluster"),

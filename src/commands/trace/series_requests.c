@@ -7,7 +7,7 @@
 #include "base/time_text.h"
 #include "codec/doc.h"
 
-#define EXPORT_AGAIN "export again with the commands in docs/guide/evaluate.md"
+#define EXPORT_AGAIN "export again with the commands in docs/replay.md"
 #define UNTIL_MAX_S 100000000000LL
 
 enum { DAY_S = 86400, DAYS_MAX = 3660 };

@@ -2,7 +2,7 @@
  * series_requests.h - checks that an export from Prometheus has a reply to each of its requests.
  *
  * An empty reply has neither a name nor a time, and a failed request may leave no reply. So the
- * commands in docs/guide/evaluate.md write a heading before each reply:
+ * commands in docs/replay.md write a heading before each reply:
  *
  *     {"request":{"name":"kube_pod_info","day":3,"days":30,"until":1772600000}}
  *

@@ -25,7 +25,7 @@ struct mst_trace_stream {
     struct mst_buf raw, text;
 };
 
-/* Returns a stream with the limits of docs/traces.md. */
+/* Returns a stream with the limits of docs/replay.md. */
 struct mst_trace_stream mst_trace_stream_of(mst_trace_read_piece *read, void *ctx);
 /* Drops the rest of the current file, and returns as `open` does. */
 const char *mst_trace_stream_next_file(struct mst_trace_stream *stream);

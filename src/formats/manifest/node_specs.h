@@ -1,5 +1,5 @@
 /*
- * node_specs.h - the one-line descriptions of nodes that --nodes takes (docs/input.md).
+ * node_specs.h - the one-line descriptions of nodes that --nodes takes (docs/simulate.md).
  *
  * A description is COUNT:ITEM,... with the items
  *   RESOURCE=QUANTITY           allocatable

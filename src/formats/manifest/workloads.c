@@ -43,7 +43,7 @@ struct mst_str mst_unexpanded_cause(const struct mst_unexpanded *u, struct mst_a
                         : MST_STR("supply its pods or a Job instead, or pass --no-expand");
     if (mst_word_in(u->kind, MST_SERVING_KINDS))
         *ret_advice = MST_STR("supply the workloads that it creates (see "
-                              "docs/guide/serve-a-model.md), or pass --no-expand");
+                              "docs/frameworks.md), or pass --no-expand");
     return mst_arena_printf(arena, "not simulated: muster cannot expand this %s (%.*s)",
                             known ? "version" : "kind", MST_ARG(u->api_version));
 }

@@ -34,7 +34,7 @@ struct mst_unexpanded {
     bool stored;
 };
 
-/* The page docs/guide/serve-a-model.md says what these kinds create. */
+/* The page docs/frameworks.md says what these kinds create. */
 #define MST_SERVING_KINDS                                                                          \
     "InferenceService LLMInferenceService DynamoGraphDeployment PodCliqueSet StormService "        \
     "RoleSet RoleBasedGroup"

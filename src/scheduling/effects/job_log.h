@@ -2,7 +2,7 @@
  * job_log.h - the log of decisions: one line for each thing that happens to a job.
  *
  * Invariants: nothing here changes the engine, so the verbosity cannot change a decision.
- * Source:     docs/operations.md, "The log of decisions".
+ * Source:     docs/monitoring.md, "The log of decisions".
  */
 #ifndef MST_JOB_LOG_H
 #define MST_JOB_LOG_H

@@ -159,7 +159,7 @@ def victoria_metrics(folder: Path, site: Site) -> Iterator[Server]:
 
 
 def guide_commands(days: int, until: int | None = None) -> str:
-    (commands,) = re.findall(r"```sh\n(\(\n  days=30 .*?)```", (ROOT / "docs/guide/evaluate.md").read_text(), re.S)
+    (commands,) = re.findall(r"```sh\n(\(\n  days=30 .*?)```", (ROOT / "docs/replay.md").read_text(), re.S)
     if until:
         commands = commands.replace("$(date +%s)", str(until))
     return commands.replace("days=30", f"days={days}")

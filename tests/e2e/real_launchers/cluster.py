@@ -17,9 +17,9 @@ NAMESPACES = (*TEAMS, "hub")
 CLIENT_SECONDS = 180  # A launcher's first import compiles thousands of files.
 
 
-def block(word, page="launchers.md"):
+def block(word, page="frameworks.md"):
     """The one code block of that page of the guide that has the word."""
-    text = (HERE.parents[2] / "docs/guide" / page).read_text()
+    text = (HERE.parents[2] / "docs" / page).read_text()
     found = [code for code in re.findall(r"^```\w+\n(.*?)^```", text, re.M | re.S) if word in code]
     assert len(found) == 1, f"{page} has {len(found)} blocks with {word}"
     return found[0]
