@@ -1,6 +1,6 @@
-"""Hooks for MkDocs that add the man pages and the linked files outside docs/.
+"""Hooks for MkDocs that add the navigation, the man pages and the linked files outside docs/.
 
-The pages are written to be read in a checkout, so their links lead to docs/install.md, examples and manifests.
+The pages are written to be read in a checkout, so their links lead to SECURITY.md, examples and manifests.
 On the site, those files are under repository/. The text `man muster-COMMAND` becomes a link to that man page.
 """
 import os
@@ -22,6 +22,8 @@ def target_of(page: Path, link: str) -> Path:
 
 
 def site_path(path: Path) -> str:
+    if path == ROOT / "README.md":
+        return "index.md"
     if path.suffix == ".1":
         return f"man/{path.stem}.md"
     if path.is_relative_to(DOCS):
@@ -51,6 +53,14 @@ def man_page(path: Path) -> str:
     return f"# {path.stem}(1)\n{body}"
 
 
+def on_config(config: Any) -> None:
+    contents = DOCS / "getting-started.md"
+    rows = re.findall(r"^\| (.+?) \| (\[.*)", contents.read_text().partition("## The manual")[2], re.M)
+    config.nav = [{part: [site_path(target_of(contents, link)) for link in LINK.findall(pages)]}
+                  for part, pages in rows]
+    config.nav.append({"Man pages": [site_path(path) for path in sorted(DOCS.glob("man/*.1"), key=lambda p: p.stem)]})
+
+
 def on_files(files: Any, config: Any) -> None:
     sources.clear()
     sources.update({file.src_uri: DOCS / file.src_uri for file in files.documentation_pages()})
@@ -73,9 +83,5 @@ def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
         path = target_of(sources[page.file.src_uri], match[0])
         return os.path.relpath(site_path(path), Path(page.file.src_uri).parent) if path.is_file() else match[0]
 
-    if page.file.src_uri.startswith("spec/"):  # These long pages would bury the manual's results.
-        page.meta["search"] = {"exclude": True}
-    elif page.file.src_uri.startswith("guide/"):
-        page.meta["search"] = {"boost": 2}
     man = os.path.relpath("man", Path(page.file.src_uri).parent)
     return MAN_COMMAND.sub(rf"[\g<0>]({man}/\1.md)", LINK.sub(relink, markdown))
