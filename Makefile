@@ -209,7 +209,7 @@ compare: release deps-e2e ## benchmark muster and kube-scheduler end to end (one
 
 ### Release
 
-upgrade-test: release deps-e2e ## hand the Lease between a release and this build (FROM=0b6ca9e2; ten minutes)
+upgrade-test: release deps-e2e ## hand the Lease between a release and this build (FROM=9d5cc3e1; ten minutes)
 	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/upgrade $(if $(FROM),--from $(FROM))
 
 .PHONY: dist dist-source image dist-test deps-oci deps-dist-test

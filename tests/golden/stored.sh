@@ -129,4 +129,12 @@ expect 0 '1 job, 32.00 GPU hours' history -f - --since 2026-06-01T01:00:00Z <end
 expect 0 'broken: 1 of 2 required members are live' jobs -A -f "$stored/0.10.0-loss.yaml"
 check "the gang with the volume runs" grep -Eq 'job/fit .* 16 +Running' out
 expect 0 '3 jobs, 49.33 GPU hours' history -f "$stored/0.10.0-decisions.log" --until 2026-06-01T03:00:00Z
+
+# Here a reclaim has evicted job/segment, which has then reserved two nodes. Its timeline's annotations are under past/.
+reclaim=$stored/0.11.0-reclaim.yaml
+expect 3 'reserved node-0, node-1 for this job' explain -f "$reclaim" --scheduler-namespace muster-simulate job/segment
+expect 0 'waits for the limit of queue speech' jobs -A -f "$reclaim" --scheduler-namespace muster-simulate
+
+# Three jobs have had 16 GPUs, for 30, 9.5 and 19.5 minutes.
+expect 0 '3 jobs, 15.73 GPU hours' history -f "$stored/0.11.0-decisions.log" --until 2026-06-01T00:30:00Z
 finish
