@@ -12,7 +12,6 @@ exclude_docs: |
 not_in_nav: |
   /repository/
   /index.md
-  /spec/
 validation: {omitted_files: warn, unrecognized_links: warn, anchors: warn}
 theme:
   name: material
