@@ -1,4 +1,6 @@
 # CONTRIBUTING.md has the steps of a release, and the variables that choose the registry.
+# If CI and the seeded simulations pass, this pushes REGISTRY/muster and oci://REGISTRY/charts/muster. It attaches
+# the chart, the archives and their SBOMs, the krew manifest, the Debian packages and glibc's source to the release.
 name: Release
 on:
   push:
