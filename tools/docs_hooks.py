@@ -2,6 +2,7 @@
 
 The pages are written to be read in a checkout, so their links lead to SECURITY.md, examples and manifests.
 On the site, those files are under repository/. The text `man muster-COMMAND` becomes a link to that man page.
+mandoc renders the man pages: its HTML fits into the theme, and it takes 1.4 MB in Debian, where pandoc takes 170 MB.
 """
 import os
 import re

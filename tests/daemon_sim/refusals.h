@@ -3,6 +3,8 @@
  *
  * The refusal begins among the other faults and outlasts them. In its last minute the schedulers
  * must send few requests, log it, and bind a pod that it does not concern.
+ *
+ * The answer is 403, 422, 429, 500 or silence. Afterwards no write may be missing.
  */
 #ifndef MST_DAEMON_SIM_REFUSALS_H
 #define MST_DAEMON_SIM_REFUSALS_H

@@ -5,6 +5,8 @@ Only the seeds in EXCUSED may differ, and none may crash or loop. To repeat seed
 
     make equivalence ARGS='--seed 17 --keep build/seed-17'
 
+Nodes are not compared. Claims can cause other attempts that fail, and so change the order of events within an instant.
+
 A new variation is a function that changes the timeline's `objects` or `args`, and a row of VARIATIONS.
 The variation `forms` has timelines of its own, with elastic jobs (form_comparison.py).
 """

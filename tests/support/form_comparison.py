@@ -1,6 +1,10 @@
 """Compares a timeline in one form (job_forms.py) with its baseline, in which labels make each job a gang.
 
-Both have the same workloads, and so the same controllers.
+Both have the same workloads, and so the same controllers. They must bind and evict as many pods of each job at each
+time, on as many racks, and evictions must stop after the last change without the help of a suspension.
+
+The comparison ends at a tie: other nodes, a back-off, or a result that depends on names. It also ends when an elastic
+job loses its master, which only a tree knows that it needs.
 """
 
 import json

@@ -1,5 +1,8 @@
 /*
  * eval_pick.c - the single-pod algorithm: which node, or why none.
+ *
+ * Rows are not skipped by bounds on their scores, because LeastAllocated keeps most nodes within
+ * two points of each other.
  */
 #include "eval/eval_internal.h"
 

@@ -1,5 +1,9 @@
 /*
  * check_gangs.c - no gang or tree starts below its minimum or outside its domain.
+ *
+ * Not judged: a gang that has had a success, and loses a pod for good while its claims are written.
+ * A single member that joins a running foreign gang may be bound although the PodGroup or the last
+ * running member goes during those writes.
  */
 #include "fit.h"
 

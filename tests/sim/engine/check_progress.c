@@ -4,6 +4,10 @@
  *
  * A greedy placement by fit.h is the proof that it fits. In a team queue it must also keep the
  * limits, and a job that is covered or entitled may have the place of the pods that it may evict.
+ *
+ * Not judged: gangs with affinity or spreading, trees that have started, and a pod whose devices or
+ * anti-affinity a reservation may concern. The engine's own dry run covers those groups
+ * (check_cache.c), except in seeds that break ties at random.
  */
 #include "holds.h"
 #include "queues.h"

@@ -1,5 +1,8 @@
 /*
  * gen_switches.c - turns off some of the optional policies that report, or avoid refusing nodes.
+ *
+ * Reports must not change decisions, so some worlds run with and without them. Those runs deliver
+ * watch events without random delays, which the extra steps of reports would shift.
  */
 #include "sim.h"
 

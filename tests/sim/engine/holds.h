@@ -2,6 +2,10 @@
  * holds.h - the stand-ins of restarts and moves, and which jobs may take their place.
  *
  * The engine tells where they are. Their queues and rights follow from the world's own pods.
+ *
+ * While a stand-in exists, no check judges compact placement, the avoidance of refusing nodes, or
+ * the choice among victims. Its required domain is judged only for a flat native gang with a
+ * running member.
  */
 #ifndef MST_SIM_HOLDS_H
 #define MST_SIM_HOLDS_H

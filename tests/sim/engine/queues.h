@@ -4,6 +4,15 @@
  * The API does not show all that a scheduler knows: nominations before their patch, placeholders,
  * the moment at which a label was read. So each amount is a range, and each check takes the end of
  * it that favours the scheduler.
+ *
+ * Not judged: the order in which queues are served, or which of several candidates is evicted; what
+ * a queue keeps if its parent is guaranteed less than its children; whether a job takes covered
+ * pods when it may (`make queue-brute-force` does that); Volcano's and KAI's Queues as the source.
+ *
+ * Nor is it judged whether an entitled job reclaims if it has followers, affinity or members with
+ * volumes, needs others' devices, or is a tree that has started or is only partly entitled. Only
+ * borders.c judges reclaiming spare members, departments.c a department's guarantee, and slots.c a
+ * gang's slot under a cap.
  */
 #ifndef MST_SIM_QUEUES_H
 #define MST_SIM_QUEUES_H
