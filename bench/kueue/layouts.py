@@ -84,16 +84,6 @@ def draws(lines: Lines) -> Rows:
     return rows
 
 
-def guarantees(lines: Lines) -> Rows:
-    sides = grouped(lines, "scheduler")
-    titles = {"all": "Mean wait of a job", "lost": "Work lost to evictions, if jobs save no checkpoints",
-              "owed": "GPU hours that teams were guaranteed, but had to wait for"}
-    return [[f"Ratio to a model of Kueue in {len(sides['model'])} simulated weeks (95 % interval)", "muster",
-             "With `protectCovered: false`"],
-            *([title, *(ratios.text(ratios.FIGURES[name], sides[side], sides["model"])
-                        for side in ("muster", "unprotected"))] for name, title in titles.items())]
-
-
 def stream(lines: Lines) -> Rows:
     titles = {"model": "Kueue, `BestEffortFIFO`", "strict-model": "Kueue, `StrictFIFO`", "muster": "muster"}
     return [["Rules", "Wait of the gang", "Mean wait of the others"],

@@ -199,7 +199,6 @@ STREAMS = ["backlog waits --only gang-*", "backlog waits --only gang-* --reserve
 SHARING = [f"queues philly DATA --seed {seed}" for seed in (42, 43, 44)]
 WEEK = "restarts"
 CARDS = "packing whole DATA --lists default multigpu50"
-DRAWS = "kueue/run draws DATA"
 TABLES = {
     "waits": Table(waits, ["waits DATA"]),
     "queues": Table(queues, SHARING),
@@ -216,12 +215,11 @@ TABLES = {
     "causes": Table(causes, ["causes", "causes --hungry --seeds 64"], "bench/README.md"),
     "rules": Table(rules, ["sites MUSTER --rules --json", "sites MUSTER --rules gates --seeds 4 --json",
                            "sites MUSTER --rules Parking --sites promised --json"], "bench/README.md"),
-    "kueue-draws": Table(kueue.draws, [DRAWS]),
+    "kueue-draws": Table(kueue.draws, ["kueue/run draws DATA"]),
     "kueue-one-queue": Table(kueue.weeks, ["kueue/run weeks DATA --one-queue --sides model muster"]),
     "kueue-stream": Table(kueue.stream, ["kueue/run stream"]),
     "kueue-check": Table(kueue.check, ["kueue/run check DATA"], "bench/README.md", simulated=False),
     "kueue-live": Table(kueue.live, ["kueue/run live"], simulated=False),
     "notebooks": Table(notebooks, ["notebooks --json"]),
     "gains": Table(gains, [*STREAMS, WEEK, CARDS], "README.md"),
-    "guarantees": Table(kueue.guarantees, [DRAWS], "README.md"),
 }
