@@ -1,5 +1,8 @@
 /*
  * test_preempt_examples.c - worked examples of preemption, in both profiles.
+ *
+ * A brute-force program has verified the best sets, over every subset of units and every
+ * assignment.
  */
 #include "preempt_helper.h"
 #include "tap.h"

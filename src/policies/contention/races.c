@@ -5,6 +5,9 @@
  * return each time, so the job spares such pods until it starts. If all victims were muster's, the
  * job is only suspended: any tenant could otherwise protect its pods for good by winning one race.
  *
+ * A race is lost to a pod of equal or lower priority. A restart of muster forgets the loss, so the
+ * job tries once more.
+ *
  * Owns:     the `race` of standalone pods and of root groups.
  * Not here: nominations that are spoilt by devices, ports or affinity (effects/setbacks.h).
  */

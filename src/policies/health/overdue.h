@@ -1,6 +1,9 @@
 /*
  * overdue.h - the policy that marks the pods that are stuck in Terminating.
  *
+ * A pod is overdue five minutes after its grace period. Most such pods do end, so a gang that can
+ * neither evict others nor reserve elsewhere keeps its nodes for twice assumedRuntime.
+ *
  * Owns:     mst_pod_row.overdue and mst_cluster.overdue, which follow from the pods and the time.
  * Not here: what a preemptor makes of such a pod (cluster/victims.h).
  */

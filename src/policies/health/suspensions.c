@@ -5,6 +5,10 @@
  * twice as long. A job goes by its name (mst_pod_lineage), because its pods may be recreated. One
  * waiting pod stores the suspension in MST_COND_SUSPENDED, for a new leader and the commands.
  *
+ * Setbacks of different kinds add up, and a pod's success clears them. One is enough after a node
+ * was lost to another scheduler, or if the job got its nodes but could not run. An eviction for a
+ * time limit is no setback, nor is one for a higher priority, except between teams.
+ *
  * Invariants: the pods of one round of evictions, or of one start, make one setback together.
  */
 #include "api/conditions.h"

@@ -3,6 +3,9 @@
  *
  * They are not in the scheduling queue: each has one candidate node, and is evaluated again when
  * that node or a pod on it changes.
+ *
+ * A resize is evaluated at most once a second. Its victims respect the minimums of gangs, but are
+ * not optimised. A resize that does not fit gets the Event FailedScheduling.
  */
 #ifndef MST_RESIZES_H
 #define MST_RESIZES_H

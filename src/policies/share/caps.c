@@ -1,5 +1,11 @@
 /*
  * caps.c - counts each job once against the maxRunningJobs on its path, and stops the next one.
+ *
+ * A job counts from its nomination until its last pod is gone, also through a restart or a move. A
+ * pod that another pod owns, such as a Spark executor, counts with its owner, unless only one of
+ * the two is in a group. A running job may always add pods, but a rolling update that starts its
+ * new pod first needs room for one more job. Lowering the number evicts nothing, and 0 starts no
+ * job.
  */
 #include "backlog/backlog.h"
 #include "share/share_internal.h"

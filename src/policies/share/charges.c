@@ -1,5 +1,12 @@
 /*
  * charges.c - what each pod is charged, and the sums of that over the tree.
+ *
+ * Queues do not apply to these exempt pods: those of another scheduler, of exemptSchedulers and of
+ * exemptNamespaces; those of a system priority class, unless they have a claim or an extended
+ * resource and belong to a team; and DaemonSet and static pods in namespaces that use `default`, if
+ * they are pinned to one node by name and have no queue label, group, claim or extended resource.
+ *
+ * On a node that is not ready, a deleted pod counts until five minutes after its grace period.
  */
 #include "api/api.h"
 #include "cluster/affinity.h"

@@ -1,5 +1,11 @@
 /*
  * pool_options.c - the pools in which a pending job can be tried, and their order.
+ *
+ * A job without a pooled resource is tried in the first pool, then in the first two, and so on. The
+ * pods of a job that is no gang spill into the next pool. A gang's late member joins the members
+ * with the same requests, and one whose selectors exclude the gang's pool takes the best that they
+ * allow. A job waits if it selects only pools that its queue lacks. Autoscalers do not see a job
+ * that limits stop in every pool with nodes, even if it could use an empty pool.
  */
 #include "base/sort.h"
 #include "cluster/nominees.h"

@@ -1,5 +1,9 @@
 /*
  * shares.c - demands from the leaves up, and shares from the top down.
+ *
+ * With usageHalfLife, a queue's due is the guarantee that it asks for, plus what its siblings of
+ * higher priority or less past usage leave. Otherwise the due is the share. Reclaim always goes by
+ * the share.
  */
 #include "share/divide.h"
 #include "share/share_internal.h"

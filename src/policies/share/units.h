@@ -4,6 +4,10 @@
  * A unit is a standalone pod, the minimum of a gang, or what a gang has above its minimum: a
  * member, or the minimum of a child group. A group with disruptionMode all is never divided.
  *
+ * Non-preemptible units come first, and the others by priority. At equal priority, unexpired units
+ * come first, then minimums, then jobs that can run, and then the older job, but its age counts
+ * from at most a day before its start.
+ *
  * Invariants: a unit comes after the one that it depends on. The units follow from the ledger's
  *             charges, so a transaction does not change them.
  */

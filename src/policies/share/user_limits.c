@@ -1,6 +1,9 @@
 /*
  * user_limits.c - sums each user's usage of a leaf with a userLimit, and stops the job beyond it.
  *
+ * A job that the limit stops reserves nothing, and its user's smaller jobs can pass it. A
+ * restarting job keeps its room under the limit.
+ *
  * Invariants: the sums do not follow a trial, so no eviction gets a job past the limit.
  */
 #include "cluster/nominees.h"

@@ -14,6 +14,9 @@
  * has reserved keeps its turn until it starts. All candidates plan before the next job is chosen
  * for that, or a sweep of gangs could hand the turn from one to the next.
  *
+ * In the load of pods without accelerators, 16 cores count as one accelerator. The pods of one
+ * PodGroup wait as one user.
+ *
  * Invariants: only mst_users_settle changes what the order reads, and sorts the rosters at once.
  */
 #ifndef MST_SHARE_USERS_H

@@ -2,6 +2,9 @@
  * evictions.h - the GangScheduling argument that lists the reasons for which pods may be deleted.
  *
  * The list only forbids: each reason still needs the arguments that turn it on.
+ *
+ * Any entry also lets a new leader evict the rest of a half-evicted gang, but only Move finishes a
+ * move. Release needs releaseBrokenAfter or a job's annotation, unless two gangs block each other.
  */
 #ifndef MST_CONFIG_EVICTIONS_H
 #define MST_CONFIG_EVICTIONS_H

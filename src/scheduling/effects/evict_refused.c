@@ -7,6 +7,9 @@
  * job looks for other victims (preempt/second_search.c). A new leader learns the refusal from its
  * own first rehearsal.
  *
+ * A lost request and the answers 401, 408, 409, 429 and 5xx are no denial, and begin the ten
+ * seconds again. The other victims are taken even if they violate a disruption budget.
+ *
  * Owns:       engine->refused_evictions.
  * Invariants: a preemptor has at most one record. That has one probe in flight, unless the job is
  *             evicting other pods than its protected ones. While it has, nothing is evicted for a

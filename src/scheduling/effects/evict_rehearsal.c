@@ -3,6 +3,10 @@
  *
  * A policy may protect a single pod, and the other victims would then be lost for nothing.
  *
+ * Victims can still go in vain if the rehearsal misses a protected pod of a large job, or if only
+ * DisruptionTarget is refused. A webhook that counts deletions, such as OpenKruise's
+ * PodUnavailableBudget, passes every rehearsal.
+ *
  * Invariants: nothing of an eviction is sent or marked on an object while it is being rehearsed.
  *             The rest of a half-evicted unit and a release are not rehearsed, because each of
  *             their deletions frees capacity that no job can use.

@@ -4,6 +4,10 @@
  * All victims lose it before the first is deleted, because their peers may crash at once. The patch
  * is the one that sets DisruptionTarget, so the eviction takes no further request.
  *
+ * After a conflict, the writer reads the pod and patches again, so a pod that has just succeeded
+ * keeps its finalizer and is not deleted. If the patch is refused, or conflicts more than ten
+ * times, the pod is evicted with the finalizer.
+ *
  * Invariants: a victim that is `untracked` counts in its pod's `untracked_by`.
  * Not here:   which Jobs keep the finalizer (cluster/returning.h); how a pod that stays gets it
  *             back (returns/retracking.c).

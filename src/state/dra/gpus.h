@@ -4,6 +4,9 @@
  * Parts are in thousandths, and 0 for all that is no such GPU. A MIG partition is its part of the
  * card's memory, so the partitions of a card never add up to more than one.
  *
+ * A share of a device is the largest fraction that it takes of any capacity, or the whole device if
+ * it takes none. Admin access is 0.
+ *
  * Source: NVIDIA's MIG user guide, "Supported MIG Profiles"; the slices of its DRA driver.
  */
 #ifndef MST_DRA_GPUS_H
