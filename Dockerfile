@@ -7,6 +7,8 @@
 #
 #   docker buildx build --platform linux/amd64,linux/arm64 -t REGISTRY/muster:TAG --push .
 #
+# The other architecture compiles slowly under QEMU, from Docker Desktop or the package qemu-user-static.
+#
 # The build context is the checkout; .dockerignore leaves out what is built in it. With .git in the
 # context `muster version` names the commit.
 

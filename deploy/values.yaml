@@ -1,18 +1,41 @@
+# The chart rejects unknown or mistyped values. Only `muster config check values.yaml` checks all
+# their combinations. A changed configuration restarts the pods. Object names are fixed, so a cluster
+# can have one release, and not both a release and an overlay.
+
 # For the `condition` of a parent chart. With false, nothing is installed.
 enabled: true
 # second-scheduler         schedules pods with schedulerName: muster
-# replace-kube-scheduler   also default-scheduler; competes for kube-scheduler's Lease
-# replace-volcano          also volcano; scale volcano-scheduler to zero first
+# replace-kube-scheduler   also default-scheduler; competes for kube-scheduler's Lease, so it is
+#                          not for managed control planes
+# replace-volcano          also volcano; scale volcano-scheduler to zero first. Its Queues apply,
+#                          unless queues.source is None or the cluster lacks their CRD
 mode: second-scheduler
 # More values of schedulerName to serve, such as scheduler-plugins-scheduler.
 extraSchedulerNames: []
-# Node labels. If set, muster places pods only on nodes that have all of them.
+# Node labels. If set, muster places pods only on nodes that have all of them. Node autoscalers do
+# not see this setting, so pods still need a nodeSelector. kube-scheduler still places the pods of
+# DaemonSets there. For a label other than scheduler=muster, install the chart before you label the
+# nodes, so that `muster preflight` knows the label.
 dedicatedNodes: {}
 # Gives muster the new pods of namespaces labelled scheduling.muster/adopt=true, with the selector
-# and tolerations for dedicatedNodes. Needs Kubernetes v1.36.
+# and tolerations for dedicatedNodes. This is a MutatingAdmissionPolicy, which the API server runs
+# itself, and needs Kubernetes v1.36. templates/adoption.yaml has its rules.
+# - Each adopted pod gets the label scheduling.muster/adopt: "true". A pod whose nodeSelector has
+#   another value for a label of dedicatedNodes gets "false", and stays with kube-scheduler.
+# - A job that already runs keeps its pods. They count towards its minimum when muster places
+#   replacements. A gang's head and its followers are placed one by one while any of them belongs to
+#   kube-scheduler.
+# - If one pod of a gang opts out, the rest start once kube-scheduler has bound it. They do not wait
+#   for such a launcher or follower if it is created later.
+# - The policy does not edit YuniKorn's task groups, so write the toleration there yourself.
+# - Once a namespace loses the label, its new pods go to kube-scheduler again.
 adoptNamespaces: false
-# In those namespaces, a new Job with several pods and fewer retries ignores drained pods. Its pod
-# on a dead node is then replaced only when that Node is deleted; see docs/install.md.
+# In those namespaces, a new Job with several pods and fewer retries ignores drained pods, and
+# replaces them within ten minutes. Its pod on a dead node is then replaced only when that Node is
+# deleted; see docs/install.md. A Job stays unchanged if it has a podFailurePolicy of its own,
+# backoffLimitPerIndex (even 0, with which one drain fails it), restartPolicy: OnFailure, an owner
+# other than a CronJob, or the label scheduling.muster/adopt: "false".
+# muster's own evictions need no such setting: apart from time limits, they use no retry.
 surviveEvictions: false
 
 image:
@@ -131,11 +154,16 @@ networkPolicy:
   # Default: the ports 53, 443 and 6443 of any address.
   egress: []
 # Replaces the pods' securityContext. Default: runAsNonRoot, the seccomp profile RuntimeDefault,
-# and, except on OpenShift, user and group 65532.
+# and, except on OpenShift, user and group 65532. OpenShift assigns the user, and refuses a fixed one.
+# The chart recognises it by its API, so give `helm template` --api-versions security.openshift.io/v1.
+# The containers always have a read-only root file system and no capabilities.
 podSecurityContext: {}
 # Outside kube-system, gives requests for the Lease the API server's priority level leader-election.
+# On a busy API server, its renewals would otherwise queue behind muster's other requests.
+# From any namespace, the chart also creates a RoleBinding in kube-system, which GKE Autopilot forbids.
 flowSchema: true
 # Outside kube-system, adds the ResourceQuota that GKE requires for a system priority class.
+# The quota lets every pod of the namespace use that class, so keep tenants out of it.
 priorityQuota: true
 
 # A pod that writes each waiting job's place and expected start as an Event, for `kubectl describe`

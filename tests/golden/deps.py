@@ -131,7 +131,7 @@ class LowestVersions(unittest.TestCase):
         checked = re.findall(r"^(?:build|tests) .* ([\d.]+)$", (ROOT / "tools/deps").read_text(), re.M)
         self.assertIn("7.81", checked)
         self.assertEqual(re.findall(r">=(\S+)", (ROOT / "environment.yml").read_text()), checked)
-        row = re.search(r"^\| Lowest version .*", (ROOT / "docs/compatibility.md").read_text(), re.M)
+        row = re.search(r"^\| Lowest version .*", (ROOT / "docs/install.md").read_text(), re.M)
         self.assertEqual(re.findall(r"[\d.]+", row[0]), checked)
 
 

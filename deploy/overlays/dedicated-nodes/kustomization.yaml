@@ -1,5 +1,6 @@
 # As second-scheduler, but muster uses only nodes labeled scheduler=muster. Taint those nodes to keep
-# kube-scheduler off them; docs/install.md has the commands.
+# kube-scheduler off them; docs/install.md has the commands. To use another label, change it both
+# here and in scheduler.yaml.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: kube-system

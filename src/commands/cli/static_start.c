@@ -4,6 +4,9 @@
  * Such a library would bring the machine's glibc into a process that has another version, and
  * crash it. Only the program of `make dist` is linked with this file.
  *
+ * Host names thus come only from /etc/hosts and DNS. They must be ASCII, because the program's
+ * libcurl is built without IDN.
+ *
  * Not here: iconv, locales and user names, which load modules too. muster uses none of them.
  */
 #include <nss.h>
