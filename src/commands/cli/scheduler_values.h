@@ -1,5 +1,8 @@
 /*
  * scheduler_values.h - the chart's values.yaml as the configuration of a dry run.
+ *
+ * Their queues.list replaces any ConfigMap. If the values serve only the name muster, the dry run
+ * also decides about the pods of default-scheduler. `extraSchedulerNames: [muster]` prevents that.
  */
 #ifndef MST_SCHEDULER_VALUES_H
 #define MST_SCHEDULER_VALUES_H

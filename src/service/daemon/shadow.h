@@ -6,6 +6,12 @@
  * failed, as it does when somebody else was faster; after a while without either it failed, too. So
  * the engine's view follows the cluster and no decision builds on one that was never carried out.
  *
+ * An eviction is logged from -v=1 on, once for each victim job and preemptor. The preemptor then
+ * waits, as if the API server had refused the deletion.
+ *
+ * Different nodes are normal, because kube-scheduler picks among equal ones at random. The jobs
+ * that Kueue holds back have no pods, so a dry run does not see them.
+ *
  * Owns:       the pods that wait, and what was decided for them.
  * Invariants: every bind, eviction and volume update is answered exactly once.
  */
