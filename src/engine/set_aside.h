@@ -7,6 +7,11 @@
  * If reading a pod caused the crash, the job's pending pods get no rows at all. The engine keeps no
  * objects, so it gets them back by patching their condition.
  *
+ * The job evicts nothing and holds no nodes, but an eviction that had begun is finished. This also
+ * covers a job that is submitted again under its name. `simulate` does try the job.
+ * Each replica learns of the job by its own crash, so other jobs wait for one or two failovers:
+ * about 40 s at most with two replicas, or two minutes after a hang.
+ *
  * Invariants: all such jobs are known before the first object, so none has been attempted.
  *             No condition sets a job aside: a process without the note tries the job.
  */

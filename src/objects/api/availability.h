@@ -3,6 +3,16 @@
  *
  * A driver reports a change as an object of the internal kind APIAvailability, so it is part of
  * recordings and snapshots. Without a report, a kind is assumed to be available.
+ *
+ * A list that cannot be read is never taken for empty. availability.c says what stops for each
+ * kind. These cases are finer:
+ * - Without DeviceClasses, an extended resource fits only the nodes that advertise it.
+ * - Without the owners of pods, a default spread constraint with DoNotSchedule holds the pods that
+ *   have no constraints of their own.
+ * - Without Namespaces, a pod is also held if a running pod's required anti-affinity selects
+ *   namespaces by label and may match it.
+ * - Without PriorityClasses, a first pod whose followers have another class does not preempt.
+ * - If the list of a workload kind is failing, its pods wait 30 s before they go one by one.
  */
 #ifndef MST_AVAILABILITY_H
 #define MST_AVAILABILITY_H

@@ -1,6 +1,13 @@
 /*
  * node_evidence.h - weighs a node's refusals and start errors: is the node at fault, or the pods?
  *
+ * Faulty pods must not close a healthy node for long. After refusals, the pause therefore grows
+ * only if a second namespace was refused too, or pods with as many accelerators run elsewhere.
+ * After start errors, it grows only if the failed trial is of another namespace than the failure
+ * before. A refusal does not count within a minute after another scheduler's pod has taken
+ * accelerators there. A message blames the driver only if the runtime's known steps lead up to the
+ * fault, because other steps can quote a tenant's text.
+ *
  * Invariants: the refusals of a single job that runs nowhere else close a node only once.
  *             Start errors close no node if all are of one namespace.
  * Not here:   closing a node, and its trials (broken_nodes.c).

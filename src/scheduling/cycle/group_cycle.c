@@ -2,6 +2,12 @@
  * group_cycle.c - one attempt for a root group: check it, try its members together, take all or
  * nothing.
  *
+ * Two gangs that each fit in part cannot deadlock, because cycles are serial. Pods name their
+ * group, so those that run count towards a recreated one. Raising minCount evicts nothing: new
+ * members are bound only if they reach it together with the running ones. If a placed member fails
+ * Reserve and the minimum is missed, this cycle's members are unreserved, where v1.38 binds the
+ * rest.
+ *
  * Invariants: the members are placed on one transaction that is either committed whole (quorum met)
  *             or rolled back whole.
  */

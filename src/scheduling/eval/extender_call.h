@@ -4,6 +4,10 @@
  * The engine does not keep whole objects, so it only names them; the host, which has them, writes
  * them into the body. Everything here is pure: sending is client/extender_client.h.
  *
+ * Bodies have objects as the API server shows them, without apiVersion and kind. In an answer, a
+ * victim that is named twice counts once, a negative count of violations is zero, and null is an
+ * empty list or UID. An error names the first offending node.
+ *
  * Source: kubernetes v1.37 pkg/scheduler/extender.go, staging
  * kube-scheduler extender/v1/types.go.
  */

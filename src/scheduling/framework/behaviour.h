@@ -2,7 +2,7 @@
  * behaviour.h - the deliberate deviations from kube-scheduler, as named flags.
  *
  * Decision code tests a flag, never the profile (tools/tidy checks this). A new deviation is a line
- * in behaviour.def and a row in docs/compatibility.md.
+ * in behaviour.def, with its reason.
  */
 #ifndef MST_BEHAVIOUR_H
 #define MST_BEHAVIOUR_H

@@ -1,5 +1,9 @@
 /*
  * NodeVolumeLimits - refuses nodes that could not attach the pod's volumes besides those they have.
+ *
+ * An inline in-tree volume that cannot be translated to CSI is not counted, where kube-scheduler
+ * fails the attempt. Neither counts a VolumeAttachment of an in-tree volume.
+ *
  * Reads: the class's volumes, claims, volumes, storage classes, CSI drivers; per row its CSINode,
  *        its attachments, the volumes of its pods.
  * Requeue on: CSINode added or a limit of it raised, pod with volumes deleted, claim of the pod

@@ -1,6 +1,10 @@
 /*
  * queue_cycle.c - out of the queue and back: pop, members that come back, the end of a cycle.
  *
+ * With groups_keep_turn, a group keeps the time of its first entry across failures. After a
+ * success, the next failure renews it once, so that a group which always has pending members does
+ * not stay ahead for ever.
+ *
  * Owns:       which entity is popped.
  * Invariants: at most one entity is popped. While a group is, its member array is what the cycle
  *             reads and does not change; members that come back or arrive wait in `pending`, and

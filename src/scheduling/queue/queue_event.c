@@ -1,6 +1,12 @@
 /*
  * queue_event.c - what wakes a waiting entity: events through the plugins' hints, and timers.
  *
+ * With complete_hints, a pod is also requeued when its last affinity peer ends, a pod that its
+ * spread counts starts to terminate, labels of nodes or namespaces change, a node is deleted,
+ * capacity appears during its preemption, or a victim leaves its nominated node.
+ * A group is retried at most once per initial backoff, so a pod further back can take capacity that
+ * is freed within that time.
+ *
  * Borrows:    the frameworks: who registered for what, and the hints.
  * Invariants: an event nobody registered for costs O(plugins); otherwise every unschedulable entity
  *             is looked at once, and only those whose rejectors registered run hints. A hint is a

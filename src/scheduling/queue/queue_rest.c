@@ -2,6 +2,10 @@
  * queue_rest.c - a group that keeps being rejected waits for a change, and not for its backoff.
  *
  * Such a group stays in the error backoff, where events reach it, but with a late expiration.
+ *
+ * A group rests from its fifth rejection in a row, for the timeout of unschedulable pods. A helpful
+ * event, or any change of nodes, their pods, reservations or the queues' ledger, restores its
+ * ordinary backoff. No group rests with extenders, or with the gate Parking off.
  */
 #include "queue/queue_internal.h"
 

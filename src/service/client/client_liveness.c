@@ -7,6 +7,11 @@
  *
  * Silence is counted in timer ticks, so that a paused or busy process does not blame the server.
  * Sockets are only shut down here: libcurl then fails their requests and closes them.
+ *
+ * If the probe is unanswered too, all connections are replaced, and scheduling pauses until
+ * everything is listed again. Behind a proxy that speaks only HTTP/1.1, a probe cannot share a
+ * watch's connection. Quiet watches are then reopened every 35 s, and a list must start to arrive
+ * within that time.
  */
 #include <sys/socket.h>
 #include <unistd.h>

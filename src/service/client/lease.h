@@ -1,6 +1,12 @@
 /*
  * lease.h - leader election by a coordination.k8s.io/v1 Lease.
  *
+ * Every write and extender call first checks that we still lead, so a process that resumes after a
+ * pause discards its queued bindings. Kubernetes cannot make a binding conditional on a Lease, so a
+ * request that has passed the check can still arrive late. The margin for that is the lease
+ * duration minus the renew deadline.
+ * The Lease has its own connection, which a timeout replaces at once, and no rate limit.
+ *
  * Invariants: `started` comes before `stopped`, each at most once; we never think that we lead for
  *             longer than renew_deadline after we sent the last renewal that the server
  *             acknowledged, measured with the monotonic clock, so that a step of the wall clock

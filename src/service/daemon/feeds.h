@@ -1,6 +1,13 @@
 /*
  * feeds.h - everything that the engine follows at the API server: one reflector per kind.
  *
+ * Lists and watches use protobuf, but JSON with extenders, which receive whole objects. The first
+ * list is a consistent, paginated read, so a lagging server cannot make used capacity look free.
+ * The gate WatchListClient streams Pods and Nodes instead. It is off by default, because servers
+ * since v1.33 encode lists item by item, with less CPU than a stream.
+ * If an API disappears, its objects stay cached, because servers can disagree during a rollout. A
+ * start or takeover waits for a list until that has failed three times.
+ *
  * Owns:       the reflectors. Borrows client, loop, log.
  * Invariants: `synced` is called once, when every kind was listed or, unless it is essential, was
  *             reported to `set` as unavailable (api/availability.h).

@@ -5,6 +5,10 @@
  * Names, labels, buckets and stability are upstream's; helps are our own words. What only a Go
  * program has (go_*, rest_client_transport_*, workqueue_*) is not there.
  *
+ * The durations and sizes of requests exclude watches, as in client-go. kubernetes_build_info
+ * always has the version that muster implements, and kubernetes_feature_enabled only the gates that
+ * affect muster.
+ *
  * Owns:       two registries: that of /metrics and that of /metrics/slis.
  * Invariants: what is a fact and no count (versions, gates, the process, who leads) is the same
  *             after a reset. Differs: upstream forgets versions and gates until it is restarted.

@@ -2,6 +2,16 @@
  * metrics_families.h - the families that are there, in a table.
  *
  * Names, labels and buckets are upstream's; helps are our own words.
+ *
+ * These families of kube-scheduler are missing (tests/support/upstream_metrics.h has all names):
+ * - scheduler_plugin_evaluation_total, because plugins run for each class of pods, with a cache.
+ * - Those of in-flight events, waits at Permit, PreQueueing hints and asynchronous API calls,
+ *   because muster has no such mechanism.
+ * - rest_client_request_retries_total, because each retry counts as a request.
+ * - Those of the volume binder, of exec plugins' certificates, and of Go and its libraries.
+ * As in v1.38, profile muster adds the label `entity` to scheduler_queued_entities,
+ * scheduler_queue_incoming_entities_total and scheduler_podgroup_*, and `preemptor` to
+ * scheduler_workload_preemption_*. Their values are pod, podgroup and compositepodgroup.
  */
 #ifndef MST_METRICS_FAMILIES_H
 #define MST_METRICS_FAMILIES_H

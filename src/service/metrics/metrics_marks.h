@@ -2,6 +2,19 @@
  * metrics_marks.h - the clock behind the engine's marks (framework/marks.h): from where the work is
  * to histograms of what it took.
  *
+ * Durations differ from kube-scheduler's. Timing costs about 1 us per pod, and --secure-port=0
+ * turns it off.
+ * - An attempt is one step of the engine, so a gang's members report the same duration. An attempt
+ *   that waits for an extender starts again, and its first members are measured again.
+ * - Results are cached for equivalent pods. The first pod pays for all nodes, and later ones only
+ *   for changed nodes, which counts as Filter.
+ * - Permit and PostBind are always 0. PreBind and Bind last from the decision to the server's
+ *   answer. A member has one Reserve sample, not two. PreEnqueue reports its real status.
+ * - A plugin's Filter or Score sample covers up to 1,024 nodes, with the status Success. Reserve,
+ *   Unreserve, Permit, PostBind, Sign and victim selection have no samples for each plugin.
+ * - An update's whole duration is recorded under each of its event names.
+ * - The wait for binding conditions includes the claims' writes, and the wait for the gang.
+ *
  * Owns:    stopwatches. Borrows: the registry, its index of families and the configuration.
  * Source:  kubernetes v1.37 pkg/scheduler/metrics.
  */
