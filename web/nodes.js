@@ -1,4 +1,6 @@
 // The map of nodes: built for a model and a level, repainted for a time, a resource or a gang.
+// By default, nodes are grouped by a label that a gang requires, or that looks like a rack, block, zone or pool. In a
+// report, labels, cordons and faults are those at the end, whatever time is chosen.
 
 /** The map takes the first style with which it needs no scrolling. Cells are in pixels. */
 const MAP_STYLES = [

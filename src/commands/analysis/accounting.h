@@ -1,6 +1,11 @@
 /*
  * accounting.h - what the jobs of a history have used within a period, singly and in totals.
  *
+ * A job that still runs counts until its source ends. For a cluster that is now, for a file of
+ * objects its latest time, and for Prometheus the time of the export. For Slurm it is the end of
+ * Elapsed, or else the file's latest start or end. For the log it is the last line about a running
+ * or ended job, which --until extends by at most a day.
+ *
  * Invariants: the GPU hours and evictions of adjacent periods add up to those of their union.
  * Not here:   printing (accounting_print.h).
  */

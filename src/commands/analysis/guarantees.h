@@ -1,5 +1,8 @@
 /*
  * guarantees.h - warnings about team queues that suit neither a trace's jobs nor the nodes.
+ *
+ * With node pools, a job is compared with its team's largest guarantee. If the team has none, its
+ * parent's counts.
  */
 #ifndef MST_ANALYSIS_GUARANTEES_H
 #define MST_ANALYSIS_GUARANTEES_H

@@ -4,6 +4,11 @@
  * A job starts when all its pods are bound, and ends one run time later. If it loses a pod, its
  * other pods are deleted, and it is submitted again when all are gone.
  *
+ * Without gang scheduling, a partly bound job keeps its resources, and jobs that it blocks to the
+ * end count as never fitting. So do jobs above their queue's limit. A move is no eviction. A job
+ * that is evicted past its time limit loses at most half of the time since its last start. Saving
+ * and resuming take no time.
+ *
  * Owns:       the objects of jobs that wait or run; of the others, only their wait.
  */
 #ifndef MST_PLAYBACK_H

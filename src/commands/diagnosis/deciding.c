@@ -2,6 +2,8 @@
  * deciding.c - names the settings without which a job would start a fifth sooner.
  *
  * Each costs a forecast, so only commands that print the rules of a job ask for this.
+ *
+ * Two settings that only matter together are not found.
  */
 #include "diagnosis/diagnosis_internal.h"
 #include "diagnosis/settings.h"

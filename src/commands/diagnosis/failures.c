@@ -3,6 +3,9 @@
  *
  * When one rank fails, its peers follow within seconds. Of such a wave, the pod with the most
  * telling end is quoted.
+ *
+ * Most telling is a pod that the cluster refused or stopped, then one with a reason such as
+ * OOMKilled, then one that a signal killed, and otherwise the first to end.
  */
 #include "api/refusal.h"
 #include "api/unmodelled.h"

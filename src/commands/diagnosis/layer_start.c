@@ -2,6 +2,9 @@
  * layer_start.c - the last layer: pods that have a node and do not start, or that fail there.
  *
  * Such pods have a hold beside any other of their job, because they may be why the rest waits.
+ *
+ * A pod without an error is reported after ten minutes. A container that has restarted three times
+ * counts as crashing until it has run for ten minutes.
  */
 #include "adapters/listing.h"
 #include "api/device_names.h"

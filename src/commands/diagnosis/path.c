@@ -1,6 +1,10 @@
 /*
  * path.c - quotes what the cluster reports about the objects on a job's path: its pod, owners,
  * group, claims and nodes.
+ *
+ * An Event counts only in its object's namespace (`default` for nodes) or in kube-system. A missing
+ * volume quotes the claim's newest Warning. A missing node quotes the autoscaler's newest Event for
+ * a member, a failed NodeClaim or scale-up, or a refused ProvisioningRequest.
  */
 #include "api/devices.h"
 #include "diagnosis/diagnosis_internal.h"

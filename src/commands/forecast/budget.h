@@ -4,6 +4,9 @@
  * Work and memory are counted, so they stop a forecast at the same place on every machine. All
  * forecasts of a scenario share one allowance of memory and one of CPU time, because a command may
  * make many, and the objects that they create last as long as the scenario.
+ *
+ * Without --until, a forecast also stops after a simulated year. The CPU time is 11 s per command,
+ * or 55 s in `forecast`. `jobs` reaches the limit on memory after about 6,000 tasks with DRA.
  */
 #ifndef MST_FORECAST_BUDGET_H
 #define MST_FORECAST_BUDGET_H

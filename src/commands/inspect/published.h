@@ -4,6 +4,17 @@
  * `forecast -A --publish` writes them. With them, `jobs` reads one namespace, `jobs -A` reads
  * nothing else, and `explain` needs no forecast for a running job.
  *
+ * The ConfigMaps are muster-answers-0 to 15, and a hash of the namespace selects one. Their notes
+ * name other teams' jobs, so only muster-reader may read them, and only the forecast pod patch
+ * them.
+ *
+ *   version   1; for any other, a reader computes the answers itself
+ *   time      when the cluster was read, by the API server's clock
+ *   checksum  a hash of `answers`
+ *   answers   JSON with the jobs of each namespace, and absolute times. The first ConfigMap also
+ *             has the tree of teams. Beyond 900 kB (about 2,500 jobs), `rows` is false and what
+ *             only `jobs -A` needs is left out. Beyond about 3,000, the largest namespaces are null.
+ *
  * Invariants: an answer completes a live row only for the very pods that it was made for. Nothing
  *             that a tenant submits can spoil the answers for another namespace. A list of all
  *             namespaces has every job of one round, or is refused.

@@ -3,6 +3,11 @@
  *
  * The pools are shaped for the job's pods. Their node counts and the sizes of topology domains are
  * then raised generously, and lowered one after the other for as long as a trial succeeds.
+ *
+ * There is no such remedy with extenders, or for more than 16 pools. `simulate` tries it for runs
+ * of up to 3,000 objects and 1,000 attempts, `explain` and `doctor` only without a timeline, and
+ * all until their trials have loaded 400,000 objects. A device selector is met only if it compares
+ * an attribute or capacity with a constant.
  */
 #include "api/device_names.h"
 #include "cluster/tree.h"

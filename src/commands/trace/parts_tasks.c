@@ -1,5 +1,8 @@
 /*
  * parts_tasks.c - recognises workloads whose pods are independent tasks, and finds their retries.
+ *
+ * An array counts as one job if its pods are gone or have a pod group, as under WorkloadWithJob. In
+ * the log, each pod of a Job or JobSet that started alone is a job.
  */
 #include "trace/parts.h"
 

@@ -3,6 +3,11 @@
  *
  * A cause decides if the job would fit well before its forecast start without it. Beyond the end of
  * the forecast, that takes a fit at present, or a job that no wait would help.
+ *
+ * For a job that the forecast has not reached, the line decides if the job would fit by four fifths
+ * of the forecast without it. The cause ends in "then unknown" if it would not, if no rule clearly
+ * weighs most, or if at most 32 jobs have gone first and over a fifth of the nodes on which pods
+ * have ended are faulty.
  */
 #include "cluster/closing.h"
 #include "remedy/remedy_internal.h"

@@ -1,5 +1,8 @@
 /*
  * replay.c - a recording is fed to a new engine; the first step that does something else is told.
+ *
+ * The replay goes on to the end, and counts the differing steps. A write for which the recording
+ * has no answer counts as successful.
  */
 #include "adapters/adapters.h"
 #include "api/admit.h"

@@ -1,6 +1,11 @@
 /*
  * plan_endings.c - reads the policies that end or restart a Job, a JobSet or a RayJob.
  *
+ * A started RayJob fails if no new head runs within five minutes of a loss. If one does, K8sJobMode
+ * submits the job again, up to submitterConfig.backoffLimit times, and in HTTPMode the attempt
+ * fails. In SidecarMode it fails at once, and InteractiveMode fails after the five minutes. GCS
+ * fault tolerance is not simulated.
+ *
  * Not here: how they are applied (endings.c).
  * Source:   kubernetes v1.37, JobSet v0.13.0, KubeRay v1.8.0.
  */

@@ -1,5 +1,14 @@
 /*
  * plan_groups.c - the Workloads and PodGroups that the Job controller and operators create.
+ *
+ * A template's schedulingGroup comes before spec.scheduling, and that before an inferred gang.
+ *
+ * Kubernetes v1.37 gives no group to an owned Job, such as a CronJob's, unless it names a template
+ * of its owner's Workload. It gives no pods to a Job whose group is invalid. muster deviates: an
+ * owned Job with spec.scheduling gets a group, and a name is cut to 57 characters, both as on
+ * v1.38. A Job with a dot in its name or a system PriorityClass gets plain pods. A named template
+ * may lie in a composite, a missing one is an error, and two Jobs that name the same one get a
+ * group each.
  */
 #include "adapters/adapters.h"
 #include "adapters/inference.h"

@@ -1,6 +1,10 @@
 /*
  * plan_replicated.c - JobSet and LeaderWorkerSet, which replicate whole groups of pods.
  *
+ * With spec.scheduling, a JobSet gets one group, or one for each replicated job if its startup is
+ * ordered. A LeaderWorkerSet gets one for each replica, which with LeaderReady lacks the first pod.
+ * With exclusive topology, two Jobs share a domain only if their priorities differ.
+ *
  * Source: JobSet v0.13.0, LeaderWorkerSet v0.10.0.
  */
 #include "api/unmodelled.h"

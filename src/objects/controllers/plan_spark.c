@@ -3,6 +3,11 @@
  *
  * A field of the manifest overrides the property of sparkConf that it stands for.
  *
+ * The executors are `instances`, or with dynamic allocation the largest of that, initialExecutors
+ * and minExecutors. The overhead of memory is memoryOverhead, or else memoryOverheadFactor of it
+ * (10%, or 40% for Python and R), but at least 384 MiB. Sizes are Spark's, so 4Gi is an error
+ * except in memoryLimit.
+ *
  * Source: Spark Operator v2.6.1; Spark's BasicDriverFeatureStep and BasicExecutorFeatureStep.
  */
 #include "api/redact.h"

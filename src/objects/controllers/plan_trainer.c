@@ -5,6 +5,9 @@
  * field that they came from; those of the runtime, which may be in another file, get that of
  * spec.runtimeRef.
  *
+ * With podGroupPolicy, the minimum counts the pods of all replicated jobs, so none may wait for
+ * another. Only dataset-initializer and model-initializer run first, by themselves.
+ *
  * Source: Kubeflow Trainer v2.4.0, pkg/runtime.
  */
 #include "adapters/inference.h"

@@ -4,6 +4,11 @@
  * The driver reports plans, pods and nodes, calls mst_reconciler_sync while work is queued, and
  * executes requests through callbacks. Time is a parameter. A pod with a node counts as ready.
  *
+ * Deployments, Ray and Spark replace a lost pod at once. StatefulSets, DaemonSets, Kubeflow and
+ * Volcano wait until it is gone. A Job waits 10 s, doubling to 10 minutes, also for an ignored
+ * failure, but not for a victim that has lost its finalizer. Controllers act after all other
+ * objects of the same instant have arrived, DaemonSets first.
+ *
  * Owns:       the state of every pod set. Borrows plans and the texts of reported objects.
  * Invariants: a pod occupies at most one slot of one set; a slot holds at most one pod.
  */
