@@ -1,5 +1,9 @@
 /*
  * preflight_objects.c - what one object reveals: gates, API versions, schedulers, metric names.
+ *
+ * Schedulers are recognised by image or command, so a managed control plane shows none. A second
+ * scheduler name that muster serves is mistaken for another scheduler. Only the gates of workload
+ * scheduling, and those added or removed in v1.38, are known.
  */
 #include <ctype.h>
 

@@ -4,6 +4,15 @@
  *
  * A group's domain binds all its members, so a group whose members differ is divided into leaves.
  *
+ * Other members run in the workers' domain if they fit there. Every member is confined if the gate
+ * CompositePodGroup is off, no member has accelerators, the workload has exclusive topology, its
+ * group object requires a domain too, or several of its roles have accelerators.
+ *
+ * A TPU slice is not confined if the gang names its own topology, or has more pods than the slice
+ * has hosts, if a TPU node without a node pool was seen, or without gangEvidence. EFA implies no
+ * zone if the gang requires another domain, must spread over zones, is placed by Kueue or has a
+ * minimum of one, if a node with EFA has no zone, or without gangEvidence.
+ *
  * Invariants: the minimums of the leaves add up to that of the divided group, and a leaf keeps its
  *             minimum while a lost member is missing.
  * Source:     topology.md, "Requiring a domain"; JobSet's page on TPU multislice; the limitations

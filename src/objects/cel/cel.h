@@ -1,6 +1,11 @@
 /*
  * cel.h - CEL expressions that select devices: compile once, evaluate per device.
  *
+ * Steps only approximate Kubernetes' cost units, and no cost is estimated statically, so the two
+ * can disagree near the limit. A few expressions that Kubernetes rejects are evaluated: those with
+ * a list whose element type must be inferred from its uses, such as [?optional.none(), 1]. sum()
+ * over a duration and a timestamp is an error only here.
+ *
  * Invariants: the result depends on the expression and the device alone, so callers may cache it.
  *             An expression that cannot be evaluated is an error, never false.
  */

@@ -1,6 +1,9 @@
 /*
  * plan_apps.c - the pods of Deployments, ReplicaSets, StatefulSets and DaemonSets.
  *
+ * A Deployment's spec.scheduling (v1.38) gives a PodGroup named after the ReplicaSet, but no
+ * Workload. Annotations that select another Workload's template are not read.
+ *
  * Source: kubernetes v1.37 pkg/controller/{deployment,replicaset,statefulset,daemon}.
  */
 #include "api/unmodelled.h"

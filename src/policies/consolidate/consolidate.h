@@ -6,6 +6,10 @@
  * deadline passes.
  *
  * engine->consolidation is NULL unless a profile sets consolidateAfter.
+ *
+ * The first job in line that qualifies is served. It must be admitted by its queue, wait behind no
+ * reservation of higher priority, and gain nothing from preemption or from pods that terminate.
+ * With standalonePods off, only groups qualify. Moved pods stay in their node pool.
  */
 #ifndef MST_CONSOLIDATE_H
 #define MST_CONSOLIDATE_H

@@ -5,6 +5,9 @@
  * Once a pod of a job leaves, for whatever reason, the job's other pods may follow it at any time.
  * So of the pods that existed then, only the failure of that one counts against its node.
  *
+ * A container that restarts in place does not count. A new leader reads the refusals from the
+ * remaining failed pods, and counts failures anew.
+ *
  * Invariants: the list has one entry per lineage and node. A tenant can provoke refusals at will
  *             with spec.nodeName, so a namespace at its limit displaces only its own entries.
  */

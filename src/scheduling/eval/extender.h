@@ -7,6 +7,10 @@
  * a question that is another one because the cluster changed meanwhile is asked anew, a bounded
  * number of times.
  *
+ * Ignorable extenders are called last, and their errors are skipped. If one fails to bind, the pod
+ * is bound through the API server. Changes to a returned node's labels or taints are ignored, and
+ * an unknown node is an error. Unlike in kube-scheduler, so is text after the answer's JSON value.
+ *
  * Owns:       questions and answers of one entity's attempt. Borrows the configuration.
  * Invariants: `open` counts the questions that were sent or noted and have no answer.
  */

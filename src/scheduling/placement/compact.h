@@ -4,6 +4,9 @@
  * The cluster's levels (packing/levels.h) are tried like those of the annotation
  * topology-preferred, within the domain that the group's own constraints have led to.
  *
+ * A job that ranks nodes gets the best ones of one model, even in several domains. Nodes without a
+ * level's label are used only when no domain holds the gang.
+ *
  * Invariants: a gang gets at least the members that it would get without this preference.
  *             Members without accelerators are neither confined, nor do they anchor the others.
  */

@@ -3,6 +3,9 @@
  *
  * A domain is as good as its best node, by the scores of the plugins that count pods. These are
  * taken before any member is placed, so they separate a gang from others and never from itself.
+ *
+ * They count after the job's ranking of nodes and before the tightest fit. A gang takes two racks
+ * of a better zone rather than one of a worse, but never two zones if one holds it.
  */
 #include "base/sort.h"
 #include "cluster/affinity.h"

@@ -5,6 +5,10 @@
  * the nodes chosen within a domain, so profile muster scores first and stops at the first domain
  * that takes every member.
  *
+ * Extenders, node sampling, preferred pod affinity and soft spreading make attempts slower, because
+ * each domain is then evaluated separately. A domain limits only the candidate nodes: spreading,
+ * pod affinity and nominations still count over the whole cluster. Ties go by the domain's name.
+ *
  * Invariants: each attempt has its own transaction; only the winner's is kept.
  */
 #include "placement/domains_internal.h"

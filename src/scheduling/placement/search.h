@@ -1,5 +1,10 @@
 /*
  * search.h - finds a placement that the greedy pass missed, or proves that there is none.
+ *
+ * It honours required domains, but ignores scores, compact placement, preferred levels and index
+ * order. It does not choose among volumes, and skips groups that an extender filters or scores. One
+ * search gets searchBudget steps, and at most half of what the attempt has left. A large group with
+ * required affinity or spreading among its members can exhaust that in every attempt.
  */
 #ifndef MST_SEARCH_H
 #define MST_SEARCH_H

@@ -3,6 +3,9 @@
  * this cluster, and the domain where a group fills nodes that are in use.
  * Reads: requests, devices, and the workload mix as last observed (packing/).
  * Source: docs/packing.md; kube-scheduler has no such plugin.
+ *
+ * The node's score is a tier of its own, so the plugin's weight matters only among domains.
+ * Nominated pods do not count on their nodes, and the mix ignores node selectors and namespaces.
  */
 #include "config/plugin_args.h"
 #include "framework/placements.h"

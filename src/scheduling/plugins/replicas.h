@@ -1,5 +1,9 @@
 /*
  * replicas.h - what PodTopologySpread's counters say about the replicas of a service.
+ *
+ * The node with more than half of them is the next replica's last choice, unless the pod prefers
+ * it, or it is held or nominated for the pod. No pod waits, evicts or moves for this. The first of
+ * the pod's constraints whose selector matches it decides which pods count as its replicas.
  */
 #ifndef MST_REPLICAS_H
 #define MST_REPLICAS_H

@@ -4,6 +4,10 @@
  * Reads: node labels, the nodes of running members.  Requeue on: a node added or relabelled, a
  * running member deleted.
  * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/topologyaware.
+ *
+ * Annotations are sought on the group, the Job and then the newest pod. A basic PodGroup without
+ * other constraints takes topology-key only from itself. A malformed list is a SchedulerError. With
+ * several keys a domain is a path of values, because rack names repeat across blocks.
  */
 #include "api/names.h"
 #include "cluster/tree.h"

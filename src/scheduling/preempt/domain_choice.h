@@ -1,5 +1,9 @@
 /*
  * domain_choice.h - the topology domain in which a group's preemption costs least.
+ *
+ * kube-scheduler scores domains as if all potential victims were gone, so one that needs more
+ * evictions can win. Here a unit that spans domains costs all its pods. The children of a tree
+ * compare their domains only by the lower-priority pods on the nodes that they would need.
  */
 #ifndef MST_DOMAIN_CHOICE_H
 #define MST_DOMAIN_CHOICE_H

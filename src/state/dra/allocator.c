@@ -1,6 +1,10 @@
 /*
  * allocator.c - the depth-first search for the devices of a pod's claims on one node.
  *
+ * Unlike in v1.37, a device picked for admin access stays available to later requests, and a device
+ * of another node causes no selector error (both not with --profile upstream). As there, an
+ * allocated device that has vanished from its slice stops consuming counters.
+ *
  * Invariants: the first solution is kube-scheduler's. Pruning skips only branches that hold neither
  *             a solution nor an error. The recursion is bounded by MST_PICKS_MAX.
  */

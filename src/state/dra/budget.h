@@ -5,6 +5,12 @@
  * the claims of other namespaces (nominated pods, parked gangs) has a second, smaller one, so a
  * tenant cannot make another's attempt fail. Each namespace earns steps with time.
  *
+ * At the default filterTimeout of 10 s, with which all three grow: a node gets 200,000 checks of a
+ * device, an attempt 20 million steps, and a namespace earns 5 million steps a second. 0s removes
+ * the last two. An attempt that is cut off binds and evicts nothing, clears its nominations, and is
+ * repeated after 2 s, doubling up to 5 min. While a namespace has no steps, its nominated pods
+ * block all free devices of their nodes. --profile upstream limits only the node, 25 times as high.
+ *
  * Invariants: a remembered result (memo.c) costs nothing. Work that is cut off is not remembered,
  *             and the verdicts of that run are dropped. A preview changes no later cost.
  */

@@ -1,5 +1,7 @@
 /*
  * constraints.c - matchAttribute and distinctAttribute, checked against the picks so far.
+ *
+ * As in v1.38, versions are compared without their build metadata, except with --profile upstream.
  */
 #include "cluster/copy.h"
 #include "dra/allocator_internal.h"

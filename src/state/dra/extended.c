@@ -1,5 +1,9 @@
 /*
  * extended.c - the claim for a pod's extended resources on nodes without a device plugin for them.
+ *
+ * kube-scheduler counts its consumed capacity twice until it sees the claim, and does not refresh
+ * an updated class. muster does neither. The pod is bound only if the server has kept its
+ * status.extendedResourceClaimStatus.
  */
 #include "base/sort.h"
 #include "cluster/copy.h"

@@ -3,6 +3,9 @@
  *
  * A label is a level only if it tells such nodes apart, and does so differently from the others.
  *
+ * A label that splits an NVLink domain is skipped. A node that lacks its rack's zone or model is
+ * outside that rack, and a model from a label is never compared with one from a device.
+ *
  * Invariants: the result depends only on the nodes, their devices and the arguments.
  * Not here:   how gangs use the levels (placement/compact.h).
  */
