@@ -1,6 +1,9 @@
 /*
  * client_files.c - authorities and client certificates that are renewed in their files.
  *
+ * The CA and the key pair rotate independently. The failures that prompt a look are a 401, a failed
+ * TLS handshake, and a connection that closes without an answer.
+ *
  * Owns:       what the files had when they were last in order, and what is wrong with them now.
  * Invariants: what is in use was whole when it was read, and the key belongs to the certificate. A
  *             problem changes nothing and is said once, until it is another one. A client that

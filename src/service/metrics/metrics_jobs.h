@@ -1,5 +1,7 @@
 /*
  * metrics_jobs.h - waits and evictions of jobs, by team queue.
+ *
+ * DELETE on /metrics resets neither these counters nor those of team queues.
  */
 #ifndef MST_METRICS_JOBS_H
 #define MST_METRICS_JOBS_H
