@@ -1,5 +1,12 @@
 /*
  * kueue.c - Kueue's groups of plain pods, and the pod sets of its Workloads as "WORKLOAD+SET".
+ *
+ * Serving and fast-admission groups are no gangs. A pod set is a gang only with kueueWorkloads, and
+ * needs the pod annotation kueue.x-k8s.io/workload of Kueue v0.14. Its minimum is the admitted
+ * count, and `muster status` does not show it.
+ *
+ * The annotation podset-required-topology is not enforced, so a simulation of such a job needs
+ * topology-key instead.
  */
 #include "adapters/store_internal.h"
 

@@ -3,6 +3,14 @@
  *
  * A tree has no minimum of pods at its root. The part of minMember that roles and subgroups do not
  * cover becomes the minimum of a leaf with the remaining pods, and then more required subgroups.
+ *
+ * If not all members fit, they start by their own priority, and then by the index in their name.
+ * A Volcano Job that has its minimum but still lacks pods waits until its newest pod is 5 s old.
+ *
+ * Volcano's controller marks a pod only after it is created, so a pod that names the scheduler
+ * volcano waits for that. It does not wait if it has another marker or the annotation
+ * scheduling.muster/ignore-group, or if muster cannot list Volcano's PodGroups. Deleting the CRD
+ * does not end the wait until muster restarts.
  */
 #include "adapters/network.h"
 #include "adapters/waits.h"
