@@ -4,6 +4,20 @@
  *
  * A message is prose, then facts in brackets, then the kept nodes. Versions that know no facts read
  * labelled times from the prose, and take all words after the label of kept nodes for node names.
+ *
+ * Fact                             | Meaning
+ * ---------------------------------|-------------------------------------------------------------
+ * [nodes n1 n2*4]                  | the reserved nodes; after 2 KiB, "+66" counts the other places
+ * [moves only to start by TIME]    | the first estimate of a holder within its guarantee
+ * [teammates may pass until TIME]  | the end of that exception (reservation_apply.c)
+ * [room in Q, passable until TIME] | it holds room under Q's limit; "and" joins nested limits
+ * [no room before TIME]            | the end of the pause of this job and its equals
+ * [first in its team]              | it keeps its turn against other users, of whom one waits
+ *
+ * Times are RFC 3339, and are cut at twice the longest patience. A reader ignores unknown facts,
+ * nodes, pods and queues, and the nodes of a reservation past its limit. An unreadable message
+ * counts as absent. A restored holder plans again before any attempt; that it had lapsed earlier is
+ * forgotten.
  */
 #ifndef MST_BACKLOG_FACTS_H
 #define MST_BACKLOG_FACTS_H

@@ -4,6 +4,10 @@
  * An autoscaler adds nothing for a leader that fits, and does not see placeholders. The followers
  * become pods only once the leader is bound. Without a sign of an autoscaler, a leader starts only
  * if a node may have been bought for it: it fits now, and would not without the added nodes.
+ *
+ * The whole gang must fit its quotas and its queue's limit, and have no open or refused
+ * ProvisioningRequest. While its followers wait, no second leader starts alone whose followers
+ * could use its node. That holds other namespaces back for at most 15 minutes.
  */
 #include "backlog/growth.h"
 #include "cluster/whatif.h"

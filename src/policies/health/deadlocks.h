@@ -4,6 +4,11 @@
  * The rule applies to gangs for which nobody has set `releaseBrokenAfter`. A release must also wait
  * for what mst_release_obstacle names, but does so without an Event.
  *
+ * The costlier gang has the higher priority, or else more live members, or else broke later, or
+ * else is older. It must have been Broken for 20 minutes, and the cheaper one for 30. Bare pods and
+ * services are never released. Gangs still block each other if a repair needs two releases, or
+ * awaits a pod that never ends. A waiting job of higher priority can take the freed nodes.
+ *
  * Invariants: the state only says when to look again, so a new leader decides alike.
  */
 #ifndef MST_HEALTH_DEADLOCKS_H

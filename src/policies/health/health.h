@@ -1,6 +1,11 @@
 /*
  * health.h - the live health of gangs that have started.
  *
+ * A release delay counts from the condition's transition, which the first evidence of a loss
+ * resets. After a failover during a release, the remaining members can wait for another delay. A
+ * new leader counts each succeeded pod that still exists, and misses those that were deleted in
+ * between.
+ *
  * Invariants: a gang that was never unhealthy causes no write, unless it has a release delay; no
  *             gang becomes Broken or is released while successes may be missing; a gang that has
  *             lost no member is never released for being Broken.

@@ -1,5 +1,9 @@
 /*
  * rescue.h - finds the broken gangs that need no release, because room is about to become free.
+ *
+ * If gangs of three and five nodes lose one each, that of three is released even if it broke later.
+ * A gang is spared only if its replacements exist and its team queue admits them, and a branch of a
+ * tree never is. Each is judged alone, so two may wait for the same node.
  */
 #ifndef MST_HEALTH_RESCUE_H
 #define MST_HEALTH_RESCUE_H

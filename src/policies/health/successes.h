@@ -1,5 +1,10 @@
 /*
  * successes.h - succeeded members make up for absent ones in a native gang.
+ *
+ * Only successes of the present run count, with these exceptions. Pods without an owner count,
+ * unless they ended before the PodGroup was created, or had reached the minimum before the newest
+ * member was. In a tree, a finished branch with another owner counts if it ended after the present
+ * run began.
  */
 #ifndef MST_SUCCESSES_H
 #define MST_SUCCESSES_H

@@ -4,6 +4,7 @@
  * Only pods that this scheduler has bound count, because a tenant can send any pod to any node.
  * The refused pod that closes a node stores that in MST_COND_NODE_CLOSED, since muster may not
  * write to nodes.
+ * Once that pod is deleted, the commands no longer show the closure, and a failover ends it.
  *
  * State   | The node is | Next
  * --------|-------------|------------------------------------------------------------------

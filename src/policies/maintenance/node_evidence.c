@@ -1,5 +1,9 @@
 /*
  * node_evidence.c - see node_evidence.h.
+ *
+ * A missing or unexecutable command never counts, nor does a crash, a restart of a container or a
+ * failed pull. A job's retries count only if the message blames NVIDIA's driver or a missing hook,
+ * so with other faults a sound Job can use up its retries before the node closes.
  */
 #include "maintenance/node_evidence.h"
 

@@ -4,6 +4,10 @@
  * A job that is released, is scaled up or keeps crashing begins anew. No object would show when, so
  * one of its pods stores the time as the transition of MST_COND_AGE.
  *
+ * A crash is the failure or deletion of a pod without DisruptionTarget on an open node. Each pod
+ * counts from its own creation in an array, without a known workload, and in a workload that is
+ * older than its time limit. A job that is scaled while no replica of muster runs keeps its age.
+ *
  * Owns:       mst_runtime.submitted_s and workload_s.
  * Invariants: a job is never younger than its pod.
  */

@@ -1,6 +1,13 @@
 /*
  * provision.h - one ProvisioningRequest for each gang that does not fit.
  *
+ * A request is named muster-<group UID>-<try>, and its templates add -<index>. It counts all
+ * members that the minimum lacks, except gated ones, because the autoscaler subtracts free capacity
+ * itself. A try that fails, expires, is revoked or deleted, or whose members change, is followed by
+ * a pause that doubles from 1 to 30 minutes. A provisioned request gets 15 minutes beyond its
+ * timeout. A request survives a failover with its timeout. Without the right to list requests, a
+ * failure goes unnoticed.
+ *
  * Invariants: a gang has at most one request, which is created after its templates; only a failed
  *             attempt creates one. Members are hidden from ordinary scale-up only during a try
  *             or after the autoscaler has refused one, and every try has a deadline.

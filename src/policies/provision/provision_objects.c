@@ -1,5 +1,9 @@
 /*
  * provision_objects.c - creates and deletes the PodTemplates and the ProvisioningRequest of a try.
+ *
+ * The root group owns them. Without a native PodGroup the gang's group object does, or else a
+ * member, and the annotation scheduling.muster/gang names the gang. No annotation selects the class
+ * or adds parameters.
  */
 #include "api/kinds.h"
 #include "cluster/text.h"

@@ -4,6 +4,10 @@
  * The autoscaler puts the requested pods on free capacity first, and then grows one node group.
  * Under pod affinity, the first free node thus decides the domain, even one that cannot grow. So
  * each turn excludes all domains with free capacity but one, and the last turn excludes them all.
+ *
+ * The domain in which most members fit has the first turn, and at most four domains get one.
+ * Members that differ in selector, node affinity, tolerations or domain may need several node
+ * groups, so ordinary scale-up follows their refusal even without provisioningFallback.
  */
 #include "base/sort.h"
 #include "provision/provision_internal.h"

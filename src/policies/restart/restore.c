@@ -3,6 +3,10 @@
  *
  * Sizes, ranks and times come from the message alone. A bound member of the same size lends its
  * constraints, ports and devices. A pending pod lends nothing, because a tenant can make any.
+ *
+ * Without such a member, a stand-in keeps of its claims only the classes and numbers of devices. A
+ * gang without a pod or native group stores no hold, and a service stores its own only on a pod
+ * outside a gang. The message holds 32 KiB, which is several hundred stand-ins.
  */
 #include "base/sort.h"
 #include "cluster/journal.h"

@@ -5,6 +5,9 @@
  * The members of one older node get their stand-ins early, on the new node. Nobody knows which node
  * is drained next, so these stand-ins only keep the room, and make way for those of any real loss.
  *
+ * The older node must have the same instance type. A node is not kept if a Broken gang needs it, or
+ * if it seems bought for a waiting job. No team is charged for it.
+ *
  * Invariants: which nodes are kept follows from the objects and the time. No more nodes are kept
  *             than older ones run members, and none beyond MST_KEEP_NS after its creation.
  */
