@@ -2,6 +2,8 @@
  * preflight_rbac.c - the permissions that muster needs, and whether roles in files grant them.
  *
  * The build embeds deploy/base/rbac.yaml, so the check cannot drift from the manifests.
+ *
+ * In files, permissions granted through groups or aggregated roles are not resolved.
  */
 #include "api/availability.h"
 #include "preflight/preflight.h"

@@ -2,7 +2,7 @@
  * usage.c - how many devices of a class exist and are used, and which pods hold them.
  *
  * A device is used if it is allocated, even in part, or if other partitions have taken its
- * counters. Admin access is no use.
+ * counters. Admin access does not count.
  */
 #include "base/sort.h"
 #include "dra/allocator_internal.h"
