@@ -186,7 +186,7 @@ monitoring:
   # The account that may read /metrics.
   serviceAccount: {namespace: monitoring, name: prometheus-k8s}
   # A Secret in the release's namespace with that account's token, such as {name: scraper, key: token}.
-  # By default, Prometheus reads its own token from a file, which OpenShift refuses.
+  # By default, Prometheus reads its own token from a file (bearerTokenFile), which OpenShift refuses.
   tokenSecret: {}
   # The ServiceMonitor's tlsConfig. By default, it does not check muster's certificate.
   tlsConfig: {}

@@ -1,6 +1,10 @@
 /*
  * tracking.h - the finalizer by which the Job controller knows the pods that it has yet to count.
  *
+ * muster removes it from a victim in the patch of pods/status that sets DisruptionTarget, just
+ * before the deletion. If the victim stays after all, muster adds it again, as does the next
+ * leader. If an admission policy refuses the removal, muster logs that once, and evicts anyway.
+ *
  * Source: kubernetes v1.37 pkg/controller/job/job_controller.go, getValidPodsWithFilter.
  */
 #ifndef MST_TRACKING_H
