@@ -4,6 +4,10 @@
  * Nobody asked for that gang. It could be released as Broken or preempted whole, and its pending
  * pods would wait for each other.
  *
+ * muster can find such a job after an upgrade, for example. The evidence counts once the job is
+ * whole, its JobSet restarts, or none of its pods runs or has succeeded. Until then its pods start
+ * as they fit.
+ *
  * Invariants: a run is judged at its first layout, so a gang that is being bound or that loses a
  *             member stays one.
  */

@@ -4,6 +4,9 @@
  * It is a copy of the leader where both have one template, because that includes what admission
  * adds. It has no volumes: theirs do not exist yet.
  *
+ * A model from a template lacks injected containers and LimitRange defaults. It holds only the
+ * node-local devices of ResourceClaimTemplates that the leader uses too.
+ *
  * Invariants: it depends only on fields that recordings and redacted snapshots keep.
  */
 #include "adapters/followers.h"

@@ -1,6 +1,16 @@
 /*
  * gang_evidence.c - see gang_evidence.h.
  *
+ * The job needs two pods with accelerators: claims, or extended resources other than known network
+ * and helper devices. Claims do not count for `size`, which is the only row for a RayCluster. A
+ * plain Job is no gang by its size, because shards of batch inference look the same.
+ *
+ * There is no evidence if those pods have more completions than parallelism, in a Job with a
+ * scheduling.schedulingPolicy, or with Pathways' --num_elastic_slices above 0. A count below the
+ * number of pods shows an elastic job, which leaves only tpu-slice and exclusive-topology. An
+ * elastic PyTorchJob without minAvailable has its minimum raised to the count, up to its number of
+ * pods.
+ *
  * Invariants: what is in doubt is no evidence, because a false gang may never start. A tenant who
  *             forges a verdict gets only what the gang annotation or minAvailable would give.
  */

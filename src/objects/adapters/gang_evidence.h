@@ -3,7 +3,7 @@
  *
  * Invariants: a verdict holds no text of the manifest, so it can be shown and stored.
  * Not here:   what a verdict does to a gang (adapters/inference.c, adapters/evident.c).
- * Source:     inferred-gangs.md, "Evidence".
+ * Source:     docs/gangs.md#evidence.
  */
 #ifndef MST_GANG_EVIDENCE_H
 #define MST_GANG_EVIDENCE_H

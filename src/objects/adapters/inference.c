@@ -1,6 +1,15 @@
 /*
  * inference.c - see inference.h.
  *
+ * A JobSet's succeeded Jobs leave its minimum until it restarts. A replicated job that waits for
+ * another to complete is a separate gang. So is one that waits for readiness in these cases: the
+ * JobSet has gang-per-job or exclusive topology; it, the job or the gang's first job has a
+ * topology-key; the job's priority class differs from the first job's, or only it selects a TPU
+ * slice; or eight jobs before it already wait.
+ *
+ * A TrainJob is not watched, because its JobSet has the final counts. A SparkApplication in client
+ * mode is no gang.
+ *
  * Invariants: it reads only fields that the schemas in api/kinds_foreign.c select, so recordings
  *             and redacted snapshots give the same gangs. A malformed count reads as absent: the
  *             operator creates no pods for such an object.

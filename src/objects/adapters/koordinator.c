@@ -2,6 +2,8 @@
  * koordinator.c - Koordinator's gangs, declared by annotations or by a PodGroup.
  *
  * Gangs that must start together are one tree, named after the first of them in bytewise order.
+ *
+ * The annotations mode, waiting-time, total-number and match-policy change nothing.
  */
 #include "adapters/network.h"
 #include "api/unmodelled.h"

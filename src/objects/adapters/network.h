@@ -3,6 +3,10 @@
  *
  * The engine knows topology only by node labels. HyperNodes list their nodes instead, so each tier
  * becomes a label in memory, whose value is the node's widest HyperNode of at most that tier.
+ *
+ * A gang that allows tier 2 stays in a HyperNode of tier 1 if it fits. A tier above the highest is
+ * the whole cluster. Nodes are selected by exactMatch, regexMatch or labelMatch, but children only
+ * by exactMatch. A layer's key is its first labelKey in the ClusterNetworkTopology `default`.
  */
 #ifndef MST_ADAPTERS_NETWORK_H
 #define MST_ADAPTERS_NETWORK_H

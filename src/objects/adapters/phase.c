@@ -1,6 +1,12 @@
 /*
  * phase.c - the phase and the pod counts in the status of a Volcano PodGroup.
  *
+ * Only a profile named volcano writes it, and never writes Pending. Inqueue needs room in the queue
+ * but not in the cluster, because an autoscaler adds none for pods that do not exist. Running means
+ * that minMember pods are bound or have succeeded, Unknown that a required member of a running
+ * group is unschedulable, and Completed that all have finished. The CRD has no /status, so the
+ * patch goes to the object.
+ *
  * Invariants: the phase stays Pending, in which Volcano's Job controller and the Training Operator
  *             create no pods, only while the group awaits admission (admission.h).
  *             It leaves Running only after SETTLE_NS, because Unknown can

@@ -3,6 +3,11 @@
  *
  * Succeeded members make up the difference first. If a running gang is still short after a grace
  * period, the missing members are taken to be gone and the pending ones need not wait for them.
+ *
+ * kube-scheduler counts terminating members but not succeeded ones. A worker that failed after its
+ * siblings had succeeded would then wait for ever, and a restarted gang would start in pieces.
+ * Unless the group object has an owner, only successes under the newest member's owner count, or a
+ * CronJob's last run would cancel the next run's gang.
  */
 #include "adapters/store_internal.h"
 

@@ -1,6 +1,10 @@
 /*
  * undeclared.h - the jobs of several pods that are no gangs, and that one line would make gangs.
  *
+ * The Event PartialStart covers Jobs, CronJobs, JobSets, RayClusters, RayJobs, elastic PyTorchJobs
+ * and SkyPilot's clusters, once per job and run of the scheduler. It skips a job that already has
+ * the pods that its gang would need.
+ *
  * Owns: a record for each such workload object. A service or a job that has declined has none.
  */
 #ifndef MST_ADAPTERS_UNDECLARED_H

@@ -3,6 +3,11 @@
  *
  * A task group without pods does not hold the others, because they may be what creates it. Its
  * members are reported as expected instead; those that get placeholders count towards the minimum.
+ *
+ * Unlike YuniKorn, this accepts minMember 0, which KubeRay writes, and a missing minResource. After
+ * the timeout, which counts from the first attempt, Soft schedules the pods one by one. Hard leaves
+ * them pending, where YuniKorn would fail them. The application can then shrink without becoming
+ * Broken.
  */
 #include "adapters/adapter_internal.h"
 #include "api/unmodelled.h"
