@@ -13,7 +13,8 @@
  *   checksum  a hash of `answers`
  *   answers   JSON with the jobs of each namespace, and absolute times. The first ConfigMap also
  *             has the tree of teams. Beyond 900 kB (about 2,500 jobs), `rows` is false and what
- *             only `jobs -A` needs is left out. Beyond about 3,000, the largest namespaces are null.
+ *             only `jobs -A` needs is left out. Beyond about 3,000, the largest namespaces are
+ *             null.
  *
  * Invariants: an answer completes a live row only for the very pods that it was made for. Nothing
  *             that a tenant submits can spoil the answers for another namespace. A list of all
