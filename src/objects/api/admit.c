@@ -1,6 +1,11 @@
 /*
  * admit.c - what the API server's admission plugins and creation strategies do to a new object.
  *
+ * v1.37 fills in a group's default preemptionPolicy before admission, and so refuses a group whose
+ * class says Never unless the group says so too. Profile muster fills it in afterwards, as v1.38
+ * does. Like v1.38, it also gives a CompositePodGroup a finalizer, so that deleting it does not
+ * orphan its children.
+ *
  * Source: kubernetes v1.37 plugin/pkg/admission/priority and the
  *         strategies of pkg/registry.
  */

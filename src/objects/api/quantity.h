@@ -2,6 +2,7 @@
  * quantity.h - resource.Quantity, exact: parse, compare, add, round, print.
  *
  * The value is a whole number of nano-units in 128 bits (±1.7e29 units). Larger inputs saturate.
+ * A conversion to int64 saturates too. In Kubernetes it wraps around or gives 0.
  * Source: kubernetes v1.37 apimachinery pkg/api/resource/quantity.go.
  */
 #ifndef MST_QUANTITY_H

@@ -1,6 +1,9 @@
 /*
  * requests.c - what a pod asks of a node, in all the variants the scheduler needs.
  *
+ * During a resize, a pod counts with the largest of its desired, allocated and actuated sums. The
+ * maximum is not taken per container.
+ *
  * Invariants: sums are exact quantities and are rounded once, at the end; upstream's maps become
  *             small lists searched linearly, since a pod names a handful of resources.
  * Source:     kubernetes v1.38 component-helpers resource/helpers.go.

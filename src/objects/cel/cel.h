@@ -5,9 +5,11 @@
  * can disagree near the limit. A few expressions that Kubernetes rejects are evaluated: those with
  * a list whose element type must be inferred from its uses, such as [?optional.none(), 1]. sum()
  * over a duration and a timestamp is an error only here.
+ * The simpler count of steps suffices, because only pathological expressions reach the limit.
  *
  * Invariants: the result depends on the expression and the device alone, so callers may cache it.
  *             An expression that cannot be evaluated is an error, never false.
+ * Source:     kubernetes v1.37 k8s.io/dynamic-resource-allocation/cel, with cel-go v0.29.2.
  */
 #ifndef MST_CEL_H
 #define MST_CEL_H

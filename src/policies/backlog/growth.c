@@ -4,6 +4,12 @@
  * A node that joins shows no autoscaler, because people add and repair nodes too. Without a label,
  * a taint or the setting, a gang gains only the nodes that have just become usable.
  *
+ * With team queues, a job can still lose its turn. Shares grow with each node, so the fair order
+ * can change while nodes open. And if a standalone pod is first in that order while another team's
+ * gang keeps the node, that team's older pods may pass the gang. A gang also loses its turn if a
+ * spot node is replaced only after its restart hold has ended, and other jobs have taken its older
+ * nodes.
+ *
  * Invariants: a hold ends at most MST_KEEP_NS after its last node, and ALLOWANCE_NS after its
  *             first. Beyond that allowance, a gang's holds take one part in REST_FACTOR of
  *             its wait.

@@ -8,6 +8,10 @@
  * timeout. A request survives a failover with its timeout. Without the right to list requests, a
  * failure goes unnoticed.
  *
+ * The class best-effort-atomic-scale-up grows one node group, by at most Cluster Autoscaler's
+ * --max-nodes-per-scaleup. Its booking expires after 10 minutes, and does not keep other pods off
+ * the nodes.
+ *
  * Invariants: a gang has at most one request, which is created after its templates; only a failed
  *             attempt creates one. Members are hidden from ordinary scale-up only during a try
  *             or after the autoscaler has refused one, and every try has a deadline.

@@ -6,6 +6,9 @@
  * that is tried first, but if that node takes the pod, nobody else is asked. Profile upstream has
  * it, because it can be seen; profile muster does not.
  *
+ * PodTopologySpread signs no pod while it has default constraints, so batching does nothing unless
+ * its arguments have `defaultingType: List` and no constraints.
+ *
  * Owns:       the list of nodes by name with their scores.
  * Invariants: nothing here changes what a pod's own evaluation says of a node.
  * Source:     kubernetes v1.37 pkg/scheduler/framework/runtime/batch.go.

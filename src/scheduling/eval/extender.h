@@ -11,6 +11,9 @@
  * is bound through the API server. Changes to a returned node's labels or taints are ignored, and
  * an unknown node is an error. Unlike in kube-scheduler, so is text after the answer's JSON value.
  *
+ * The entity stays in the queue while it waits, so a new one of higher priority goes first. An
+ * attempt for a group of n members starts over up to 2n times.
+ *
  * Owns:       questions and answers of one entity's attempt. Borrows the configuration.
  * Invariants: `open` counts the questions that were sent or noted and have no answer.
  */

@@ -7,8 +7,9 @@
  * Source: kubernetes v1.37
  *         pkg/scheduler/framework/plugins/interpodaffinity/plugin.go, filtering.go, scoring.go
  *
- * Differs: a pair of the counters vanishes at zero and is never negative, in both profiles: counts
- * are exact here, so the question of the two profiles (README, InterPodAffinity) does not arise.
+ * Differs: a pod that matches its own required affinity may start as the first of its kind if no
+ * domain has a matching pod. kube-scheduler forgets a domain only when its count is exactly 0, not
+ * when it is negative. Counts are exact here, and never negative, in both profiles.
  */
 #include "plugins/inter_pod_affinity_internal.h"
 #include "plugins/registry.h"

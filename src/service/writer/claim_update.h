@@ -5,6 +5,9 @@
  * a patch to their JSON form and encodes them anew. It then refuses its own change to an immutable
  * field. Only a protobuf response has the stored bytes.
  *
+ * That happens before v1.38, to parameters with spaces or unsorted keys, as the Python client
+ * writes them.
+ *
  * Source: kubernetes v1.37 pkg/apis/resource/validation; k8s.io/api resource/v1/generated.proto.
  */
 #ifndef MST_CLAIM_UPDATE_H

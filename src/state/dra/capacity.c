@@ -1,5 +1,9 @@
 /*
  * capacity.c - consumable capacity: rounding a request by the device's policy, and whether it fits.
+ *
+ * As in v1.38, a name without a domain has that of the driver, so requesting it both with and
+ * without the domain is an error, and a negative request is refused before it is rounded.
+ * --profile upstream has neither correction.
  */
 #include "dra/allocator_internal.h"
 #include "dra/cards.h"

@@ -1,6 +1,13 @@
 /*
  * checks.c - whether one device can serve one request, and the messages of the errors.
  *
+ * A selector that reads a missing attribute is an error, not a mismatch. So is a request for all
+ * devices of an incomplete or invalid pool. Devices that are in use, or that come after the first
+ * solution, cause no error.
+ *
+ * As in v1.38, a device is not allocated exclusively while a share of it is in use, which can
+ * happen after allowMultipleAllocations is turned off. --profile upstream lacks that check.
+ *
  * Invariants: the order is kube-scheduler's, because it decides which CEL errors surface.
  */
 #include "dra/allocator_internal.h"

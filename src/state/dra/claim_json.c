@@ -1,5 +1,7 @@
 /*
  * claim_json.c - the JSON bodies of writes to claims.
+ *
+ * An allocation's copy of the driver's parameters keeps null values and the digits of numbers.
  */
 #include "base/time_text.h"
 #include "dra/allocator_internal.h"

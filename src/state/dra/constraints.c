@@ -2,6 +2,7 @@
  * constraints.c - matchAttribute and distinctAttribute, checked against the picks so far.
  *
  * As in v1.38, versions are compared without their build metadata, except with --profile upstream.
+ * Unlike in v1.38, a list attribute is no error while its gate is off.
  */
 #include "cluster/copy.h"
 #include "dra/allocator_internal.h"

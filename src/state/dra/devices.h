@@ -1,6 +1,8 @@
 /*
  * devices.h - Dynamic Resource Allocation: the published devices, the claims and who holds what.
  *
+ * After a failover, the allocations that exist are kept, unless their gang no longer fits.
+ *
  * Owns:       copies of slices, classes, taint rules and claims; cluster->devices points here.
  * Invariants: device state follows the cluster's transactions. Placing a pending pod allocates its
  *             claims, removing every user of a claim in a trial frees its devices, and a rollback

@@ -1,6 +1,8 @@
 /*
  * memo.c - remembers compiled selectors and the results of evaluations and searches.
  *
+ * It keeps up to 64 MiB, so an attempt that spent its budget is continued by the next.
+ *
  * Invariants: a key holds all that its result depends on, so no entry is ever stale. Entries are
  *             dropped together, between attempts. Those of a preview end with it, because previews
  *             are not recorded and what is remembered decides what an attempt costs.

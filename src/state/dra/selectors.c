@@ -1,6 +1,10 @@
 /*
  * selectors.c - CEL selectors, compiled on first use and evaluated once for equal devices.
  *
+ * Under a budget (budget.h), one selector may spend 10 million steps on slow operations. That
+ * allows about 16,000 conversions of a double to text, or about 50 ranges in case-insensitive
+ * patterns with non-ASCII characters.
+ *
  * Invariants: a slice caches only results that the memo holds too, so that cache changes no cost.
  */
 #include "cluster/text.h"
