@@ -115,16 +115,6 @@ class IdleGpus(Case):
 
 
 class Course(Case):
-    """The advice of "Keep GPUs for a course" in teams.md."""
-
-    VALUES = textwrap.dedent("""\
-        queues:
-          list:
-          - {name: vision, namespaces: [vision], guarantee: {nvidia.com/gpu: 56}}
-          - {name: speech, namespaces: [speech], guarantee: {nvidia.com/gpu: 56}}
-          - {name: course, namespaces: [course], guarantee: {nvidia.com/gpu: 16}}
-        """)
-
     def teach(self, values):
         """The list changes at hour 1, the students come at hour 2, and the old list returns at hour 4."""
         lists = [
@@ -137,7 +127,7 @@ class Course(Case):
         return Practice("queues: {source: ConfigMap}", lists, busy, students)
 
     def test_the_students_start_at_once_and_the_teams_get_the_gpus_back(self):
-        run = self.teach(self.VALUES)
+        run = self.teach(sample(("teams.md", "Keep GPUs for a course")))
         self.assertEqual(run.bound["student"], [2 * HOUR + GRACE] * 16)
         self.assertEqual(run.evicted, {"vision": [2 * HOUR], "speech": [2 * HOUR], "student": [4 * HOUR] * 16})
         self.assertEqual(self.teach(two_teams()).bound["student"], [])

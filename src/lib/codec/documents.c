@@ -442,6 +442,7 @@ static void report_json_error(struct reader *r, const char *text)
 {
     unsigned line = 0, col = 0;
     int used = 0;
+    /* NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): muster wrote the numbers. */
     if (sscanf(text, "line %u, column %u: %n", &line, &col, &used) == 2)
         text += used;
     mst_diag_add_at(r->diags, MST_DIAG_ERROR, line, col, "%s", text);

@@ -5,7 +5,7 @@
  * adds. It has no volumes: theirs do not exist yet.
  *
  * A model from a template lacks injected containers and LimitRange defaults. It holds only the
- * node-local devices of ResourceClaimTemplates that the leader uses too.
+ * node-local devices of ResourceClaimTemplates that the first pod uses too.
  *
  * Invariants: it depends only on fields that recordings and redacted snapshots keep.
  */

@@ -4,10 +4,10 @@
  * The followers are reported as expected members, from the leader's creation until they have all
  * been bound once. A follower that is lost later is missing like the member of any other gang.
  *
- * The leader waits if its placeholders exceed a quota or maxPlaceholders. It starts without them if
+ * The first pod waits if its placeholders exceed a quota or maxPlaceholders. It starts alone if
  * `placeholders` is Never, quotas cannot be listed, an autoscaler may add room, the workerTemplate
  * is invalid or of another revision, or Kueue has chosen its topology. Its followers then start
- * together later. If placeholders time out, the leader keeps running.
+ * together later. If placeholders time out, the first pod keeps running.
  *
  * An MPI launcher and Spark's executors get none if they have another scheduler, a declared group
  * or ignore-group. Nor does a launcher with another priority class than the workers, or whose job

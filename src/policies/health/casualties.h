@@ -6,7 +6,7 @@
  * Since the gang was last whole, any of these is evidence:
  * - A bound member is gone, terminates or has lost its node.
  * - A member that existed at the gang's start was placed, and is pending again.
- * - A leader is bound whose followers have never all been.
+ * - A first pod is bound whose followers have never all been.
  * - A restart hold is stored, or a condition Broken without MST_SAYS_INTACT.
  * - A new leader finds a native PodGroup that was Running with at least the present minimum.
  * - All its groups are native and have generation 1, which not every API server sets.
