@@ -59,7 +59,14 @@ class Starvation(Case):
         self.expect(run, {"late": [4 * HOUR, 8 * HOUR]})
         assert len(run.starts["fit"]) == 2
 
-    def test_a_borrower_that_has_restarted_does_not_count_with_its_age(self):
+    def test_one_eviction_does_not_expose_a_large_borrower_to_every_small_claim(self):
+        running = job("a/train", 4, at=1, run=12 * HOUR), sweep("a/notebook", 8, gpus=1, at=HOUR)
+        tests = [pod(f"owner/test-{i}", 1, at=(10 + i) * HOUR, run=1200) for i in range(14)]
+        jobs = *running, job("owner/big", 4, at=8 * HOUR, run=HOUR), tests
+        run = Run(nodes(5), *jobs, teams=[team("a"), team("owner", 32)], until=24 * HOUR)
+        assert run.evictions["train"] == [8 * HOUR], run.evictions
+
+    def test_a_large_borrower_is_spared_only_if_it_would_lose_more_work(self):
         """The gang has waited for 19 hours, and restarts ten minutes before the claim."""
         borrowers = sweep("a/tune", 8, gpus=1), job("a/train", 2, at=60)
         owners = job("owner/first", 2, at=1, run=19 * HOUR), job("owner/again", 2, at=19 * HOUR + 600, run=2400)

@@ -26,6 +26,7 @@
 /* What an eviction destroys. */
 struct mst_toll {
     int64_t start_ns; /* The work since then is lost; INT64_MAX: none is. */
+    int64_t aged_ns;  /* the same, as if no restart had happened */
     double size;      /* see mst_unit_fraction */
 };
 
