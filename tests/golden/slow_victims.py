@@ -24,6 +24,12 @@ class SmallJobs(Case):
         run = Run(nodes(3), borrowers(3, 600), pod("b/nb", gpus=1, at=HOUR), pod("b/whole", at=HOUR + 10), teams=TEAMS)
         self.expect(run, {"t2": [HOUR], "t1": [HOUR + 10]}, nb=[HOUR + 600], whole=[HOUR + 610])
 
+    def test_a_notebook_leaves_the_room_to_the_borrower_that_has_cleared_it(self):
+        running = [job("c/old"), job("c/young", at=10), job("a/slow", at=60, grace=600)]
+        run = Run(nodes(3), running, job("a/urgent", at=HOUR, rank="high"), pod("b/nb", gpus=1, at=HOUR + 60),
+                  teams=[*TEAMS, team("c")])
+        self.expect(run, {"slow": [HOUR], "young": [HOUR + 60]}, urgent=[HOUR + 600], nb=[HOUR + 90])
+
     def test_a_pod_that_its_user_has_deleted_is_not_awaited(self):
         run = Run(nodes(2), job("a/t"), pod("a/ending", grace=3000, delete=HOUR - 10), pod("b/nb", gpus=1, at=HOUR),
                   teams=TEAMS, until=HOUR + 100)
@@ -66,7 +72,17 @@ class Hours(Case):
                   job("a/young", at=120, grace=24 * HOUR), job("b/owner", at=2 * HOUR), teams=TEAMS)
         self.expect(run, {"young": [2 * HOUR], "quick": [3 * HOUR]}, owner=[3 * HOUR + 30])
 
-    def test_so_does_a_slow_one_that_leaves_sooner(self):
+    def test_but_no_training_goes_for_a_second_filler(self):
+        fillers = [job(f"a/fill{i}", at=60 + i, rank="filler", grace=2 * HOUR) for i in range(2)]
+        run = Run(FILLER, nodes(3), job("a/train"), fillers, job("b/owner", at=2 * HOUR), teams=TEAMS)
+        self.expect(run, {"fill1": [2 * HOUR], "fill0": [3 * HOUR]}, owner=[4 * HOUR + 1])
+
+    def test_nor_a_teammate_for_a_second_borrower(self):
+        run = Run(nodes(3), job("b/train"), borrowers(2, 2 * HOUR), job("b/owner", at=2 * HOUR, rank="high"),
+                  teams=TEAMS)
+        self.expect(run, {"t1": [2 * HOUR], "t0": [3 * HOUR]}, owner=[4 * HOUR + 1])
+
+    def test_a_slow_borrower_goes_if_it_leaves_sooner(self):
         run = Run(nodes(3), borrowers(2, 2 * HOUR), job("a/young", at=600, grace=24 * HOUR),
                   job("b/owner", at=2 * HOUR), teams=TEAMS)
         self.expect(run, {"young": [2 * HOUR], "t1": [3 * HOUR]}, owner=[5 * HOUR])

@@ -3,7 +3,7 @@
  *
  * The API server may protect a pod, which is then the job's last choice. And under team queues, a
  * job looks for other victims once it has awaited a slow one for an hour (share/leaving.c). A pod
- * that would leave even later is no choice at all.
+ * that would leave even later is passed over, but not at the cost of more valuable work.
  *
  * Invariants: a result without such a pod stands, so no other job pays for a second search. A job's
  *             slow victims are those on its nominated nodes, so a new leader finds the same ones.
@@ -143,9 +143,31 @@ bool mst_second_search_begin(const struct mst_preempt *x, struct mst_second_sear
     return s->meets_protected || s->meets_slower;
 }
 
+typedef enum { LOSS_OF_FILLERS, LOSS_OF_OTHER_TEAMS, LOSS_OF_TEAMMATES } loss;
+
+static loss greatest_loss(const struct mst_second_search *s, const struct mst_victims *victims)
+{
+    const struct mst_cluster *c = s->x.fw->view.cluster;
+    const uint32_t team = mst_job_team(c, s->job);
+    loss greatest = LOSS_OF_FILLERS;
+    for (uint32_t i = 0; i < victims->n; i++) {
+        const uint32_t pod = victims->pods[i];
+        if (c->pods.v[pod].deleting || mst_pod_is_filler(c, pod))
+            continue;
+        if (mst_pod_team(c, pod) == team)
+            return LOSS_OF_TEAMMATES;
+        greatest = LOSS_OF_OTHER_TEAMS;
+    }
+    return greatest;
+}
+
 bool mst_second_search_end(const struct mst_second_search *s, const struct mst_preemption *second,
                            struct mst_preemption *out)
 {
+    /* A grace period is only an upper bound, which is no reason to evict more valuable work. */
+    if (!s->meets_protected && second->code == MST_SUCCESS &&
+        greatest_loss(s, &second->victims) > greatest_loss(s, &out->victims))
+        return true;
     /* The gang of a head is added to the victims after the search, and may have a slower pod. */
     if (second->code == MST_WAIT ||
         (second->code == MST_SUCCESS && !any_victim(&s->x, &second->victims, leaves_later))) {
