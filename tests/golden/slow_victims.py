@@ -20,6 +20,11 @@ class SmallJobs(Case):
         run = Run(nodes(5), borrowers(5, 600), notebooks, teams=TEAMS)
         self.expect(run, {"t4": [HOUR]}, **{f"nb{i}": [HOUR + 600] for i in range(5)})
 
+    def test_so_do_notebooks_of_two_priorities(self):
+        notebooks = [pod("b/nb0", gpus=1, at=HOUR), pod("b/nb1", gpus=1, at=HOUR + 10, rank="high")]
+        run = Run(nodes(3), borrowers(3, 600), notebooks, teams=TEAMS)
+        self.expect(run, {"t2": [HOUR]}, nb0=[HOUR + 600], nb1=[HOUR + 600])
+
     def test_a_job_that_does_not_fit_beside_the_others_evicts_at_once(self):
         run = Run(nodes(3), borrowers(3, 600), pod("b/nb", gpus=1, at=HOUR), pod("b/whole", at=HOUR + 10), teams=TEAMS)
         self.expect(run, {"t2": [HOUR], "t1": [HOUR + 10]}, nb=[HOUR + 600], whole=[HOUR + 610])
@@ -73,14 +78,14 @@ class Hours(Case):
         self.expect(run, {"young": [2 * HOUR], "quick": [3 * HOUR]}, owner=[3 * HOUR + 30])
 
     def test_but_no_training_goes_for_a_second_filler(self):
-        fillers = [job(f"a/fill{i}", at=60 + i, rank="filler", grace=2 * HOUR) for i in range(2)]
-        run = Run(FILLER, nodes(3), job("a/train"), fillers, job("b/owner", at=2 * HOUR), teams=TEAMS)
-        self.expect(run, {"fill1": [2 * HOUR], "fill0": [3 * HOUR]}, owner=[4 * HOUR + 1])
+        fillers = [job(f"a/fill{i}", at=60 + i, rank="filler", grace=4 * HOUR) for i in range(6)]
+        run = Run(FILLER, nodes(7), job("a/train"), fillers, job("b/owner", at=2 * HOUR), teams=TEAMS)
+        self.expect(run, {"fill5": [2 * HOUR]}, owner=[6 * HOUR])
 
     def test_nor_a_teammate_for_a_second_borrower(self):
         run = Run(nodes(3), job("b/train"), borrowers(2, 2 * HOUR), job("b/owner", at=2 * HOUR, rank="high"),
                   teams=TEAMS)
-        self.expect(run, {"t1": [2 * HOUR], "t0": [3 * HOUR]}, owner=[4 * HOUR + 1])
+        self.expect(run, {"t1": [2 * HOUR]}, owner=[4 * HOUR])
 
     def test_a_slow_borrower_goes_if_it_leaves_sooner(self):
         run = Run(nodes(3), borrowers(2, 2 * HOUR), job("a/young", at=600, grace=24 * HOUR),

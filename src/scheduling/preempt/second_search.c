@@ -3,7 +3,7 @@
  *
  * The API server may protect a pod, which is then the job's last choice. And under team queues, a
  * job looks for other victims once it has awaited a slow one for an hour (share/leaving.c). A pod
- * that would leave even later is passed over, but not at the cost of more valuable work.
+ * that would leave even later is no choice at all, and more valuable work does not go in its place.
  *
  * Invariants: a result without such a pod stands, so no other job pays for a second search. A job's
  *             slow victims are those on its nominated nodes, so a new leader finds the same ones.
@@ -161,16 +161,21 @@ static loss greatest_loss(const struct mst_second_search *s, const struct mst_vi
     return greatest;
 }
 
+static bool will_do(const struct mst_second_search *s, const struct mst_preemption *second,
+                    const struct mst_preemption *first)
+{
+    /* The gang of a head is added to the victims after the search, and may have a slower pod. */
+    if (any_victim(&s->x, &second->victims, leaves_later))
+        return false;
+    /* A grace period is only an upper bound, which is no reason to evict more valuable work. */
+    return s->meets_protected ||
+           greatest_loss(s, &second->victims) <= greatest_loss(s, &first->victims);
+}
+
 bool mst_second_search_end(const struct mst_second_search *s, const struct mst_preemption *second,
                            struct mst_preemption *out)
 {
-    /* A grace period is only an upper bound, which is no reason to evict more valuable work. */
-    if (!s->meets_protected && second->code == MST_SUCCESS &&
-        greatest_loss(s, &second->victims) > greatest_loss(s, &out->victims))
-        return true;
-    /* The gang of a head is added to the victims after the search, and may have a slower pod. */
-    if (second->code == MST_WAIT ||
-        (second->code == MST_SUCCESS && !any_victim(&s->x, &second->victims, leaves_later))) {
+    if (second->code == MST_WAIT || (second->code == MST_SUCCESS && will_do(s, second, out))) {
         *out = *second;
         return true;
     }

@@ -58,7 +58,7 @@ struct mst_device_usage mst_devices_usage(struct mst_devices *d, mst_sym class_n
         tally_node(d, row, &t);
     for (uint32_t i = 0; row == MST_ROW_NONE && i < d->cluster->nodes.count; i++)
         tally_node(d, i, &t);
-    return t.usage;
+    return t.usage; /* NOLINT(clang-analyzer-core.StackAddressEscape): `usage` has no pointer. */
 }
 
 struct mst_device_usage mst_devices_resource_usage(struct mst_devices *d, mst_sym resource,
