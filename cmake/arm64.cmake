@@ -7,6 +7,9 @@ set(CMAKE_C_COMPILER aarch64-linux-gnu-gcc)
 if(NOT CMAKE_SYSROOT) # CMake's trial builds have other directories, and inherit the value.
   set(CMAKE_SYSROOT ${CMAKE_BINARY_DIR}/sysroot)
 endif()
+# Only Debian's own linker looks there for the libraries that other libraries need.
+add_link_options("LINKER:-rpath-link=${CMAKE_SYSROOT}/usr/lib/aarch64-linux-gnu"
+                 "LINKER:-rpath-link=${CMAKE_SYSROOT}/lib/aarch64-linux-gnu")
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
 set(CMAKE_FIND_ROOT_PATH_MODE_LIBRARY ONLY)
 set(ENV{PKG_CONFIG_SYSROOT_DIR} ${CMAKE_SYSROOT})
