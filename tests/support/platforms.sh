@@ -5,6 +5,8 @@
 : "${work:?source debian_root.sh first}"
 readonly LOGIN=newcomer NEWCOMER=1000
 readonly CLONE="/home/$LOGIN/my projects/muster"
+# conda-forge's CMake and Python need new libraries. Beside old ones, they come from tools/toolchain.
+readonly APART='/^- \(cmake\|python\)>=/d'
 
 # select_platform NAME FOLDER - `conda` is a sed script for environment.yml, or empty for Debian's packages.
 # `cflags` is what Ubuntu's compiler turns on by itself.
@@ -15,9 +17,9 @@ select_platform() {
     debian-12) user=0 ;;
     debian-13) release=trixie ;;
     debian-testing) release=testing ;;
-    oldest) conda='s/>=/=/; s/^- make$/&=4.3/; s/^- xxhash=0.8$/&.0/' cflags=-D_FORTIFY_SOURCE=2 ;;
+    oldest) conda=$APART';s/>=/=/; s/^- make$/&=4.3/; s/^- xxhash=0.8$/&.0/' cflags=-D_FORTIFY_SOURCE=2 ;;
     like-ubuntu-24.04)
-        cflags=-D_FORTIFY_SOURCE=3
+        conda="$APART;" cflags=-D_FORTIFY_SOURCE=3
         for pin in ninja=1.11 xxhash=0.8.2 libcurl=8.5 pcre2=10.42; do
             conda+="s/^- ${pin%=*}>=.*/- $pin/;"
         done
@@ -51,7 +53,8 @@ bare() {
 inside() {
     # shellcheck disable=SC2016 # The root's shell expands it.
     local tools='PATH=~/toolchain/bin:$PATH'
-    [ -z "$conda" ] || tools='micromamba run -n muster'
+    # shellcheck disable=SC2016
+    [ -z "$conda" ] || tools='PATH=$PATH:~/toolchain/bin micromamba run -n muster'
     bare "$user" "${cflags:+CFLAGS=$cflags} $tools bash -ec $(printf %q "$1")"
 }
 
@@ -79,4 +82,5 @@ clone_head() {
 create_conda_environment() {
     sed "$conda" "$root$CLONE/environment.yml" >"$root/tmp/environment.yml"
     bare "$user" "micromamba create --yes --quiet -f /tmp/environment.yml"
+    [[ $conda != "$APART"* ]] || bare "$user" 'tools/toolchain ~/toolchain'
 }
