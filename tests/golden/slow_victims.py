@@ -35,6 +35,13 @@ class SmallJobs(Case):
                   teams=[*TEAMS, team("c")])
         self.expect(run, {"slow": [HOUR], "young": [HOUR + 60]}, urgent=[HOUR + 600], nb=[HOUR + 90])
 
+    def test_or_to_the_teammate_that_needs_all_of_it(self):
+        running = [job("b/base", gpus=4, on="n0", rank="high"), job("a/small", gpus=4, at=10, on="n0"),
+                   job("a/slow", at=60, grace=600)]
+        run = Run(nodes(2), running, job("b/whole", at=HOUR), pod("b/nb", gpus=1, at=HOUR + 60, rank="high"),
+                  teams=TEAMS)
+        self.expect(run, {"slow": [HOUR], "small": [HOUR + 60]}, whole=[HOUR + 600], nb=[HOUR + 90])
+
     def test_a_pod_that_its_user_has_deleted_is_not_awaited(self):
         run = Run(nodes(2), job("a/t"), pod("a/ending", grace=3000, delete=HOUR - 10), pod("b/nb", gpus=1, at=HOUR),
                   teams=TEAMS, until=HOUR + 100)
@@ -86,6 +93,19 @@ class Hours(Case):
         run = Run(nodes(3), job("b/train"), borrowers(2, 2 * HOUR), job("b/owner", at=2 * HOUR, rank="high"),
                   teams=TEAMS)
         self.expect(run, {"t1": [2 * HOUR]}, owner=[4 * HOUR])
+
+    def test_nor_a_pod_with_a_disruption_budget(self):
+        train = job("a/train")
+        train["spec"]["template"]["metadata"]["labels"] = {"app": "train"}
+        budget = make("PodDisruptionBudget", "a/train", "policy/v1", status={"disruptionsAllowed": 0},
+                      spec={"selector": {"matchLabels": {"app": "train"}}, "maxUnavailable": 0})
+        run = Run(nodes(3), train, budget, borrowers(2, 2 * HOUR), job("b/owner", at=2 * HOUR), teams=TEAMS)
+        self.expect(run, {"t1": [2 * HOUR]}, owner=[4 * HOUR])
+
+    def test_but_an_owner_does_not_wait_a_day_to_spare_a_training(self):
+        fillers = [job(f"a/fill{i}", at=60 + i, rank="filler", grace=24 * HOUR) for i in range(2)]
+        run = Run(FILLER, nodes(3), job("a/train"), fillers, job("b/owner", at=2 * HOUR), teams=TEAMS)
+        self.expect(run, {"fill1": [2 * HOUR], "train": [3 * HOUR]}, owner=[3 * HOUR + 30])
 
     def test_a_slow_borrower_goes_if_it_leaves_sooner(self):
         run = Run(nodes(3), borrowers(2, 2 * HOUR), job("a/young", at=600, grace=24 * HOUR),

@@ -3,7 +3,8 @@
  *
  * The API server may protect a pod, which is then the job's last choice. And under team queues, a
  * job looks for other victims once it has awaited a slow one for an hour (share/leaving.c). A pod
- * that would leave even later is no choice at all, and more valuable work does not go in its place.
+ * that would leave even later is no choice at all. More valuable work goes in its place only if the
+ * job would otherwise wait for many hours.
  *
  * Invariants: a result without such a pod stands, so no other job pays for a second search. A job's
  *             slow victims are those on its nominated nodes, so a new leader finds the same ones.
@@ -14,6 +15,8 @@
 
 /* A grace period is only an upper bound, so a pod with a shorter one is worth a try. */
 enum { SLOW_GRACE_S = 3600 };
+/* A borrower chooses its grace period, so a job waits only this long to spare other work. */
+enum { SPARING_WAIT_S = 4 * 3600 };
 
 static int64_t slow_grace_s(const struct mst_pod_row *p)
 {
@@ -167,8 +170,10 @@ static bool will_do(const struct mst_second_search *s, const struct mst_preempti
     /* The gang of a head is added to the victims after the search, and may have a slower pod. */
     if (any_victim(&s->x, &second->victims, leaves_later))
         return false;
+    if (s->meets_protected || s->x.awaited_s - s->x.now_ns / MST_NS_PER_S > SPARING_WAIT_S)
+        return true;
     /* A grace period is only an upper bound, which is no reason to evict more valuable work. */
-    return s->meets_protected ||
+    return second->victims.violations <= first->victims.violations &&
            greatest_loss(s, &second->victims) <= greatest_loss(s, &first->victims);
 }
 
