@@ -35,12 +35,20 @@ class SmallJobs(Case):
                   teams=[*TEAMS, team("c")])
         self.expect(run, {"slow": [HOUR], "young": [HOUR + 60]}, urgent=[HOUR + 600], nb=[HOUR + 90])
 
-    def test_or_to_the_teammate_that_needs_all_of_it(self):
+    def test_or_to_a_teammate_beside_which_it_does_not_fit(self):
         running = [job("b/base", gpus=4, on="n0", rank="high"), job("a/small", gpus=4, at=10, on="n0"),
                    job("a/slow", at=60, grace=600)]
-        run = Run(nodes(2), running, job("b/whole", at=HOUR), pod("b/nb", gpus=1, at=HOUR + 60, rank="high"),
-                  teams=TEAMS)
-        self.expect(run, {"slow": [HOUR], "small": [HOUR + 60]}, whole=[HOUR + 600], nb=[HOUR + 90])
+        for large, small in ((8, 1), (7, 2), (6, 4)):
+            with self.subTest(large):
+                run = Run(nodes(2), running, job("b/large", gpus=large, at=HOUR),
+                          pod("b/nb", gpus=small, at=HOUR + 60, rank="high"), teams=TEAMS)
+                self.expect(run, {"slow": [HOUR], "small": [HOUR + 60]}, large=[HOUR + 600], nb=[HOUR + 90])
+
+    def test_notebooks_without_gpus_share_a_victim_too(self):
+        running = [job(f"a/t{i}", gpus=0, cpu=64, at=60 * i, grace=600) for i in range(3)]
+        notebooks = [pod("b/nb0", gpus=0, cpu=4, at=HOUR), pod("b/nb1", gpus=0, cpu=4, at=HOUR + 10, rank="high")]
+        run = Run(nodes(3), running, notebooks, teams=[team("a"), team("b", {"cpu": 128})])
+        self.expect(run, {"t2": [HOUR]}, nb0=[HOUR + 600], nb1=[HOUR + 600])
 
     def test_a_pod_that_its_user_has_deleted_is_not_awaited(self):
         run = Run(nodes(2), job("a/t"), pod("a/ending", grace=3000, delete=HOUR - 10), pod("b/nb", gpus=1, at=HOUR),

@@ -151,6 +151,9 @@ bool mst_unit_requests_shared(const struct mst_unit_source *source,
 /* Returns the largest fraction of a shared counter's capacity that the unit has. */
 double mst_unit_fraction(const struct mst_unit_source *source, const struct mst_unit_list *list,
                          uint32_t unit);
+/* Does the same for one pod, in any state. A pod without a leaf has none. */
+double mst_pod_fraction(const struct mst_unit_source *source, uint32_t pod);
+#define MST_FRACTION_ERROR 1e-9 /* of a sum of fractions */
 
 struct mst_unit_trial {
     struct mst_unit_list *leaf;
