@@ -111,6 +111,25 @@ static void test_an_update_renews_no_pause(struct mst_test *t)
     host_free(h);
 }
 
+static void test_the_pause_ends_once_the_newer_contenders_leave_room(struct mst_test *t)
+{
+    struct host *h = start(false, 1);
+    h->now += HOST_SECOND / 4; /* A full second is a deadline anyway. */
+    add_pod(h, "rival", 0, THEIRS GPUS(4));
+    host_run(h);
+    const int64_t stale = h->now + HOST_SECOND;
+    h->now += HOST_SECOND * 7 / 8;
+    add_pod(h, "rival", 1, THEIRS GPUS(2));
+    add_pod(h, "task", 0, GPUS(4));
+    host_run(h);
+    t_int(t, host_count(h, "bind "), 0);
+    h->now = mst_engine_deadline(h->engine, h->now);
+    host_run(h);
+    t_int(t, h->now, stale);
+    t_int(t, host_count(h, "bind "), 1);
+    host_free(h);
+}
+
 static void test_a_freed_node_may_go(struct mst_test *t)
 {
     struct host *h = start(false, 2);
@@ -169,5 +188,6 @@ static void test_a_pod_that_waits_for_ever_costs_a_sweep_little(struct mst_test 
 
 MST_TEST_MAIN(T(test_pauses_where_both_could_collide),
               T(test_the_other_backlog_gets_each_freed_gpu), T(test_an_update_renews_no_pause),
+              T(test_the_pause_ends_once_the_newer_contenders_leave_room),
               T(test_a_freed_node_may_go), T(test_a_long_backlog_for_other_nodes_costs_nothing),
               T(test_a_pod_that_waits_for_ever_costs_a_sweep_little))
