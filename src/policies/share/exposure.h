@@ -2,7 +2,7 @@
  * exposure.h - whether other teams can evict a running pod, whatever jobs they submit.
  *
  * Invariants: no decision changes. A safe pod stays safe while the nodes and the queues stay the
- *             same, and no pod of its own team is created or ends.
+ *             same, and no pod of its own team is created, ends or begins to linger (charges.c).
  * Not here:   evictions by teammates and exempt pods, and moves.
  */
 #ifndef MST_SHARE_EXPOSURE_H

@@ -2,7 +2,8 @@
  * check_safe.c - no other team evicts a pod that `muster jobs` would call safe (share/exposure.h).
  *
  * The engine is asked after its steps. An answer stands until the engine hears of a change to the
- * pod's own team, or to anything but pods and groups.
+ * pod's own team, or to anything but pods and groups. A deleted teammate that overstays is excused,
+ * because it takes the team's guarantee from then on.
  *
  * Not here: what protects a pod by the world's own arithmetic (check_queues_reclaim.c).
  */
@@ -44,6 +45,17 @@ static void hearing(struct sim *s, const struct mst_object *object)
     }
 }
 
+static bool teammate_lingers(struct sim *s, int pod)
+{
+    const struct mst_ledger *l = mst_ledger_of(s->engine);
+    bool lingers = false, terminates = false;
+    for (uint32_t k = 0; k < l->counters.n; k++)
+        lingers |= l->accounts[MST_TEAM_ROOT].of[k].lingering > 0;
+    for (const struct sim_pod *p = s->world.pods; p < s->world.pods + SIM_PODS; p++)
+        terminates |= p->live && p->deleting && teams_of(p) & s->safe[pod].teams;
+    return lingers && terminates;
+}
+
 static void effect(struct sim *s, const struct mst_effect *e)
 {
     if (!s->world.queues.on || e->kind != MST_EFFECT_EVICT)
@@ -55,7 +67,8 @@ static void effect(struct sim *s, const struct mst_effect *e)
         return;
     const int own = sim_leaf_of(&s->world.pods[s->attempted]);
     const int leaf = sim_leaf_of(&s->world.pods[pod]);
-    if (own != SIM_NONE && leaf != SIM_NONE && own != leaf)
+    if (own != SIM_NONE && leaf != SIM_NONE && own != leaf &&
+        !sim_excuse(s, SIM_EXCUSE_TEAMMATE_LINGERS, teammate_lingers(s, pod)))
         sim_fail(s, "p%d is evicted for p%d of another team, although it was called safe", pod,
                  s->attempted);
 }
