@@ -22,8 +22,12 @@ static void check_binding(struct sim *s, const sim_holds *holds, int pod)
     const struct sim_world *w = &s->world;
     const int node = sim_node_of(s, pod);
     struct sim_load held = { 0 };
+    bool restarts = false; /* A restart that began with this step may take a surge node too. */
+    SIM_EACH_HOLD (own, holds)
+        restarts |= !own->early && !own->move && sim_hold_may_be_for(s, own, pod);
     SIM_EACH_HOLD (h, holds)
-        if (h->node == node && !sim_hold_may_be_for(s, h, pod) && !sim_hold_may_yield(s, h, pod))
+        if (h->node == node && !(h->early && restarts) && !sim_hold_may_be_for(s, h, pod) &&
+            !sim_hold_may_yield(s, h, pod))
             held = sim_load_add(held, sim_hold_load(h), 1);
     if (!held.n[SIM_POD_COUNT])
         return;
