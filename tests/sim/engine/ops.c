@@ -208,6 +208,7 @@ static void change_pod(struct sim *s, int i)
         sim_send_pod(s, i);
         return;
     }
+    const bool was_unplaced = p->group != SIM_NONE && !w->groups[p->group].placed;
     switch (sim_draw(w, 6)) {
     case 0: p->gated = false; break;
     case 1: /* another scheduler binds it, perhaps to a node nobody knows */
@@ -238,6 +239,10 @@ static void change_pod(struct sim *s, int i)
     sim_changed(s, p->node, p->group);
     sim_trace(s, "  p%d changes: gated %d node %d nominated %d deleting %d\n", i, p->gated, p->node,
               p->nominated, p->deleting);
+    /* A gang that rests on evidence has now started, so its Job gets the annotation. */
+    if (was_unplaced && w->groups[p->group].placed && w->groups[p->group].unasked &&
+        w->groups[p->group].live)
+        sim_send_group(s, p->group);
     sim_send_pod(s, i);
 }
 
