@@ -83,6 +83,7 @@ static void check_claim(const struct object *claim)
     MST_EACH_ELEMENT (result, results) {
         const struct mst_str node = mst_value_text(result, "pool");
         const struct mst_str device = mst_value_text(result, "device");
+        mst_assert(device.p);
         for (uint32_t i = 0; i < store.objects[MST_KIND_RESOURCE_CLAIM].n; i++) {
             const struct object *other = store.objects[MST_KIND_RESOURCE_CLAIM].v[i];
             if (allocated(other, node, device) > (other == claim))
