@@ -5,14 +5,19 @@
     "{\"metadata\":{" meta ",\"resourceVersion\":\"8\"},\"status\":{\"phase\":\"" phase "\"}}"
 #define FINALIZERS "finalizers\":[\"batch.kubernetes.io/job-tracking\"]}"
 
-static void begin(struct rig *r, mst_tracking change)
+static void want(struct rig *r, uint64_t id, mst_tracking change)
 {
-    struct mst_effect e = rig_evict(1, "p", "go");
+    struct mst_effect e = rig_evict(id, "p", "go");
     e.kind = MST_EFFECT_TRACKING;
     e.tracking = change;
     e.version = 7;
-    rig_start(r, (struct mst_writer_options){ 0 });
     rig_want(r, e);
+}
+
+static void begin(struct rig *r, mst_tracking change)
+{
+    rig_start(r, (struct mst_writer_options){ 0 });
+    want(r, 1, change);
 }
 
 static void test_the_removal_is_one_conditional_patch_with_the_mark(struct mst_test *t)
@@ -63,6 +68,21 @@ static void test_a_restoration_is_never_repeated_on_another_version(struct mst_t
     rig_reply(&r, 0, 409, "the object has been modified");
     t_answers(t, &r, "done 1\n");
     t_int(t, r.client.sent.n, 1);
+    rig_stop(&r, t);
+}
+
+static void test_restorations_that_fail_hold_up_no_removal(struct mst_test *t)
+{
+    struct rig r;
+    begin(&r, MST_TRACK);
+    want(&r, 2, MST_TRACK);
+    want(&r, 3, MST_UNTRACK);
+    rig_reply(&r, 0, 504, "timeout");
+    rig_wait(&r, 2);
+    t_has(t, &r, 1, "\"$deleteFromPrimitiveList/" FINALIZERS);
+    rig_reply(&r, 1, 200, "");
+    t_answers(t, &r, "failed 1: timeout\ndone 3\n");
+    t_int(t, r.client.sent.n, 2);
     rig_stop(&r, t);
 }
 
@@ -125,5 +145,6 @@ static void test_no_victim_waits_long_for_retries(struct mst_test *t)
 MST_TEST_MAIN(T(test_the_removal_is_one_conditional_patch_with_the_mark),
               T(test_after_a_conflict_only_a_running_pod_is_patched),
               T(test_a_restoration_is_never_repeated_on_another_version),
+              T(test_restorations_that_fail_hold_up_no_removal),
               T(test_only_a_verdict_of_the_server_is_a_refusal),
               T(test_no_victim_waits_long_for_retries))
