@@ -11,6 +11,8 @@
     "conditions: [{type: DisruptionTarget, status: 'True', reason: PreemptionByScheduler, "        \
     "message: '" why "', lastTransitionTime: '" AT "'}]"
 
+#define SCHEDULED "conditions: [{type: PodScheduled, status: 'True', lastTransitionTime: '" AT "'}]"
+
 /* A member of g on n1. */
 #define MEMBER(name, meta, spec, status)                                                           \
     "{apiVersion: v1, kind: Pod, metadata: {name: " name                                           \
@@ -192,6 +194,10 @@ static void test_half_evicted_units(struct mst_test *t)
           GROUP(WHOLE(3), MARK(OURS)) MEMBER("a", "", "", "startTime: '" SOON "'"), true },
         { "started again at once",
           GROUP(WHOLE(1), "") MEMBER("a", "", "", "startTime: '" SOON "'") GOING("c", OURS),
+          false },
+        { "intact, but one had only just been bound",
+          GROUP(WHOLE(2), MARK(OURS)) BOUND("a")
+              MEMBER("b", "", "", "startTime: '" SOON "', " SCHEDULED),
           false },
         { "started before",
           GROUP(WHOLE(3), "") MEMBER("a", "", "", "startTime: '" EARLIER "'") GOING("c", OURS),
