@@ -179,7 +179,8 @@ static bool needs_check(const struct mst_cluster *c, const struct mst_stand_in *
     const uint32_t row = row_of(&c->nodes, s);
     if (row == MST_ROW_NONE)
         return s->node != MST_SYM_NONE;
-    return s->refused || mst_stand_in_team(c, s) != s->team ||
+    /* A kubelet's refusal gives the node no new stamp. */
+    return s->refused || has_refused(c, s->row, row) || mst_stand_in_team(c, s) != s->team ||
            (c->pods_matter ? c->nodes.stamps : c->nodes.stamp[row]) > s->stamp;
 }
 
