@@ -285,6 +285,8 @@ register_test(sim_hold_beside_excess sim test_engine_sim ${with_holds} --from 13
 register_test(sim_placeholders_lose_rights sim test_engine_sim ${with_holds} --without rollovers
               --from 14300676 --seeds 1)
 register_test(sim_passed_starts_tie sim test_engine_sim ${with_holds} --from 1530632 --seeds 1)
+register_test(sim_twin_stops_no_holder sim test_engine_sim ${with_holds} --from 1760603 --seeds 1)
+register_test(sim_hold_hears_of_refusal sim test_engine_sim ${with_holds} --from 1760297 --seeds 1)
 register_test(sim_exempt_holder_makes_way sim test_engine_sim --with queues --from 20270238 --seeds 1)
 register_test(sim_without_queues sim test_engine_sim --without queues --seeds 10)
 register_test(sim_without_owners sim test_engine_sim --without owners --without devices --seeds 10)

@@ -33,6 +33,8 @@ void mst_reservations_lift_node(struct mst_engine *engine, mst_sym node);
 
 /* Whether nodes are reserved for the entity. */
 bool mst_reservation_is_held(const struct mst_engine *engine, struct mst_ref entity);
+/* Returns whether it is a sweep's further pod that has had to leave the reservations to others. */
+bool mst_reservation_is_displaced_twin(const struct mst_engine *engine, struct mst_ref entity);
 /* Lists the members of a root gang whose reserved capacity is free, in the engine's arena. */
 uint32_t mst_reservation_free_members(struct mst_engine *engine, uint32_t root,
                                       uint32_t **ret_pods);
