@@ -9,9 +9,9 @@ TEAMS = [team("a"), team("b", 16)]
 FILLER = make("PriorityClass", "filler", "scheduling.k8s.io/v1", value=-10)
 
 
-def borrowers(count, grace):
+def borrowers(count, grace, **how):
     """`t0` is the oldest."""
-    return [job(f"a/t{i}", at=60 * i, grace=grace) for i in range(count)]
+    return [job(f"a/t{i}", at=60 * i, grace=grace, **how) for i in range(count)]
 
 
 class SmallJobs(Case):
@@ -22,7 +22,7 @@ class SmallJobs(Case):
 
     def test_so_do_notebooks_of_two_priorities(self):
         notebooks = [pod("b/nb0", gpus=1, at=HOUR), pod("b/nb1", gpus=1, at=HOUR + 10, rank="high")]
-        run = Run(nodes(3), borrowers(3, 600), notebooks, teams=TEAMS)
+        run = Run(nodes(3), borrowers(3, 600, cpu=8), notebooks, teams=TEAMS)
         self.expect(run, {"t2": [HOUR]}, nb0=[HOUR + 600], nb1=[HOUR + 600])
 
     def test_a_job_that_does_not_fit_beside_the_others_evicts_at_once(self):
@@ -37,11 +37,11 @@ class SmallJobs(Case):
 
     def test_or_to_a_teammate_beside_which_it_does_not_fit(self):
         running = [job("b/base", gpus=4, on="n0", rank="high"), job("a/small", gpus=4, at=10, on="n0"),
-                   job("a/slow", at=60, grace=600)]
-        for large, small in ((8, 1), (7, 2), (6, 4)):
-            with self.subTest(large):
-                run = Run(nodes(2), running, job("b/large", gpus=large, at=HOUR),
-                          pod("b/nb", gpus=small, at=HOUR + 60, rank="high"), teams=TEAMS)
+                   job("a/slow", cpu=60, at=60, grace=600)]
+        for large, small, cpu in ((8, 1, 1), (7, 2, 1), (6, 4, 1), (6, 1, 56)):
+            with self.subTest(large=large, small=small):
+                run = Run(nodes(2), running, job("b/large", gpus=large, cpu=cpu, at=HOUR),
+                          pod("b/nb", gpus=small, cpu=12, at=HOUR + 60, rank="high"), teams=TEAMS)
                 self.expect(run, {"slow": [HOUR], "small": [HOUR + 60]}, large=[HOUR + 600], nb=[HOUR + 90])
 
     def test_notebooks_without_gpus_share_a_victim_too(self):
