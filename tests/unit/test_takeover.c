@@ -11,7 +11,9 @@
     "conditions: [{type: DisruptionTarget, status: 'True', reason: PreemptionByScheduler, "        \
     "message: '" why "', lastTransitionTime: '" AT "'}]"
 
-#define SCHEDULED "conditions: [{type: PodScheduled, status: 'True', lastTransitionTime: '" AT "'}]"
+#define STARTS_SOON(bound)                                                                         \
+    "startTime: '" SOON "', "                                                                      \
+    "conditions: [{type: PodScheduled, status: 'True', lastTransitionTime: '" bound "'}]"
 
 /* A member of g on n1. */
 #define MEMBER(name, meta, spec, status)                                                           \
@@ -193,12 +195,13 @@ static void test_half_evicted_units(struct mst_test *t)
         { "its binding was in flight",
           GROUP(WHOLE(3), MARK(OURS)) MEMBER("a", "", "", "startTime: '" SOON "'"), true },
         { "started again at once",
-          GROUP(WHOLE(1), "") MEMBER("a", "", "", "startTime: '" SOON "'") GOING("c", OURS),
-          false },
+          GROUP(WHOLE(1), "") MEMBER("a", "", "", STARTS_SOON(AT)) GOING("c", OURS), false },
+        { "bound before, and slow to start",
+          GROUP(WHOLE(1), "") MEMBER("a", "", "", STARTS_SOON(EARLIER)) GOING("c", OURS), true },
         { "intact, but one had only just been bound",
-          GROUP(WHOLE(2), MARK(OURS)) BOUND("a")
-              MEMBER("b", "", "", "startTime: '" SOON "', " SCHEDULED),
-          false },
+          GROUP(WHOLE(2), MARK(OURS)) BOUND("a") MEMBER("b", "", "", STARTS_SOON(AT)), false },
+        { "intact, but one was bound after the mark",
+          GROUP(WHOLE(2), MARK(OURS)) BOUND("a") MEMBER("b", "", "", STARTS_SOON(SOON)), false },
         { "started before",
           GROUP(WHOLE(3), "") MEMBER("a", "", "", "startTime: '" EARLIER "'") GOING("c", OURS),
           true },
