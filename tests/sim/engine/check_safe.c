@@ -45,15 +45,16 @@ static void hearing(struct sim *s, const struct mst_object *object)
     }
 }
 
-static bool teammate_lingers(struct sim *s, int pod)
+static bool teammate_lingers(struct sim *s, const struct mst_effect *eviction)
 {
     const struct mst_ledger *l = mst_ledger_of(s->engine);
-    bool lingers = false, terminates = false;
-    for (uint32_t k = 0; k < l->counters.n; k++)
-        lingers |= l->accounts[MST_TEAM_ROOT].of[k].lingering > 0;
-    for (const struct sim_pod *p = s->world.pods; p < s->world.pods + SIM_PODS; p++)
-        terminates |= p->live && p->deleting && teams_of(p) & s->safe[pod].teams;
-    return lingers && terminates;
+    const uint32_t row = mst_cluster_pod(mst_engine_cluster(s->engine),
+                                         sim_sym(&s->world, "default"), eviction->name);
+    const uint32_t leaf = mst_ledger_charge(l, row).leaf;
+    bool lingers = false;
+    for (uint32_t k = 0; leaf != MST_TEAM_NONE && k < l->counters.n; k++)
+        lingers |= l->accounts[leaf].of[k].lingering > 0;
+    return lingers;
 }
 
 static void effect(struct sim *s, const struct mst_effect *e)
@@ -68,7 +69,7 @@ static void effect(struct sim *s, const struct mst_effect *e)
     const int own = sim_leaf_of(&s->world.pods[s->attempted]);
     const int leaf = sim_leaf_of(&s->world.pods[pod]);
     if (own != SIM_NONE && leaf != SIM_NONE && own != leaf &&
-        !sim_excuse(s, SIM_EXCUSE_TEAMMATE_LINGERS, teammate_lingers(s, pod)))
+        !sim_excuse(s, SIM_EXCUSE_TEAMMATE_LINGERS, teammate_lingers(s, e)))
         sim_fail(s, "p%d is evicted for p%d of another team, although it was called safe", pod,
                  s->attempted);
 }
