@@ -134,6 +134,18 @@ class Teammates(Case):
         run = Run(nodes(2), members("a/wide", 2, range(3)), teams=[team("a", 16), team("b")], queues=UNPROTECTED)
         assert "once its other pods start, its team exceeds its guarantee" in risks(run)["wide"]["text"]
 
+    def test_a_gang_that_goes_whole_can_outgrow_its_cover(self):
+        for mode in "single", "all":
+            pods = members("a/wide", 2, range(3))
+            for p in pods:
+                p["metadata"]["annotations"]["scheduling.muster/disruption-mode"] = mode
+            run = Run(nodes(3), job("b/short", **exact(2 * HOUR)), pods, job("b/claim", at=3 * HOUR),
+                      teams=[team("a", 16), team("b", 8)])
+            risk = risks(run)["wide"]
+            assert risk["safeFromOtherTeams"] == (mode == "single"), risk
+        assert run.evictions == {"wide": [3 * HOUR]}, run.evictions
+        assert "once its other pods start, this job no longer fits in its team's guarantee" in risk["text"]
+
     def test_a_teammate_that_fits_the_guarantee_is_no_threat(self):
         run = Run(nodes(2), job("a/mine"), pod("a/next", on="elsewhere"), teams=[team("a", 16), team("b")])
         assert risks(run)["mine"]["safeFromOtherTeams"]

@@ -39,6 +39,7 @@ bool mst_has_devices(const struct mst_unit_source *source, const int64_t *amount
 struct newcomer {
     struct mst_share_unit unit; /* as if it started now */
     int64_t *amounts;           /* of its pending members */
+    bool joins;                 /* Other members of the unit are placed already. */
 };
 typedef MST_VEC(struct newcomer) newcomers;
 
@@ -128,7 +129,8 @@ static newcomers list_newcomers(const struct mst_teammate_trial *t, struct mst_a
         mst_units_of_ungated_job(&s, *entity, &job);
         const bool no_slot = lacks_slot(&s, &job);
         for (uint32_t i = 0; i < job.units.n; i++) {
-            struct newcomer n = { job.units.v[i], pending_amounts(&s, &job, i, arena) };
+            struct newcomer n = { job.units.v[i], pending_amounts(&s, &job, i, arena),
+                                  job.units.v[i].start_ns < MST_START_PENDING };
             const bool may_evict = n.unit.priority >= evicting;
             /* A job that its queue stops starts only after a teammate has ended. */
             const bool stopped = exceeds_limit(&s, n.amounts, may_evict) || (no_slot && !may_evict);
@@ -234,10 +236,13 @@ static void find_takers(const struct mst_teammate_trial *t, const newcomers *all
             continue;
         for (; next < all->n && !displaced; next++) {
             const struct newcomer *n = &all->v[next];
-            if (mst_units_compare(s->cluster, &n->unit, unit) >= 0)
+            /* A unit that goes as a whole can outgrow the bound through its own members. */
+            const bool is_own =
+                n->joins && mst_entity_slot(n->unit.job) == mst_entity_slot(unit->job);
+            if (!is_own && mst_units_compare(s->cluster, &n->unit, unit) >= 0)
                 break;
             /* A job that does not fit into the bound even by itself takes nothing. */
-            if (t->bound_may_grow || fits_beside(&tally, running, n->amounts))
+            if (n->joins || t->bound_may_grow || fits_beside(&tally, running, n->amounts))
                 count(&tally, n);
         }
         add_amounts(s, running, mst_unit_amounts(s, t->leaf, *index));
