@@ -175,15 +175,16 @@ static bool yields_to_restart(const struct sim *s, const struct sim_pod *victim)
     return lacks && victim->owned && (s->world.evicts_always || has_new_node(s, victim));
 }
 
-/* A job evicts a member only for its lost rank 0, and keeps the other ranks of its minimum. */
+/* A job evicts a member only for its lost master or rank 0, and keeps the other ranks of its minimum. */
 static void check_own_spare(struct sim *s, int victim)
 {
     const int group = s->world.pods[victim].group;
+    const struct sim_group *g = &s->world.groups[group];
     struct sim_roles live = sim_members_of(s, group).live;
     live.n[1] -= sim_is_live(s, victim);
     s->counts[SIM_COUNT_OWN_SPARE]++;
-    if (!sim_has_ranks(&s->world, group) || !s->world.pods[victim].role || live.n[0] ||
-        live.n[1] < sim_role_min(&s->world.groups[group], 1))
+    if (!g->elastic || !g->roles || g->owner_kind != SIM_PYTORCH_JOB ||
+        !s->world.pods[victim].role || live.n[0] || live.n[1] < sim_role_min(g, 1))
         sim_fail(s, "p%d is evicted for its own job, which needs it or has its rank 0", victim);
 }
 
