@@ -60,8 +60,10 @@ static bool may_hold(const struct sim *s, const struct sim_plan *plan, int other
         return false;
     if (plan->unopposed)
         return o->nominated != SIM_NONE && o->nominated_outside;
-    return o->nominated != SIM_NONE || a->preparing || a->nominated_step == s->steps ||
-           (a->unsettled && !s->rested) || may_have_placeholders(w, o->group);
+    /* A preemption cancels a victim's binding before it evicts the others. */
+    return o->nominated != SIM_NONE || a->preparing || a->stopped_step == s->steps ||
+           a->nominated_step == s->steps || (a->unsettled && !s->rested) ||
+           may_have_placeholders(w, o->group);
 }
 
 static bool is_schedulable(const struct sim_world *w, int node)
