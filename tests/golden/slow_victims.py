@@ -44,6 +44,15 @@ class SmallJobs(Case):
                           pod("b/nb", gpus=small, cpu=12, at=HOUR + 60, rank="high"), teams=TEAMS)
                 self.expect(run, {"slow": [HOUR], "small": [HOUR + 60]}, large=[HOUR + 600], nb=[HOUR + 90])
 
+    def test_or_to_one_with_the_same_host_port(self):
+        running = [job("b/base", gpus=4, on="n0", rank="high"), job("a/small", gpus=4, at=10, on="n0"),
+                   job("a/slow", cpu=60, at=60, grace=600)]
+        pods = [pod("b/large", gpus=6, at=HOUR), pod("b/nb", gpus=1, at=HOUR + 60, rank="high")]
+        for p in pods:
+            p["spec"]["containers"][0]["ports"] = [{"containerPort": 8888, "hostPort": 8888}]
+        run = Run(nodes(2), running, pods, teams=TEAMS)
+        self.expect(run, {"slow": [HOUR], "small": [HOUR + 60]}, large=[HOUR + 600], nb=[HOUR + 90])
+
     def test_notebooks_without_gpus_share_a_victim_too(self):
         running = [job(f"a/t{i}", gpus=0, cpu=64, at=60 * i, grace=600) for i in range(3)]
         notebooks = [pod("b/nb0", gpus=0, cpu=4, at=HOUR), pod("b/nb1", gpus=0, cpu=4, at=HOUR + 10, rank="high")]
