@@ -146,6 +146,14 @@ class Teammates(Case):
         assert run.evictions == {"wide": [3 * HOUR]}, run.evictions
         assert "once its other pods start, this job no longer fits in its team's guarantee" in risk["text"]
 
+    def test_a_gang_without_cover_takes_none_as_it_grows(self):
+        pods = members("a/wide", 2, range(4))
+        for p in pods:
+            p["metadata"]["annotations"]["scheduling.muster/disruption-mode"] = "all"
+        run = Run(nodes(4), job("b/short", **exact(2 * HOUR)), job("b/half", gpus=4), pods, pod("a/nb", gpus=4, at=60),
+                  teams=[team("a", 8), team("b", 24)])
+        assert risks(run)["nb"]["safeFromOtherTeams"]
+
     def test_a_teammate_that_fits_the_guarantee_is_no_threat(self):
         run = Run(nodes(2), job("a/mine"), pod("a/next", on="elsewhere"), teams=[team("a", 16), team("b")])
         assert risks(run)["mine"]["safeFromOtherTeams"]

@@ -242,7 +242,7 @@ static void find_takers(const struct mst_teammate_trial *t, const newcomers *all
             if (!is_own && mst_units_compare(s->cluster, &n->unit, unit) >= 0)
                 break;
             /* A job that does not fit into the bound even by itself takes nothing. */
-            if (n->joins || t->bound_may_grow || fits_beside(&tally, running, n->amounts))
+            if (is_own || t->bound_may_grow || fits_beside(&tally, running, n->amounts))
                 count(&tally, n);
         }
         add_amounts(s, running, mst_unit_amounts(s, t->leaf, *index));
