@@ -22,6 +22,11 @@
     "}, spec: {schedulingGroup: {podGroupName: g}, nodeName: n1" spec                              \
     ", containers: [{name: c, image: i}]}, status: {" status "}}\n---\n"
 #define BOUND(name) MEMBER(name, "", "", "")
+#define NEW(name)                                                                                  \
+    "{apiVersion: v1, kind: Pod, metadata: {name: " name                                           \
+    ", namespace: default, creationTimestamp: '" LATER "'}, "                                      \
+    "spec: {schedulingGroup: {podGroupName: g}, nodeName: n1, containers: [{name: c, image: "      \
+    "i}]}}\n---\n"
 #define GOING(name, why) MEMBER(name, ", deletionTimestamp: '" AT "'", "", MARK(why))
 #define GROUP(spec, status)                                                                        \
     "{apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: g, namespace: "      \
@@ -202,6 +207,9 @@ static void test_half_evicted_units(struct mst_test *t)
           GROUP(WHOLE(2), MARK(OURS)) BOUND("a") MEMBER("b", "", "", STARTS_SOON(AT)), false },
         { "intact, but one was bound after the mark",
           GROUP(WHOLE(2), MARK(OURS)) BOUND("a") MEMBER("b", "", "", STARTS_SOON(SOON)), false },
+        { "intact, and a spare member has joined since",
+          GROUP(WHOLE(2), MARK(OURS)) BOUND("a") MEMBER("b", "", "", STARTS_SOON(AT)) NEW("d"),
+          false },
         { "started before",
           GROUP(WHOLE(3), "") MEMBER("a", "", "", "startTime: '" EARLIER "'") GOING("c", OURS),
           true },
