@@ -92,6 +92,11 @@ static void effect(struct sim *s, const struct mst_effect *e)
         own->grown_with = 0;
         own->changed_ns = s->now;
     }
+    /* Placeholders make a gang whole too, and are lost with their nodes. */
+    if (e->kind == MST_EFFECT_GROUP_STATUS &&
+        mst_str_is(e->condition.type, MST_COND_PLACEHOLDERS) &&
+        mst_str_is(e->condition.status, "True") && sim_group_of(s, e))
+        sim_group_of(s, e)->grown_with = 0;
     if (e->kind == MST_EFFECT_EVENT && mst_str_contains(e->note, INTACT))
         s->counts[SIM_COUNT_GROWN]++;
     if (e->kind != MST_EFFECT_EVENT || !mst_str_is(e->reason, "GangReleased"))
