@@ -175,7 +175,7 @@ static bool yields_to_restart(const struct sim *s, const struct sim_pod *victim)
     return lacks && victim->owned && (s->world.evicts_always || has_new_node(s, victim));
 }
 
-/* A job evicts a member only for its lost master or rank 0, and keeps the other ranks of its minimum. */
+/* A job evicts a member only for its lost master or rank 0, and keeps its minimum of workers. */
 static void check_own_spare(struct sim *s, int victim)
 {
     const int group = s->world.pods[victim].group;
