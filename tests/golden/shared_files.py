@@ -294,7 +294,8 @@ class Answers(Case):
         found = re.findall(r"^\$ muster simulate (-f [^|\n>]*)",
                            "".join(page.read_text() for page in sorted(ROOT.glob("examples/*/README.md"))), re.M)
         kept = (re.findall(r"(?:-f|--nodes|--until|--queues|--pool-label|--config) \S+", line) for line in found)
-        commands = list(dict.fromkeys(" ".join(flags).replace("examples/", f"{ROOT}/examples/") for flags in kept))
+        folder = shlex.quote(f"{ROOT}/examples/")
+        commands = list(dict.fromkeys(" ".join(flags).replace("examples/", folder) for flags in kept))
         self.assertGreater(len(commands), 30)
         for flags in commands:
             with self.subTest(flags):
