@@ -129,8 +129,7 @@ struct mst_edit mst_free_edit(struct mst_advisor *a, uint32_t resource, mst_row_
     struct mst_cluster *c = a->cluster;
     struct mst_edit e = { MST_FIX_FREE, .pods = victims };
     for (uint32_t i = 0; i < victims.n; i++) {
-        const struct mst_pod_row *p = &c->pods.v[victims.v[i]];
-        const int64_t held = mst_usage_amount(mst_cluster_usage(c, p->usage), resource);
+        const int64_t held = mst_pod_amount(c, victims.v[i], resource);
         e.amount += MST_MIN(held, INT64_MAX - e.amount);
     }
     e.key = e.amount ? c->nodes.resource_name[resource] : MST_SYM_NONE;

@@ -38,8 +38,7 @@ static void pod_assumed(struct mst_engine *engine, uint32_t pod)
 
 static int64_t request_of(const struct mst_cluster *c, uint32_t pod, uint32_t resource)
 {
-    const int64_t amount = mst_usage_amount(mst_cluster_usage(c, c->pods.v[pod].usage), resource);
-    return MST_MAX(amount, (int64_t)0);
+    return MST_MAX(mst_pod_amount(c, pod, resource), (int64_t)0);
 }
 
 /* Returns whether the job lacks the resource after the evictions only because of the rival. */

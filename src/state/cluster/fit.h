@@ -23,6 +23,11 @@ static inline int64_t mst_usage_amount(const struct mst_usage *u, uint32_t resou
     return 0;
 }
 
+static inline int64_t mst_pod_amount(const struct mst_cluster *c, uint32_t pod, uint32_t resource)
+{
+    return mst_usage_amount(mst_cluster_usage(c, c->pods.v[pod].usage), resource);
+}
+
 /* How many times the requests fit; INT64_MAX if there are none. No amount can overflow it. */
 static inline int64_t mst_fit_count(const struct mst_nodes *nodes, const struct mst_usage *usage,
                                     uint32_t row, mst_fit_scope scope)
