@@ -30,6 +30,12 @@ def explain(text, target, *flags):
     return ask(text, "explain", "-n", "a", target, *flags)
 
 
+def whole(pods, mode="all"):
+    for p in pods:
+        p["metadata"]["annotations"]["scheduling.muster/disruption-mode"] = mode
+    return pods
+
+
 def full(*more, queues=None, **fields):
     """The guarantee covers base, and train borrows."""
     jobs = job("a/base", 2, **LONG), job("a/train", 2, at=60, **LONG)
@@ -136,9 +142,7 @@ class Teammates(Case):
 
     def test_a_gang_that_goes_whole_can_outgrow_its_cover(self):
         for mode in "single", "all":
-            pods = members("a/wide", 2, range(3))
-            for p in pods:
-                p["metadata"]["annotations"]["scheduling.muster/disruption-mode"] = mode
+            pods = whole(members("a/wide", 2, range(3)), mode)
             run = Run(nodes(3), job("b/short", **exact(2 * HOUR)), pods, job("b/claim", at=3 * HOUR),
                       teams=[team("a", 16), team("b", 8)])
             risk = risks(run)["wide"]
@@ -146,13 +150,19 @@ class Teammates(Case):
         assert run.evictions == {"wide": [3 * HOUR]}, run.evictions
         assert "once its other pods start, this job no longer fits in its team's guarantee" in risk["text"]
 
+    def test_a_gang_that_goes_whole_can_take_cover_with_its_minimum(self):
+        for limit in 0, 24:
+            run = Run(nodes(3), job("b/short", 2, **exact(2 * HOUR)), whole(members("a/wide", 2, range(6), at=30)),
+                      pod("a/nb", at=60), job("b/claim", at=3 * HOUR), teams=[team("a", 16, limit), team("b", 8)])
+            assert run.evictions == {"nb": [3 * HOUR]}, run.evictions
+            assert not risks(run)["nb"]["safeFromOtherTeams"]
+
     def test_a_gang_without_cover_takes_none_as_it_grows(self):
-        pods = members("a/wide", 2, range(4))
-        for p in pods:
-            p["metadata"]["annotations"]["scheduling.muster/disruption-mode"] = "all"
-        run = Run(nodes(4), job("b/short", **exact(2 * HOUR)), job("b/half", gpus=4), pods, pod("a/nb", gpus=4, at=60),
-                  teams=[team("a", 8), team("b", 24)])
-        assert risks(run)["nb"]["safeFromOtherTeams"]
+        for size in 3, 4:
+            run = Run(nodes(4), job("b/short", **exact(2 * HOUR)), job("b/half", gpus=4),
+                      whole(members("a/wide", 2, range(size))), pod("a/nb", gpus=4, at=60),
+                      teams=[team("a", 8), team("b", 24)])
+            assert risks(run)["nb"]["safeFromOtherTeams"], size
 
     def test_a_teammate_that_fits_the_guarantee_is_no_threat(self):
         run = Run(nodes(2), job("a/mine"), pod("a/next", on="elsewhere"), teams=[team("a", 16), team("b")])

@@ -5,6 +5,7 @@
 
 #include "base/sort.h"
 #include "cluster/tree.h"
+#include "cluster/victims.h"
 #include "context/context.h"
 
 mst_waiting_jobs *mst_waiting_jobs_by_leaf(struct mst_engine *engine, const struct mst_ledger *l,
@@ -39,6 +40,8 @@ bool mst_has_devices(const struct mst_unit_source *source, const int64_t *amount
 struct newcomer {
     struct mst_share_unit unit; /* as if it started now */
     int64_t *amounts;           /* of its pending members */
+    int64_t *whole;             /* of all its members */
+    int64_t *least;             /* The unit cannot run with less. */
     bool joins;                 /* Other members of the unit are placed already. */
 };
 typedef MST_VEC(struct newcomer) newcomers;
@@ -112,6 +115,35 @@ static bool lacks_slot(const struct mst_unit_source *s, const struct mst_unit_li
            s->ledger->accounts[s->leaf].running_jobs >= team->max_running_jobs.value;
 }
 
+/* Returns whether a group that goes as a whole can run without some of its members. */
+static bool may_start_in_part(const struct mst_cluster *c, struct mst_ref job)
+{
+    if (!mst_ref_is_group(job))
+        return false;
+    for (uint32_t at = job.row; at != MST_ROW_NONE; at = mst_tree_next(c, job.row, at)) {
+        const struct mst_group_row *g = &c->groups.v[at];
+        const bool whole = g->tree.victim_unit != MST_ROW_NONE && !mst_whole_below_min(c, at);
+        if (whole && (g->composite ? g->tree.child_count : g->member_count) > g->min_count)
+            return true;
+    }
+    return false;
+}
+
+static struct newcomer newcomer_of(const struct mst_unit_source *s, const struct mst_unit_list *job,
+                                   uint32_t unit, bool in_part, struct mst_arena *arena)
+{
+    const struct newcomer n = { .unit = job->units.v[unit],
+                                .amounts = pending_amounts(s, job, unit, arena),
+                                .whole = MST_NEW_N(arena, int64_t, s->shared_count),
+                                .least = MST_NEW_N(arena, int64_t, s->shared_count),
+                                .joins = job->units.v[unit].start_ns < MST_START_PENDING };
+    for (uint32_t k = 0; k < s->shared_count; k++) {
+        n.whole[k] = mst_unit_amounts(s, job, unit)[k];
+        n.least[k] = n.whole[k] - (in_part ? n.amounts[k] : 0);
+    }
+    return n;
+}
+
 static int by_order(const void *a, const void *b, void *ctx)
 {
     const struct newcomer *x = a, *y = b;
@@ -127,14 +159,13 @@ static newcomers list_newcomers(const struct mst_teammate_trial *t, struct mst_a
     const int64_t evicting = evicting_priority(t);
     MST_EACH_ITEM (entity, *t->waiting) {
         mst_units_of_ungated_job(&s, *entity, &job);
-        const bool no_slot = lacks_slot(&s, &job);
+        const bool no_slot = lacks_slot(&s, &job), in_part = may_start_in_part(s.cluster, *entity);
         for (uint32_t i = 0; i < job.units.n; i++) {
-            struct newcomer n = { job.units.v[i], pending_amounts(&s, &job, i, arena),
-                                  job.units.v[i].start_ns < MST_START_PENDING };
+            struct newcomer n = newcomer_of(&s, &job, i, in_part, arena);
             const bool may_evict = n.unit.priority >= evicting;
             /* A job that its queue stops starts only after a teammate has ended. */
-            const bool stopped = exceeds_limit(&s, n.amounts, may_evict) || (no_slot && !may_evict);
-            if (stopped || !has_any(&s, n.amounts))
+            const bool too_large = !in_part && exceeds_limit(&s, n.amounts, may_evict);
+            if (too_large || (no_slot && !may_evict) || !has_any(&s, n.amounts))
                 continue;
             mst_unit_start_at(s.cluster, &n.unit, t->now_ns);
             mst_vec_push(&all, n);
@@ -171,10 +202,10 @@ static struct tally tally_for(const struct mst_teammate_trial *t)
     return tally;
 }
 
-static void count(struct tally *tally, const struct newcomer *n)
+static void count(struct tally *tally, const struct newcomer *n, const int64_t *amounts)
 {
     const uint32_t slot = mst_entity_slot(n->unit.job);
-    add_amounts(tally->source, tally->sum, n->amounts);
+    add_amounts(tally->source, tally->sum, amounts);
     if (!tally->teammates.count)
         tally->teammates.first = n->unit.job;
     tally->teammates.count += mst_map_set(&tally->counted, MST_KEY(slot), 0);
@@ -201,7 +232,7 @@ static struct mst_teammates find_borrowers(const struct mst_teammate_trial *t, c
     for (uint32_t i = 0; i < all->n && !found.count; i++) {
         if (with_devices && !mst_has_devices(s, all->v[i].amounts))
             continue;
-        count(&tally, &all->v[i]);
+        count(&tally, &all->v[i], all->v[i].amounts);
         if (overflows(&tally, tally.sum))
             found = tally.teammates;
     }
@@ -217,6 +248,15 @@ static bool fits_beside(const struct tally *tally, const int64_t *taken, const i
     return !overflows(tally, sum);
 }
 
+static void find_covered_jobs(const struct mst_teammate_trial *t, struct mst_map *out)
+{
+    MST_EACH_ITEM (unit, t->leaf->units) {
+        const uint32_t slot = mst_entity_slot(unit->job);
+        if (mst_unit_covered(unit, t->bound))
+            mst_map_set(out, MST_KEY(slot), 0);
+    }
+}
+
 /*
  * Goes down the order. Once one unit has lost its cover, a larger one can take what that frees, so
  * no later unit is sure of its own.
@@ -228,6 +268,8 @@ static void find_takers(const struct mst_teammate_trial *t, const newcomers *all
     struct tally tally = tally_for(t);
     int64_t running[MST_COUNTERS_MAX];
     memcpy(running, tally.sum, sizeof(running));
+    MST_AUTO(mst_map) covered = { 0 };
+    find_covered_jobs(t, &covered);
     uint32_t next = 0;
     bool displaced = false;
     MST_EACH_ITEM (index, t->leaf->order) {
@@ -236,14 +278,16 @@ static void find_takers(const struct mst_teammate_trial *t, const newcomers *all
             continue;
         for (; next < all->n && !displaced; next++) {
             const struct newcomer *n = &all->v[next];
-            /* A unit that goes as a whole can outgrow the bound through its own members. */
-            const bool is_own =
-                n->joins && mst_entity_slot(n->unit.job) == mst_entity_slot(unit->job);
+            const uint32_t slot = mst_entity_slot(n->unit.job);
+            const bool is_own = n->joins && slot == mst_entity_slot(unit->job);
             if (!is_own && mst_units_compare(s->cluster, &n->unit, unit) >= 0)
                 break;
-            /* A job that does not fit into the bound even by itself takes nothing. */
-            if (is_own || t->bound_may_grow || fits_beside(&tally, running, n->amounts))
-                count(&tally, n);
+            /* A unit that goes as a whole can outgrow the bound through its own members. */
+            if (n->joins && mst_map_has(&covered, MST_KEY(slot)))
+                count(&tally, n, n->amounts);
+            /* Any other that does not fit into the bound even by itself takes nothing. */
+            else if (t->bound_may_grow || fits_beside(&tally, running, n->least))
+                count(&tally, n, n->whole);
         }
         add_amounts(s, running, mst_unit_amounts(s, t->leaf, *index));
         add_amounts(s, tally.sum, mst_unit_amounts(s, t->leaf, *index));
