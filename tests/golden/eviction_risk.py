@@ -157,6 +157,16 @@ class Teammates(Case):
             assert run.evictions == {"nb": [3 * HOUR]}, run.evictions
             assert not risks(run)["nb"]["safeFromOtherTeams"]
 
+    def test_a_terminating_member_does_not_make_a_gang_elastic(self):
+        pods = [pod("a/wide-0", delete=1800), pod("a/wide-1", delete=1800, grace=2 * HOUR),
+                pod("a/wide-2", at=1800, on="elsewhere"), pod("a/wide-3", at=1800, on="elsewhere")]
+        for p in pods:
+            p["spec"]["schedulingGroup"] = {"podGroupName": "wide"}
+        spec = {"disruptionMode": {"all": {}}, "schedulingPolicy": {"gang": {"minCount": 2}}}
+        run = Run(nodes(3), make("PodGroup", "a/wide", "scheduling.k8s.io/v1beta1", spec=spec), pods,
+                  pod("a/nb", gpus=4, at=1900), teams=[team("a", 12), team("b", 12)])
+        assert risks(run)["nb"]["safeFromOtherTeams"]
+
     def test_a_gang_without_cover_takes_none_as_it_grows(self):
         for size in 3, 4:
             run = Run(nodes(4), job("b/short", **exact(2 * HOUR)), job("b/half", gpus=4),

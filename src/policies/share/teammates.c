@@ -123,7 +123,7 @@ static bool may_start_in_part(const struct mst_cluster *c, struct mst_ref job)
     for (uint32_t at = job.row; at != MST_ROW_NONE; at = mst_tree_next(c, job.row, at)) {
         const struct mst_group_row *g = &c->groups.v[at];
         const bool whole = g->tree.victim_unit != MST_ROW_NONE && !mst_whole_below_min(c, at);
-        if (whole && (g->composite ? g->tree.child_count : g->member_count) > g->min_count)
+        if (whole && (g->composite ? g->tree.child_count : g->all_count) > g->min_count)
             return true;
     }
     return false;
