@@ -349,6 +349,10 @@ static void note_everything(struct mst_share *s)
         if (!p->assigned && !p->assumed && s->engine->begun)
             mst_group_log_add(&s->requeues, mst_pod_slot(c, pod));
     }
+    /* Otherwise a group's next update would seem to change its terms, whatever it holds. */
+    for (uint32_t group = 0; group < c->groups.n; group++)
+        if (c->groups.v[group].live)
+            mst_group_log_add(&s->journal.groups, group);
     s->nodes_changed = s->devices_changed = true;
 }
 
