@@ -36,6 +36,12 @@ def whole(pods, mode="all"):
     return pods
 
 
+def whole_group(kind, name, parent=None, **minimum):
+    spec = {"workloadRef": {"workloadName": "w", "templateName": name}, "disruptionMode": {"all": {}},
+            "schedulingPolicy": {"gang": minimum}} | ({"parentCompositePodGroupName": parent} if parent else {})
+    return make(kind, f"a/{name}", "scheduling.k8s.io/" + ("v1beta1" if kind == "PodGroup" else "v1alpha3"), spec=spec)
+
+
 def full(*more, queues=None, **fields):
     """The guarantee covers base, and train borrows."""
     jobs = job("a/base", 2, **LONG), job("a/train", 2, at=60, **LONG)
@@ -151,20 +157,28 @@ class Teammates(Case):
         assert "once its other pods start, this job no longer fits in its team's guarantee" in risk["text"]
 
     def test_a_gang_that_goes_whole_can_take_cover_with_its_minimum(self):
-        for limit in 0, 24:
-            run = Run(nodes(3), job("b/short", 2, **exact(2 * HOUR)), whole(members("a/wide", 2, range(6), at=30)),
-                      pod("a/nb", at=60), job("b/claim", at=3 * HOUR), teams=[team("a", 16, limit), team("b", 8)])
-            assert run.evictions == {"nb": [3 * HOUR]}, run.evictions
-            assert not risks(run)["nb"]["safeFromOtherTeams"]
+        tree = [whole_group("CompositePodGroup", "root", minGroupCount=1)]
+        for part in range(3):
+            tree.append(whole_group("PodGroup", f"part{part}", "root", minCount=2))
+            tree += [pod(f"a/wide-{part}{i}", at=30, schedulingGroup={"podGroupName": f"part{part}"}) for i in (0, 1)]
+        flat = whole(members("a/wide", 2, range(6), at=30))
+        of_one = whole(members("a/wide", 1, range(6), at=30, on="n0", gpus=4))
+        for form, gang, guarantee in ("flat", flat, 16), ("tree", tree, 16), ("of one", of_one, 8):
+            for limit in 0, guarantee + 8:
+                with self.subTest(form, limit=limit):
+                    run = Run(nodes(3), job("b/short", 2, **exact(2 * HOUR)), gang, pod("a/nb", at=60),
+                              job("b/claim", at=3 * HOUR), job("b/more", at=3 * HOUR),
+                              teams=[team("a", guarantee, limit), team("b", 24 - guarantee)])
+                    assert run.evictions == {"nb": [3 * HOUR]}, run.evictions
+                    assert not risks(run)["nb"]["safeFromOtherTeams"]
 
     def test_a_terminating_member_does_not_make_a_gang_elastic(self):
         pods = [pod("a/wide-0", delete=1800), pod("a/wide-1", delete=1800, grace=2 * HOUR),
                 pod("a/wide-2", at=1800, on="elsewhere"), pod("a/wide-3", at=1800, on="elsewhere")]
         for p in pods:
             p["spec"]["schedulingGroup"] = {"podGroupName": "wide"}
-        spec = {"disruptionMode": {"all": {}}, "schedulingPolicy": {"gang": {"minCount": 2}}}
-        run = Run(nodes(3), make("PodGroup", "a/wide", "scheduling.k8s.io/v1beta1", spec=spec), pods,
-                  pod("a/nb", gpus=4, at=1900), teams=[team("a", 12), team("b", 12)])
+        run = Run(nodes(3), whole_group("PodGroup", "wide", minCount=2), pods, pod("a/nb", gpus=4, at=1900),
+                  teams=[team("a", 12), team("b", 12)])
         assert risks(run)["nb"]["safeFromOtherTeams"]
 
     def test_a_gang_without_cover_takes_none_as_it_grows(self):
