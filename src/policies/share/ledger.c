@@ -95,9 +95,6 @@ void mst_ledger_start_over(struct mst_engine *engine)
                                      &s->held,         &s->room_jobs };
     for (size_t i = 0; i < MST_COUNT(logs); i++)
         mst_group_log_clear(logs[i]);
-    for (uint32_t group = 0; group < engine->cluster.groups.n; group++)
-        if (engine->cluster.groups.v[group].live)
-            mst_group_log_add(&s->journal.groups, group);
     s->stale = true;
     s->tree_generation = UINT64_MAX;
     s->namespace_labels = namespace_labels(s);
