@@ -201,19 +201,6 @@ class Evidence(unittest.TestCase):
                 self.assertNotIn("PRIVATE", out + snapshot)
         self.says(items, "names one of its own pods", words=("status", "-A", "-o", "wide"))
 
-    def test_simulation_of_a_cluster_binds_nothing(self):
-        with (cluster([node(), pod()]) as live, tempfile.TemporaryDirectory() as work,
-              running(sys.executable, Path(__file__).parent / "extender/extender.py") as calls):
-            config, recording = Path(work, "config"), Path(work, "recording")
-            url = f"http://127.0.0.1:{calls.readline().strip()}/all"
-            config.write_text(json.dumps({
-                "apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration",
-                "extenders": [{"urlPrefix": url, "bindVerb": "bind"}]}))
-            muster("simulate", live, "--config", config, "--record", recording, code=0)
-            muster("simulate", "--replay", recording, code=0)
-            muster("simulate", "--config", config, items=[node(), pod("from-file")], code=0)
-            self.assertIn("from-file", calls.readline())
-
     def test_snapshot_without_messages(self):
         status = {"conditions": [{"type": "Failed", "status": "True", "message": "account-7"}]}
         refusal = {"conditions": [{"type": "PodScheduled", "status": "False", "message": "all full"}]}

@@ -37,7 +37,7 @@ expect() {
     shift 3
     config "$@" >"$work/config.yaml"
     code=0
-    "$MUSTER" simulate -f $world --config "$work/config.yaml" --profile "$profile" \
+    "$MUSTER" simulate -f $world --config "$work/config.yaml" --extenders --profile "$profile" \
         --feature-gates GenericWorkload=true -o effects --max-attempts 2 >"$work/out" 2>&1 || code=$?
     count=$((count + 1))
     if [ "$code" -ne "$want" ] || ! grep -qF -- "$text" "$work/out"; then
@@ -90,10 +90,8 @@ for profile in muster upstream; do
         "urlPrefix: '@/all', prioritizeVerb: prioritize, weight: 100"
     expect 0 '"object":"default/red","node":"n1"' $profile \
         "urlPrefix: '@/html', prioritizeVerb: prioritize, weight: 100"
-    expect 0 "Successfully assigned default/red to n1" $profile "urlPrefix: '@/all', bindVerb: bind"
-    expect 3 "$note\"extender cannot bind\"" $profile "urlPrefix: '@/error', bindVerb: bind"
-    expect 0 "Successfully assigned default/red to n1" $profile \
-        "urlPrefix: '@/http500', bindVerb: bind, ignorable: true"
+    # No bind call is sent, so this extender cannot refuse it. extender_calls.py has the scheduler's bindings.
+    expect 0 "Successfully assigned default/red to n1" $profile "urlPrefix: '@/error', bindVerb: bind"
     expect 0 '"object":"default/red","node":"n1"' $profile \
         "urlPrefix: '@/error', $names, managedResources: [{name: a.b/c}]"
 done
@@ -217,7 +215,7 @@ hides() {
     shown=$(echo "$url/$3" | sed 's|//|//ann:***@|')
     config "urlPrefix: '@/$3', $4" | sed 's|//|//ann:KEY@|' >"$work/config.yaml"
     code=0
-    "$MUSTER" simulate -f $world --config "$work/config.yaml" -o effects --max-attempts 2 >"$work/out" 2>&1 || code=$?
+    "$MUSTER" simulate -f $world --config "$work/config.yaml" --extenders -o effects --max-attempts 2 >"$work/out" 2>&1 || code=$?
     count=$((count + 1))
     if [ "$code" -ne "$1" ] || ! grep -qF -- "${2%<>*}$shown${2#*<>}" "$work/out" || grep -q KEY "$work/out"; then
         failed=$((failed + 1))
@@ -237,7 +235,7 @@ hides 0 '"extender":"<>/bind"' all 'bindVerb: bind'
 key=$(base64 <$data/key.pem | tr -d '\n')
 config "urlPrefix: '@/http500', $names, tlsConfig: {certFile: $data/cert.pem, keyData: $key}" |
     sed 's|//|//ann:KEY@|' >"$work/config.yaml"
-"$MUSTER" simulate -f $world --config "$work/config.yaml" --max-attempts 2 --record "$work/secret.jsonl" >/dev/null || :
+"$MUSTER" simulate -f $world --config "$work/config.yaml" --extenders --max-attempts 2 --record "$work/secret.jsonl" >/dev/null || :
 count=$((count + 1))
 if grep -qF -e KEY -e "$key" "$work/secret.jsonl" || ! "$MUSTER" simulate --replay "$work/secret.jsonl" | grep -q 'same effects'; then
     failed=$((failed + 1))
@@ -263,38 +261,15 @@ if ! diff "$work/want" "$work/calls"; then
     echo "other questions than expected"
 fi
 
-# calls WANT COMMAND [FLAG] - WANT is the number of warnings, followed by the verbs that were called
-calls() {
-    want=$1 before=$(wc -l <"$work/log")
-    shift
-    "$MUSTER" "$@" -f $world --config "$work/config.yaml" >"$work/out" 2>"$work/err" || :
-    got=$({
-        grep -c 'warning: calling the extenders' "$work/err" || :
-        sed "1,${before}d; s|^/[a-z]*/||; s/ .*//" "$work/log" | sort -u
-    } | xargs)
-    count=$((count + 1))
-    if [ "$got" != "$want" ] || [ ! -s "$work/out" ]; then
-        failed=$((failed + 1))
-        echo "$*: got '$got', want '$want'"
-    fi
-}
-config "urlPrefix: '@/even', $names" "urlPrefix: '@/all', bindVerb: bind" >"$work/config.yaml"
-calls '1 filter' explain
-calls '1 filter' doctor
-calls '1 bind filter' simulate
-calls 0 status -o wide
-for command in explain doctor simulate; do calls 0 "$command" --no-extenders; done
-calls 0 explain --no-extenders --queues Volcano
-
 # A recording replays without the extender; explain asks it.
 config "urlPrefix: '@/even', $names" "urlPrefix: '@/all', bindVerb: bind" >"$work/config.yaml"
 code=0
-"$MUSTER" simulate -f $world --config "$work/config.yaml" \
+"$MUSTER" simulate -f $world --config "$work/config.yaml" --extenders \
     --record "$work/run.jsonl" >/dev/null || code=$?
-"$MUSTER" explain -f $world --config "$work/config.yaml" \
+"$MUSTER" explain -f $world --config "$work/config.yaml" --extenders \
     pod/gang-1 >"$work/explained" || :
 config "urlPrefix: '@/swap', filterVerb: filter, $asks" >"$work/config.yaml"
-"$MUSTER" simulate -f $data/full.yaml --config "$work/config.yaml" --feature-gates GenericWorkload=true \
+"$MUSTER" simulate -f $data/full.yaml --config "$work/config.yaml" --extenders --feature-gates GenericWorkload=true \
     --record "$work/victims.jsonl" >/dev/null || :
 kill "$server"
 wait "$server" 2>/dev/null || :

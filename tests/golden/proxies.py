@@ -249,8 +249,8 @@ class Extenders(Case):
             "apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration",
             "extenders": [{"urlPrefix": url, "filterVerb": "filter", "nodeCacheCapable": True,
                            "httpTimeout": f"{PATIENCE_S}s", **extender}]}))
-        done = self.run_program([MUSTER, "simulate", "-f", "-", "--config", "config", "-o", "effects",
-                                 "--max-attempts", "1"], WORLD, **variables or {})
+        done = self.run_program([MUSTER, "simulate", "-f", "-", "--config", "config", "--extenders",
+                                 "-o", "effects", "--max-attempts", "1"], WORLD, **variables or {})
         self.assertIn(done.returncode, (0, 3), done.stderr)
         effects = map(json.loads, done.stdout.splitlines())
         return next(e["note"] for e in effects if e.get("reason") == "FailedScheduling") if done.returncode else None

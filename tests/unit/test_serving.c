@@ -42,12 +42,12 @@ static void on_abandon(void *ctx)
     sem_post(&((struct port *)ctx)->abandoned);
 }
 
-static void port_start(struct port *p, int64_t stall_ms)
+static void port_start(struct port *p, int64_t stall_ms, const char *config)
 {
     struct mst_err err;
     struct mst_str paths[] = { MST_STR("/*") };
     *p = (struct port){ .failed = false };
-    rig_init(&p->rig, NULL, false);
+    rig_init(&p->rig, config, false);
     sem_init(&p->abandoned, 0, 0);
     p->wait_loop = p->rig.loop;
     p->control = mst_control_new(&(struct mst_control_options){ .main_loop = p->rig.loop,
@@ -72,7 +72,7 @@ static void port_start(struct port *p, int64_t stall_ms)
 
 static void port_init(struct port *p)
 {
-    port_start(p, 600000);
+    port_start(p, 600000, NULL);
 }
 
 static void port_done(struct port *p)
@@ -118,6 +118,19 @@ static void test_before_the_scheduler(struct mst_test *t)
         "\nkubernetes_healthcheck{name=\"sched-handler-sync\",type=\"readyz\"} 0\n");
     ask(t, &p, "GET", "/configz", " 200 ", "{\"componentconfig\":{\"apiVersion\":");
     ask(t, &p, "GET", "/debug/explain/a/b", " 503 ", "not connected yet");
+    port_done(&p);
+}
+
+static void test_configz_hides_credentials(struct mst_test *t)
+{
+    struct port p;
+    port_start(&p, 600000,
+               "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, "
+               "extenders: [{urlPrefix: 'https://ann:SECRET@127.0.0.1:1/x?token=SECRET', "
+               "tlsConfig: {certData: Y2VydA==, keyData: a2V5}}]}");
+    ask(t, &p, "GET", "/configz", " 200 ", "\"urlPrefix\":\"https://ann:***@127.0.0.1:1/x?***\"");
+    ask(t, &p, "GET", "/configz", " 200 ", "{\"insecure\":false,\"certData\":\"Y2VydA==\"}");
+    t_str(t, p.rig.config.extenders.v[0].tls.key_data, "a2V5");
     port_done(&p);
 }
 
@@ -249,7 +262,7 @@ static void test_probes_do_not_need_the_main_loop(struct mst_test *t)
 static void test_stalled_main_loop_fails_livez(struct mst_test *t)
 {
     struct port p;
-    port_start(&p, 1);
+    port_start(&p, 1, NULL);
     sem_wait(&p.abandoned);
     ask(t, &p, "GET", "/livez", " 500 ", "[-]scheduling-loop failed");
     port_done(&p);
@@ -301,5 +314,6 @@ static void test_stall_names_the_entity(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_probes_do_not_need_the_main_loop), T(test_stalled_main_loop_fails_livez),
               T(test_stall_names_the_entity), T(test_before_the_scheduler),
-              T(test_with_the_scheduler), T(test_counts_of_every_component), T(test_explains),
-              T(test_nothing_is_served), T(test_port_in_use))
+              T(test_configz_hides_credentials), T(test_with_the_scheduler),
+              T(test_counts_of_every_component), T(test_explains), T(test_nothing_is_served),
+              T(test_port_in_use))

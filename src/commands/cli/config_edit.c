@@ -37,20 +37,23 @@ struct mst_doc *mst_config_edit_begin(const struct mst_setup *setup, struct mst_
     return root;
 }
 
+static struct mst_doc *first_profile(struct mst_doc *root, struct mst_arena *arena)
+{
+    struct mst_doc *profiles = mst_doc_at(arena, root, "profiles", MST_ARRAY);
+    return profiles->first ? profiles->first : mst_doc_append(arena, profiles, MST_OBJECT);
+}
+
 struct mst_doc *mst_config_edit_args(struct mst_doc *root, const char *plugin,
                                      struct mst_arena *arena)
 {
-    struct mst_doc *profiles = mst_doc_at(arena, root, "profiles", MST_ARRAY);
-    struct mst_doc *profile =
-        profiles->first ? profiles->first : mst_doc_append(arena, profiles, MST_OBJECT);
-    if (profile->type == MST_NULL) /* the reader takes it for an empty profile */
-        *profile = (struct mst_doc){ .type = MST_OBJECT, .next = profile->next };
-    return mst_config_edit_profile_args(profile, plugin, arena);
+    return mst_config_edit_profile_args(first_profile(root, arena), plugin, arena);
 }
 
 struct mst_doc *mst_config_edit_profile_args(struct mst_doc *profile, const char *plugin,
                                              struct mst_arena *arena)
 {
+    if (profile->type == MST_NULL) /* the reader takes it for an empty profile */
+        *profile = (struct mst_doc){ .type = MST_OBJECT, .next = profile->next };
     struct mst_doc *entry = mst_config_edit_entry(profile, plugin);
     if (!entry) {
         entry = mst_doc_append(arena, mst_doc_at(arena, profile, "pluginConfig", MST_ARRAY),
@@ -78,11 +81,38 @@ bool mst_config_edit_commit(struct mst_setup *setup, const struct mst_doc *root,
     return ok;
 }
 
+/* NodeResourcesFit ignores what an extender manages, even if that extender is skipped. */
+static void replace_extenders(struct mst_doc *root, struct mst_arena *arena)
+{
+    const struct mst_value *extenders = mst_value_at(mst_doc_tape(root, arena), "extenders");
+    struct mst_doc *ignored = mst_doc_new(arena, MST_ARRAY);
+    if (!extenders)
+        return;
+    mst_doc_remove(root, "extenders");
+    MST_EACH_ELEMENT (extender, extenders) {
+        const struct mst_value *managed = mst_value_at(extender, "managedResources");
+        if (!managed)
+            continue;
+        MST_EACH_ELEMENT (resource, managed) {
+            const struct mst_value *flag = mst_value_at(resource, "ignoredByScheduler");
+            if (flag && flag->type == MST_TRUE)
+                mst_doc_append(arena, ignored, MST_STRING)->text = mst_value_text(resource, "name");
+        }
+    }
+    if (!ignored->first)
+        return;
+    for (struct mst_doc *profile = first_profile(root, arena); profile; profile = profile->next)
+        mst_doc_put(arena, mst_config_edit_profile_args(profile, "NodeResourcesFit", arena),
+                    "ignoredResources", mst_doc_tape(ignored, arena));
+}
+
 struct mst_str mst_config_for_recording(const struct mst_setup *setup, struct mst_arena *arena)
 {
     if (!setup->config_text.p)
         return MST_STR_NONE;
-    const struct mst_doc *root = mst_config_edit_begin(setup, arena);
+    struct mst_doc *root = mst_config_edit_begin(setup, arena);
+    if (setup->no_extenders) /* Even without verbs, an extender changes when jobs are retried. */
+        replace_extenders(root, arena);
     const struct mst_doc *extenders = mst_doc_get(root, "extenders");
     for (struct mst_doc *e = extenders ? extenders->first : NULL; e; e = e->next) {
         struct mst_doc *url = mst_doc_get(e, "urlPrefix");

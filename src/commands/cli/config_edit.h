@@ -27,7 +27,7 @@ struct mst_doc *mst_config_edit_profile_args(struct mst_doc *profile, const char
  */
 bool mst_config_edit_commit(struct mst_setup *setup, const struct mst_doc *root,
                             struct mst_diags *diags);
-/* Returns the text without the extenders' credentials, which no replay needs. It may be absent. */
+/* Returns the text without skipped extenders and the others' credentials. It may be absent. */
 struct mst_str mst_config_for_recording(const struct mst_setup *setup, struct mst_arena *arena);
 
 #endif

@@ -42,8 +42,9 @@
     MST_FILENAME_FLAG, MST_NODES_FLAG, MST_LIVE_FLAGS, MST_QUEUE_FLAGS,                            \
         { .name = "no-expand",                                                                     \
           .help = "create no pods for Jobs, Deployments and other workloads" },                    \
-        { .name = "no-extenders",                                                                  \
-          .help = "skip the extenders of --config: unlike muster, they may write to a cluster" },  \
+        { .name = "extenders",                                                                     \
+          .help = "call the extenders of --config, except to bind; they may change real pods" },   \
+        { .name = "no-extenders", .help = "call no extenders, which is the default" },             \
         { .name = "config",                                                                        \
           .arg = "FILE",                                                                           \
           .file = true,                                                                            \
@@ -121,12 +122,14 @@ void mst_setup_done(struct mst_setup *setup);
 /* NULL when nothing is logged. */
 const struct mst_log *mst_setup_log(const struct mst_setup *setup);
 
-/* mst_extender_client_send, as runs take it; `ctx` is the client. It warns once. */
+/* Removes the extenders for good. Returns whether one of them could have changed a decision. */
+bool mst_setup_drop_extenders(struct mst_setup *setup);
+/*
+ * mst_extender_client_send, as runs take it; `ctx` is the client. A bind call succeeds without
+ * being sent, since it would bind the real pod.
+ */
 bool mst_setup_send(void *ctx, const struct mst_extender_call *call, struct mst_str url,
                     struct mst_str body, struct mst_buf *ret_text);
-/* Answers a bind call with success instead of sending it, since it would bind the real pod. */
-bool mst_setup_send_no_bind(void *ctx, const struct mst_extender_call *call, struct mst_str url,
-                            struct mst_str body, struct mst_buf *ret_text);
 
 /* Prints what is in diags to standard error and forgets it. */
 void mst_diags_show(struct mst_diags *diags);

@@ -236,6 +236,13 @@ static void warn_of_flags(struct installing *x, const struct mst_installation *i
                               names_gates ? in->gates.p : ""));
 }
 
+bool mst_setup_installation_has_extenders(const struct mst_setup *setup)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_str text = setup->scenario.admission.installation.config;
+    return text.n && mst_doc_get(mst_config_edit_parse(text, &arena), "extenders");
+}
+
 void mst_setup_installation_apply(struct mst_setup *setup)
 {
     const struct mst_installation *in = &setup->scenario.admission.installation;

@@ -12,5 +12,7 @@
  * warning, since the scheduler may be newer.
  */
 void mst_setup_installation_apply(struct mst_setup *setup);
+/* The chart records only how many extenders there are, because their settings can be secret. */
+bool mst_setup_installation_has_extenders(const struct mst_setup *setup);
 
 #endif

@@ -20,7 +20,7 @@ int mst_snapshot_run_init(struct mst_run *run, struct mst_setup *setup, const st
         .seed = (uint64_t)setup->seed,
         .until_ns = 0,
         .moves_nothing = true,
-        .send = mst_setup_send_no_bind,
+        .send = mst_setup_send,
         .send_ctx = *ret_client,
     };
     if (rc || mst_run_init(run, &options, &err)) {

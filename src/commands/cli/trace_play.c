@@ -58,7 +58,7 @@ static struct mst_run_options options_of(const struct replay *r, struct variant 
         .seed = (uint64_t)v->setup.seed + rerun,
         .until_ns = r->until_ns,
         .ends_at_once = r->ends_at_once,
-        .send = v->setup.live.read ? mst_setup_send_no_bind : mst_setup_send,
+        .send = mst_setup_send,
         .send_ctx = v->client,
     };
 }
