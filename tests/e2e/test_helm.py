@@ -127,6 +127,10 @@ def helm_queues(env):
     volcano = render("mode=replace-volcano")
     assert '"queues":{"source":"Volcano"}' in volcano and "queues/status" in volcano
     assert "queues.yaml: " not in volcano
+    assert volcano.count('"evictions":["Reclaim","TimeLimit","Move","Release"]') == 2  # for each profile
+    for stated in "scheduling.evictions", "pluginConfig[0].name=GangScheduling,pluginConfig[0].args.evictions":
+        assert '"evictions":["Priority"]' in render("mode=replace-volcano", stated + "={Priority}"), stated
+    assert '"evictions"' not in render("mode=replace-volcano", "profile=upstream")
     for off in "--set=queues.source=None", "--set=profile=upstream", "--api-versions=v1/Pod":  # The last has no CRD.
         assert '"queues":' not in helm(env, "template", *chart(env, "mode=replace-volcano"), off), off
     kai = render("queues.source=KAI")

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from builders import make, muster
-from guide_pages import edited, findings, inputs, read, sample
+from guide_pages import findings, inputs, read, sample
 from timeline import main, node, pod
 
 Json = dict[str, Any]
@@ -39,37 +39,55 @@ def nodes_of(values: str, *parts: object) -> list[str]:
     return sorted(e["node"] for e in map(json.loads, effects(values, *parts).splitlines()) if e.get("op") == "bind")
 
 
-def with_pools() -> str:
-    (label,) = read(KAI, r"`queues.poolLabel` to `(.*?)`")
-    return str(edited(sample(KAI), "source: KAI", f"source: KAI\n  poolLabel: {label}"))
+def pool_label(label: str) -> str:
+    """Returns the guide's values with another poolLabel. The chart's own value drops an empty one."""
+    args = {"queues": {"source": "KAI", "poolLabel": label}}
+    return str(sample(KAI)) + f"pluginConfig: [{json.dumps({'name': 'GangScheduling', 'args': args})}]\n"
 
 
 class Pools(unittest.TestCase):
     def test_a_queue_uses_only_its_pool(self) -> None:
         for pool, expected in ("research", ["b0", "b1"]), ("", ["c0", "c1"]), ("empty", []):
-            self.assertEqual(nodes_of(with_pools(), NODES, kai_queue("lab", pool), gang("x"), gang("y")), expected)
+            self.assertEqual(nodes_of(sample(KAI), NODES, kai_queue("lab", pool), gang("x"), gang("y")), expected)
 
     def test_a_leaf_goes_by_its_own_label(self) -> None:
         queues = [kai_queue("top"), kai_queue("lab", "research", parentQueue="top")]
-        self.assertEqual(nodes_of(with_pools(), NODES, queues, gang("x")), ["b0", "b1"])
+        self.assertEqual(nodes_of(sample(KAI), NODES, queues, gang("x")), ["b0", "b1"])
 
     def test_a_new_label_moves_the_queue(self) -> None:
         queues = [kai_queue("lab", "empty"), kai_queue("lab", "prod", at=60)]
-        self.assertEqual(nodes_of(with_pools(), NODES, queues, gang("x")), ["a0", "a1"])
+        self.assertEqual(nodes_of(sample(KAI), NODES, queues, gang("x")), ["a0", "a1"])
 
-    def test_without_that_pool_label_all_nodes_are_used_with_a_warning(self) -> None:
+    def test_a_queue_without_a_pool_gets_no_labelled_node(self) -> None:
+        objects = [*NODES[:4], kai_queue("lab"), *gang("x")]
+        self.assertEqual(nodes_of(sample(KAI), objects), [])
+        self.assertEqual(len(nodes_of(pool_label(""), objects)), 2)
+
+    def test_the_commands_follow_the_schedulers_record(self) -> None:
+        """A scheduler of 0.12.0 has recorded no poolLabel, and has none."""
+        objects = [*NODES, kai_queue("lab", "research"), *gang("x", 6)]
+        for recorded, bound in ({}, 6), ({"poolLabel": ""}, 6), ({"poolLabel": POOL}, 0):
+            data = {"args": json.dumps({"source": "KAI"} | recorded)}
+            self.assertEqual(len(nodes_of("", objects, make("ConfigMap", "kube-system/muster-queue-usage", data=data))),
+                             bound, recorded)
+
+    def test_the_way_back_survives_config_show(self) -> None:
+        Path("values.yaml").write_text(pool_label(""))
+        shown = muster("config", "show", "--config", "values.yaml")
+        self.assertEqual(len(nodes_of(shown, NODES, kai_queue("lab", "research"), gang("x", 6))), 6)
+
+    def test_with_another_pool_label_all_nodes_are_used_with_a_warning(self) -> None:
         objects = [*NODES, kai_queue("lab", "research"), kai_queue("plain"), *gang("x", 6)]
         text = f"ignored: label {POOL} (unless poolLabel is that label)"
-        for values in sample(KAI), with_pools().replace(POOL, "model"):
+        for values in pool_label(""), pool_label("model"):
             self.assertEqual(len(nodes_of(values, objects)), 6)
             (event,) = [line for line in effects(values, objects).splitlines() if "QueuePartlySupported" in line]
             self.assertIn(text, event)
             (found,) = findings("queue-ignored", values, objects)
             self.assertEqual((found["level"], found["object"], found["message"]), ("warning", "queue lab", text))
-        (checked,) = json.loads(muster("config", "check", "in.yaml", "-o", "json"))
-        self.assertEqual((checked["level"], checked["message"]), ("warning", f'queue "lab": {text}'))
-        self.assertNotIn("QueuePartlySupported", effects(with_pools(), objects))
-        self.assertEqual(findings("queue-ignored", with_pools(), objects), [])
+        self.assertEqual(json.loads(muster("config", "check", "in.yaml", "-o", "json")), [])
+        self.assertNotIn("QueuePartlySupported", effects(sample(KAI), objects))
+        self.assertEqual(findings("queue-ignored", sample(KAI), objects), [])
 
 
 class Aliases(unittest.TestCase):

@@ -15,7 +15,7 @@ class Volcano(Case):
     def reclaimed(self, plugin, spec, setting=""):
         """Returns how many nodes red gets, after blue has taken all GPUs."""
         (mode,) = read(VOLCANO, rf"\| `{plugin}`[^\n]*`(\w+)` \|\n")
-        values = sample(VOLCANO).partition("plugins:")[0] + f"queues:\n  reclaim: {mode}\n  {setting}\n"
+        values = sample(VOLCANO) + f"queues:\n  reclaim: {mode}\n  {setting}\n"
         objects = []
         for name, at in ("blue", 0), ("red", HOUR):
             objects.append(make("Queue", name, "scheduling.volcano.sh/v1beta1", spec=spec))

@@ -301,7 +301,8 @@ static void test_markers_against_preemption(struct mst_test *t)
         { "", MARKED, "default-scheduler", "" },
         { "", MARKED, "another", "" }, /* which takes the settings of profile volcano */
         { "", MARKED, "volcano", "a" },
-        { "", KAI_POD, "kai-scheduler", "" },
+        { "", KAI_POD, "kai-scheduler", "a" },
+        { "", KAI_POD, "default-scheduler", "" },
         { "trustNonPreemptible: true", MARKED, "default-scheduler", "a" },
         { "trustNonPreemptible: true", KAI_POD, "default-scheduler", "a" },
     };

@@ -4,7 +4,9 @@
 #include "cli/name_profiles.h"
 
 #include "adapters/adapters.h"
+#include "api/unmodelled.h"
 #include "codec/doc.h"
+#include "manifest/queue_maps.h"
 #include "manifest/workloads.h"
 #include "restart/stored.h"
 
@@ -39,8 +41,16 @@ static void add_name(struct mst_syms *syms, struct mst_str name, names *out)
         mst_vec_push(out, mst_sym_of(syms, name));
 }
 
+/* A profile of such a name lets running pods refuse preemption. `served` is empty if unknown. */
+static bool protects_running_pods(struct mst_str name, struct mst_str served)
+{
+    return mst_word_in(name, "volcano kai-scheduler") && (!served.n || mst_word_in(name, served.p));
+}
+
 static void collect(const struct mst_scenario *scenario, bool adapts, names *out)
 {
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_str served = mst_served_scheduler_names(scenario, &arena);
     bool stored = false;
     for (uint32_t i = 0; i < scenario->docs.n; i++)
         stored |= scenario->docs.v[i].origin != MST_DOC_WRITTEN && !scenario->docs.v[i].implied;
@@ -52,9 +62,8 @@ static void collect(const struct mst_scenario *scenario, bool adapts, names *out
         const struct mst_str name = mst_sym_str(scenario->syms, object->u.pod.spec.scheduler_name);
         if (mst_str_is(name, "muster")) /* Without the profile, no queue counts running pods. */
             add_name(scenario->syms, name, out);
-        /* A profile of that name lets running pods refuse preemption. */
         if (object->u.pod.spec.node_name != MST_SYM_NONE &&
-            !(stored && adapts && mst_str_is(name, "volcano")))
+            !(stored && adapts && protects_running_pods(name, served)))
             continue;
         if (stored || (scenario->imaginary && scenario->submits) ||
             (adapts && mst_adapter_of_scheduler(name) < MST_ADAPTER_COUNT))

@@ -180,10 +180,13 @@ static struct mst_doc *observed_argument(const struct mst_scenario *scenario,
     /* Up to 0.11.0, the record has protectCovered only if it is true. */
     if (queues && queues->type == MST_OBJECT && !mst_doc_get(queues, "protectCovered"))
         (void)mst_doc_at(arena, queues, "protectCovered", MST_FALSE);
+    const struct mst_doc *source = mst_doc_get(queues, "source");
+    /* Up to 0.12.0, KAI's Queues had no pools unless the record names a label. */
+    if (source && mst_str_is(source->text, "KAI") && !mst_doc_get(queues, "poolLabel"))
+        mst_doc_set_str(arena, queues, "poolLabel", MST_STR(""));
     if (mst_queue_map_find(scenario, MST_QUEUES_NAME))
         return queues ? queues : mst_config_edit_parse(MST_STR("source: ConfigMap"), arena);
     /* The record stays when queues are turned off, and alone it would hold every job. */
-    const struct mst_doc *source = mst_doc_get(queues, "source");
     const bool stale = source && mst_str_is(source->text, "ConfigMap") &&
                        !holds_a_pod(scenario, MST_SAYS_NO_QUEUES);
     return stale ? NULL : queues;

@@ -107,7 +107,8 @@ static void check_preemption(struct mst_preflight *p)
                                   "waits with priority %d while %s runs with %d; muster may evict "
                                   "running jobs for it, which Volcano by default does not",
                                   high->priority, low->name.p, low->priority),
-               "to keep them running, leave Priority out of the chart's scheduling.evictions");
+               "to keep them running, leave Priority out of the chart's scheduling.evictions, as "
+               "its mode replace-volcano does by default");
 }
 
 void mst_preflight_check_volcano(struct mst_preflight *p)

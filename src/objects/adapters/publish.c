@@ -117,10 +117,11 @@ static bool protect(struct publishing *p, struct mst_gang_member *m, bool is_exp
     m->protection = adapter->protection;
     if (!trust)
         return false;
-    if (trust->non_preemptible.set
-            ? trust->non_preemptible.value
-            : adapter == &mst_adapter_volcano && mst_gang_member_is_ours(m) &&
-                  m->scheduler == p->a->schedulers[p->gang->adapter])
+    /* In the place of the marker's own scheduler, muster keeps that scheduler's promise. */
+    const bool replaces_its_scheduler =
+        mst_gang_member_is_ours(m) && m->scheduler == p->a->schedulers[p->gang->adapter];
+    if (trust->non_preemptible.set ? trust->non_preemptible.value
+                                   : adapter->protection && replaces_its_scheduler)
         return true;
     if (!p->noted_protection)
         MST_NOTE(p->l, "ignored: %s (needs trustNonPreemptible)", adapter->protection);
