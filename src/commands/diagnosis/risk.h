@@ -24,6 +24,8 @@ struct mst_risk_facts {
     struct mst_str other_pool; /* says that the guarantee is for other pools, or is absent */
     int64_t looked_until_s, published_s; /* as in struct mst_risk */
     mst_team_change team_change;
+    bool for_tenant; /* The reader lacks the rights that --fresh needs. */
+    bool read_later; /* The words are stored, so they have times instead of spans. */
 };
 
 /*
