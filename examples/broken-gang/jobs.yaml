@@ -7,6 +7,7 @@ metadata:
     scheduling.muster/release-broken-after: 10m
 spec:
   parallelism: 2
+  completions: 2
   template:
     spec:
       schedulerName: muster

@@ -5,6 +5,7 @@ metadata:
   annotations: {scheduling.muster/gang: "true"}
 spec:
   parallelism: 2
+  completions: 2
   podReplacementPolicy: Failed
   template:
     metadata:

@@ -6,6 +6,7 @@ metadata:
   annotations: {simulate.muster/arrive-at: 0m, scheduling.muster/gang: "true"}
 spec:
   parallelism: 2
+  completions: 2
   template:
     metadata:
       labels: {scheduling.muster/user: user1}
@@ -23,6 +24,7 @@ metadata:
   annotations: {simulate.muster/arrive-at: 5m}
 spec:
   parallelism: 1
+  completions: 1
   template:
     metadata:
       labels: {scheduling.muster/user: user3}
@@ -40,6 +42,7 @@ metadata:
   annotations: {simulate.muster/arrive-at: 10m}
 spec:
   parallelism: 1
+  completions: 1
   template:
     metadata:
       labels: {scheduling.muster/user: user5}
@@ -57,6 +60,7 @@ metadata:
   annotations: {simulate.muster/arrive-at: 15m}
 spec:
   parallelism: 1
+  completions: 1
   template:
     metadata:
       labels: {scheduling.muster/user: user1}
@@ -74,6 +78,7 @@ metadata:
   annotations: {simulate.muster/arrive-at: 20m}
 spec:
   parallelism: 1
+  completions: 1
   template:
     metadata:
       labels: {scheduling.muster/user: user6}
@@ -91,6 +96,7 @@ metadata:
   annotations: {simulate.muster/arrive-at: 25m}
 spec:
   parallelism: 1
+  completions: 1
   template:
     metadata:
       labels: {scheduling.muster/user: user4}
@@ -108,6 +114,7 @@ metadata:
   annotations: {simulate.muster/arrive-at: 30m}
 spec:
   parallelism: 1
+  completions: 1
   template:
     metadata:
       labels: {scheduling.muster/user: user1}
@@ -125,6 +132,7 @@ metadata:
   annotations: {simulate.muster/arrive-at: 40m}
 spec:
   parallelism: 1
+  completions: 1
   template:
     metadata:
       labels: {scheduling.muster/user: user2}
@@ -142,6 +150,7 @@ metadata:
   annotations: {simulate.muster/arrive-at: 50m, scheduling.muster/gang: "true"}
 spec:
   parallelism: 2
+  completions: 2
   template:
     metadata:
       labels: {scheduling.muster/user: user3}
