@@ -15,6 +15,7 @@
 #include "writer/writer.h"
 
 #define UNTRACKED_MAX_NS (60 * SECOND)
+#define KNOWN_NS (5 * SECOND) /* Without faults, the leader knows of a success by then. */
 #define MINUTE_NS (60 * SECOND)
 
 enum {
@@ -147,13 +148,19 @@ void __wrap_mst_writer_effect(struct mst_writer *writer, const struct mst_effect
     __real_mst_writer_effect(writer, effect, scheduler_name);
 }
 
+/* The Job replaces no pod any more, so it must count its victims. */
+static bool winds_down(const struct job *job)
+{
+    return job->open_ended && job->success_ns;
+}
+
 /* Whether the pod's deletion would count as a failure, although it need not. */
 static bool lacks_excuse(const struct object *pod)
 {
     const struct job *job = member_of(pod)->job;
-    return batch_is_excusable(job) && store_value(job->batch) && is_active_pod(store_value(pod)) &&
-           is_tracked(store_value(pod)) && !history_of(pod)->removal_refused &&
-           !history_of(pod)->job_unseen;
+    return batch_is_excusable(job) && !winds_down(job) && store_value(job->batch) &&
+           is_active_pod(store_value(pod)) && is_tracked(store_value(pod)) &&
+           !history_of(pod)->removal_refused && !history_of(pod)->job_unseen;
 }
 
 /*
@@ -278,6 +285,11 @@ void check_tracking_eviction(const struct object *pod)
     struct history *h = history_of(pod);
     if (!is_active_pod(store_value(pod)))
         return;
+    const struct job *job = member_of(pod)->job;
+    if (h->untracked && winds_down(job) && !job->was_suspended && !refusals_are_on() &&
+        sim.now_ns >= job->refused_until_ns[RESTORATION] && job->success_ns > calm_since_ns &&
+        sim.now_ns - job->success_ns > KNOWN_NS)
+        sim_fail("%s is deleted untracked, although its Job replaces no pod", pod->name);
     h->victim = is_disrupted(pod);
     sim.counts[COUNT_EXCUSED] += h->untracked;
     sim.counts[COUNT_FALLBACK] += h->removal_refused && is_tracked(store_value(pod));
@@ -308,6 +320,8 @@ static void note_end(const struct object *pod, const struct mst_value *before)
         return;
     const bool succeeded = phase_is(store_value(pod), "Succeeded");
     h->succeeded_tracked = succeeded && is_tracked(before);
+    if (h->succeeded_tracked && !member_of(pod)->job->success_ns)
+        member_of(pod)->job->success_ns = sim.now_ns;
     sim.counts[COUNT_UNTRACKED_SUCCESS] += succeeded && h->untracked;
     sim.counts[COUNT_UNTRACKED_CRASH] += !succeeded && h->untracked;
     sim.counts[COUNT_RESTORED_SUCCESS] += h->succeeded_tracked && h->restored;
@@ -335,7 +349,19 @@ static bool replacements_wait(const struct job *job)
         leaving += pod_occupies(pod);
         pending += store_value(pod) && !pod_has_ended(pod) && !pod_occupies(pod);
     }
-    return leaving && (job->type != STANDALONE || pending <= leaving);
+    return leaving && (job->type != STANDALONE || (!job->indexed && pending <= leaving));
+}
+
+static bool index_is_leaving(const struct object *task)
+{
+    const struct job *job = member_of(task)->job;
+    if (!job->indexed)
+        return false;
+    EACH_POD_OF (pod, job)
+        if (pod_occupies(pod) && history_of(pod)->victim &&
+            history_of(pod)->index == history_of(task)->index)
+            return true;
+    return false;
 }
 
 /*
@@ -352,12 +378,13 @@ void check_tracking_version(const struct version *version)
     if (version->previous && pod_has_ended(changed))
         note_end(changed, version->previous->value);
     const bool wait = replacements_wait(job);
-    if (!version->previous && wait) {
+    if (!version->previous && (wait || index_is_leaving(changed))) {
         history_of(changed)->held = true;
         sim.counts[COUNT_HELD]++;
     }
     EACH_POD_OF (pod, job)
-        history_of(pod)->held &= wait;
+        if (history_of(pod)->held)
+            history_of(pod)->held = wait || index_is_leaving(pod);
 }
 
 /* ---- time ---- */

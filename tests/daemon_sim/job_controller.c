@@ -33,6 +33,8 @@ void batch_choose(struct job *job)
                                         JOB_WITHOUT_RETRIES, JOB_THAT_IGNORES, JOB_THAT_COUNTS };
     job->owner = owners[sim_between(0, MST_COUNT(owners) - 1)];
     job->reuses_names = false;
+    job->indexed = job->number % 3 == 1;
+    job->open_ended = job->number % 3 == 2 && job->size > 1;
     if (job->type == LABEL_GANG && sim_chance(50)) {
         job->type = STANDALONE;
         job->min = 1;
@@ -67,14 +69,18 @@ void batch_create(struct job *job)
             : sim_json("'podReplacementPolicy':'Failed','podFailurePolicy':{'rules':[{'action':"
                        "'%s','onPodConditions':[{'type':'DisruptionTarget','status':'True'}]}]}",
                        job->owner == JOB_THAT_IGNORES ? "Ignore" : "Count");
+    const struct mst_str completions =
+        job->open_ended ? MST_STR("")
+                        : sim_json("'completions':%u,'completionMode':'%s',", job->size,
+                                   job->indexed ? "Indexed" : "NonIndexed");
     job->batch =
         store_object(MST_KIND_JOB, mst_str_of(job->ns->name), sim_json("job-%u", job->number));
     job->batch->owner = job;
     store_create(job->batch,
-                 sim_json("{'spec':{'parallelism':%u,'completions':%u,'backoffLimit':%u,%s,"
+                 sim_json("{'spec':{'parallelism':%u,%s'backoffLimit':%u,%s,"
                           "'template':{'spec':{'restartPolicy':'Never','containers':[{"
                           "'name':'main','resources':{'requests':{'cpu':'%d'}}}]}}}}",
-                          job->size, job->size, backoff_limit(job), policy.p, (int)job->cpus));
+                          job->size, completions.p, backoff_limit(job), policy.p, (int)job->cpus));
 }
 
 struct mst_str batch_labels(const struct job *job)
@@ -83,13 +89,18 @@ struct mst_str batch_labels(const struct job *job)
                       : MST_STR("");
 }
 
-struct mst_str batch_metadata(const struct job *job)
+struct mst_str batch_metadata(const struct member *member)
 {
+    const struct job *job = member->job;
     if (!job->batch)
         return MST_STR("");
+    const struct mst_str index =
+        job->indexed ? sim_json(",'annotations':{'batch.kubernetes.io/job-completion-index':'%u'}",
+                                member->history.index)
+                     : MST_STR("");
     return sim_json(",'finalizers':['" JOB_TRACKING "'],'ownerReferences':[{'apiVersion':"
-                    "'batch/v1','kind':'Job','name':'%s','uid':'%.*s','controller':true}]",
-                    job->batch->name, MST_ARG(store_text(job->batch, "metadata.uid")));
+                    "'batch/v1','kind':'Job','name':'%s','uid':'%.*s','controller':true}]%s",
+                    job->batch->name, MST_ARG(store_text(job->batch, "metadata.uid")), index.p);
 }
 
 /* ---- accounting ---- */

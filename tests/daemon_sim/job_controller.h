@@ -20,7 +20,7 @@ void batch_choose(struct job *job);
 void batch_create(struct job *job);
 /* JSON members, each after a comma, for the labels and the metadata of a job's pods. */
 struct mst_str batch_labels(const struct job *job);
-struct mst_str batch_metadata(const struct job *job);
+struct mst_str batch_metadata(const struct member *member);
 /* Lets the controller see a new version of a Job's pod, after a while. */
 void batch_notify(const struct version *version);
 /* Suspends the Job, and resumes it some seconds later. */

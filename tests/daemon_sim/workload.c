@@ -91,7 +91,7 @@ void workload_create_pod(struct member *member)
     if (job->batch && member->pod)
         set_aside(member);
     member->doomed = false;
-    member->history = (struct history){ 0 };
+    member->history = (struct history){ .index = (uint32_t)(member - job->members) };
     mst_buf_printf(&spec, "'priority':%d", (int)job->priority);
     if (job->batch)
         mst_buf_text(&spec, ",'restartPolicy':'Never'");
@@ -113,7 +113,7 @@ void workload_create_pod(struct member *member)
                         "'spec':{%.*s,'containers':[{'name':'main','image':'image-%u',"
                         "'resources':{'requests':{'cpu':'%d'}}}]},'status':{'phase':'Pending'}}",
                         job->number, job->number, serial, gang_labels(job).p, queues_label(job).p,
-                        batch_labels(job).p, batch_metadata(job).p, MST_ARG(spec), job->number,
+                        batch_labels(job).p, batch_metadata(member).p, MST_ARG(spec), job->number,
                         (int)job->cpus),
                member);
 }

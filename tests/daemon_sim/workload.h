@@ -51,7 +51,8 @@ struct history {
     bool victim;          /* A scheduler has deleted it. */
     bool evicted_tracked; /* It was tracked then, for no good reason. */
     bool succeeded_tracked;
-    bool held; /* It has had to wait for its predecessors ever since its creation. */
+    uint32_t index; /* of the member that it was made for */
+    bool held;      /* It has had to wait for its predecessors ever since its creation. */
     outcome counted;
     int64_t waits_ns;  /* since when the server would accept a restoration */
     int64_t needed_ns; /* when it was last untracked */
@@ -77,6 +78,8 @@ struct job {
     bool evicted_whole; /* disruptionMode all */
     bool reuses_names;  /* a replacement has the name of the pod that it replaces */
     job_owner owner;
+    bool indexed, open_ended;          /* The latter has no `completions`. */
+    int64_t success_ns;                /* when its first tracked pod succeeded; 0: none has */
     struct object *ns, *group, *batch; /* `batch` is its Job */
     uint32_t shown_to[INSTANCES];      /* the life of each instance that has received the Job */
     uint32_t successes, failures;      /* as the Job has counted them */

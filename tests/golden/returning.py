@@ -5,7 +5,7 @@ from pathlib import Path
 
 from builders import GPU, make, muster
 from timeline import GANG, HOUR, Case, Run, job, job_set, main, node, nodes, pod, team
-from timeline_dumps import whole_dump
+from timeline_dumps import ask, whole_dump
 
 FINALIZER = "batch.kubernetes.io/job-tracking"
 DISRUPTED = {"onPodConditions": [{"type": "DisruptionTarget", "status": "True"}]}
@@ -130,6 +130,9 @@ class Exceptions(Case):
 
     def test_nor_does_it_if_its_launcher_retries(self):
         self.returns(plain(notes={"metaflow/user": "ada"}), False)
+        launched = plain()
+        launched["spec"]["template"]["metadata"]["labels"] = {"wandb.ai/monitor": "true"}
+        self.returns(launched, False)
 
     def test_retries_or_a_rule_or_more_completions_allow_a_second_run(self):
         self.returns(with_spec(plain(gpus=0), backoffLimit=1), True)
@@ -151,18 +154,164 @@ class Exceptions(Case):
         self.expect(run, {"j": [HOUR, 3 * HOUR, 5 * HOUR]}, j=[0, BACK, BACK + 2 * HOUR, BACK + 4 * HOUR])
 
 
+def workers(name="j", **spec):
+    """With a node at 0 and one at 30 minutes, the first worker succeeds after 50 minutes, and the second runs on."""
+    return with_spec(plain(name, 2, gang=False, run=3000), **{"completions": None} | spec)
+
+
+def staggered():
+    return [node("n0", delete=3300), node("n1", at=1800)]
+
+
+class OpenEnded(Case):
+    """A Job without `completions` makes no more pods after its first success."""
+
+    def test_a_victim_counts_after_the_first_success(self):
+        run = Run(staggered(), workers(), urgent())
+        self.assertEqual((untracked(run), run.starts["j"]), ([False], [0, 1800]))
+        self.assertIn("it lost more pods than backoffLimit allows", run.at(3 * HOUR))
+
+    def test_so_it_does_in_a_dump(self):
+        objects = whole_dump(Run(staggered(), workers()), 3400)
+        objects = [o for o in objects if o.get("status", {}).get("phase") != "Succeeded"]
+        for succeeded in 0, 1:
+            next(o for o in objects if o["kind"] == "Job")["status"] = {"succeeded": succeeded}
+            self.assertEqual(untracked(Run(objects, urgent(60))), [not succeeded])
+
+    def test_before_that_it_returns(self):
+        run = Run(nodes(2), workers(), urgent(600, run=60))
+        self.assertEqual((untracked(run), run.starts["j"]), ([True], [0, 690]))
+
+    def test_with_completions_it_returns(self):
+        run = Run(staggered(), workers(completions=2), urgent())
+        self.assertEqual((untracked(run), run.starts["j"]), ([True], [0, 1800, BACK]))
+
+    def test_the_success_of_an_earlier_namesake_does_not_count(self):
+        first = workers()
+        first["metadata"]["annotations"]["simulate.muster/delete-at"] = "3100s"
+        second = workers()
+        second["metadata"]["annotations"]["simulate.muster/arrive-at"] = "3400s"
+        self.assertEqual(untracked(Run(staggered(), first, second, urgent())), [True])
+
+    def test_a_rule_that_ignores_disruptions_brings_no_pod_back(self):
+        run = Run(staggered(), with_rules(workers(), {"action": "Ignore"} | DISRUPTED), urgent())
+        self.assertEqual((untracked(run), run.starts["j"]), ([False], [0, 1800]))
+
+
+FILLER_TEAMS = [team("a", 16), {"name": "filler", "namespaces": ["*"], "priority": -1, "maxRuntime": "1m"}]
+
+
+def filling(**rank):
+    """Returns a sweep that follows the recipe for fillers, and its class."""
+    o = with_spec(plain("a/j", 16, gang=False, gpus=1, rank="filler", run=2 * HOUR), completions=32, backoffLimit=None)
+    o["spec"]["template"]["metadata"]["labels"] = {"scheduling.muster/queue": "filler"}
+    fields = {"value": -10, "preemptionPolicy": "Never"} | rank
+    return [o, make("PriorityClass", "filler", "scheduling.k8s.io/v1", **fields)]
+
+
+class Fillers(Case):
+    def yielding(self, **rank):
+        return Run(nodes(2), filling(**rank), pod("a/work", at=HOUR, run=HOUR), teams=FILLER_TEAMS)
+
+    def test_a_sweep_outlives_its_time_limit(self):
+        run = self.yielding()
+        self.assertEqual((untracked(run), run.text.count('"op":"bind"')), ([True] * 8, 32 + 8 + 1))
+
+    def test_a_class_that_preempts_or_is_not_negative_counts(self):
+        for rank in {"preemptionPolicy": "PreemptLowerPriority"}, {"value": 0}:
+            self.assertEqual(untracked(self.yielding(**rank)), [False] * 8)
+
+
+def tasks(size, **how):
+    return with_spec(plain(size=size, gang=False, **{"grace": 1200} | how), completionMode="Indexed")
+
+
+def index_starts(run, *flags):
+    """Returns the times at which the pods of each index of the Job `j` are bound."""
+    starts = {}
+    for e in map(json.loads, run.at(6 * HOUR, "-o", "effects", *flags).splitlines()):
+        if e.get("op") == "bind" and "/j-" in e["object"]:
+            starts.setdefault(int(e["object"].split("-")[1]), []).append(int(float(e["at"][:-1])))
+    return sorted(starts.values())
+
+
+class Tasks(Case):
+    """A task of an Indexed Job waits for the pod that it replaces, and for no other."""
+
+    def check(self, run, expected):
+        self.assertNotIn("MissedRetry", run.text)
+        for gate in "true", "false":
+            self.assertEqual(index_starts(run, "--feature-gates", f"WorkloadWithJob={gate}"), expected, gate)
+
+    def test_a_task_waits_for_its_own_index(self):
+        run = Run(nodes(2), node("m", at=60), tasks(2), urgent(on="n0"))
+        self.check(run, [[0], [0, HOUR + 1200]])
+
+    def test_each_task_starts_when_its_own_predecessor_has_ended(self):
+        spare = [node(f"m{i}", at=60) for i in range(2)]
+        run = Run(nodes(2), spare, tasks(2), urgent(on="n0"), urgent(HOUR + 600, on="n1"))
+        self.check(run, [[0, HOUR + 1200], [0, HOUR + 1800]])
+
+    def test_a_new_task_passes_one_that_waits(self):
+        o = with_spec(tasks(2, run=HOUR + 300), completions=3)
+        run = Run(nodes(2), o, urgent(on="n0", run=60))
+        self.check(run, [[0], [0, HOUR + 1260], [HOUR + 300]])
+
+    def test_a_task_awaits_no_other_index(self):
+        o = with_spec(tasks(2, grace=3000), podReplacementPolicy="Failed")
+        run = Run(node("n0"), node("m", at=HOUR + 60), o, urgent(on="n0"))
+        self.check(run, [[0, 2 * HOUR + 3000], [HOUR + 60]])
+
+    def test_a_moved_task_waits(self):
+        o = tasks(2, gpus=4, grace=240, notes={"scheduling.muster/movable": "true"})
+        cluster = node("n0"), node("n1"), pod("brief", gpus=4, on="n0", run=600), pod("fixed", gpus=4, on="n1", run=900)
+        o["metadata"]["annotations"]["simulate.muster/arrive-at"] = "10s"
+        run = Run(*cluster, o, pod("big", at=HOUR), consolidateAfter="1m")
+        (at,) = run.evictions["j"]
+        self.assertEqual((index_starts(run), run.starts["big"]), ([[10], [10, at + 240]], [at + 240]))
+
+    def test_a_spare_rank_waits_and_its_gang_runs_on(self):
+        o = tasks(3)
+        o["spec"]["template"]["metadata"]["labels"] = {GANG + "name": "j", GANG + "min-available": "2"}
+        run = Run(nodes(3), node("m", at=60), o, urgent(on="n2"))
+        self.check(run, [[0], [0], [0, HOUR + 1200]])
+
+    def test_each_command_says_why_it_waits(self):
+        run = Run(nodes(2), node("m", at=60), tasks(2), urgent(on="n0"))
+        objects = whole_dump(run, HOUR + 300)
+        (new,) = (o for o in objects if o["kind"] == "Pod" and "ownerReferences" in o["metadata"]
+                  and "nodeName" not in o["spec"])
+        cause = "waiting for the evicted pods of its Job to end"
+        self.assertEqual(new["status"]["conditions"][0]["message"], cause)
+        text = json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})
+        for command in ["jobs"], ["explain", "job/j"], ["explain", "pod/" + new["metadata"]["name"]]:
+            self.assertIn(cause, ask(text, *command))
+
+    def test_a_predecessor_on_a_dead_node_is_awaited_until_it_is_overdue(self):
+        dead = node("n0")
+        dead["metadata"]["annotations"]["simulate.muster/unreachable-at"] = f"{HOUR + 10}s"
+        run = Run(dead, node("n1"), node("m", at=60), tasks(2, grace=30), urgent(on="n0"))
+        self.check(run, [[0], [0, HOUR + 330]])
+
+    def test_a_new_leader_waits_in_whatever_order_it_lists_the_pods(self):
+        objects = whole_dump(Run(nodes(2), node("m", at=60), tasks(2), urgent(on="n0")), HOUR + 300)
+        for listed in objects, objects[::-1]:
+            self.assertEqual(resumed(listed), [1200])
+
+
+def resumed(objects):
+    """Returns when a new leader binds, in seconds from the eviction, where the dump's clock starts."""
+    Path("dump.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
+    lines = muster("simulate", "-f", "dump.json", "--until", "3h", "-o", "effects").splitlines()
+    binds = [e for e in map(json.loads, lines) if e.get("op") == "bind" and "/j-" in e["object"]]
+    return sorted({int(float(e["at"][:-1])) for e in binds})
+
+
 class Predecessors(Case):
     """The victims take 20 minutes to save their work, and other nodes are free."""
 
     def saving(self, o, count=1):
         return Run(nodes(count), [node(f"m{i}", at=60) for i in range(count)], o, urgent(on="n0", run=9 * HOUR))
-
-    def resumed(self, objects):
-        """Returns when a new leader binds, in seconds from the eviction, where the dump's clock starts."""
-        Path("dump.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
-        lines = muster("simulate", "-f", "dump.json", "--until", "3h", "-o", "effects").splitlines()
-        binds = [e for e in map(json.loads, lines) if e.get("op") == "bind" and "/j-" in e["object"]]
-        return sorted({int(float(e["at"][:-1])) for e in binds})
 
     def test_a_gang_waits_until_all_have_saved(self):
         self.expect(self.saving(plain(size=2, grace=1200), 2), {"j": [HOUR]}, j=[0, HOUR + 1200])
@@ -174,14 +323,14 @@ class Predecessors(Case):
         for size in 1, 2:
             objects = whole_dump(self.saving(plain(size=size, grace=1200), size), HOUR + 300)
             for listed in objects, objects[::-1]:
-                self.assertEqual(self.resumed(listed), [1200])
+                self.assertEqual(resumed(listed), [1200])
 
     def test_a_dump_counts_only_victims_with_the_finalizer(self):
         objects = whole_dump(self.saving(with_spec(plain(grace=1200), podReplacementPolicy="Failed")), HOUR + 300)
-        self.assertEqual(self.resumed(objects), [1200])
+        self.assertEqual(resumed(objects), [1200])
         victim, = (o for o in objects if "deletionTimestamp" in o["metadata"])
         victim["metadata"]["finalizers"] = [FINALIZER]
-        self.assertEqual(self.resumed(objects), [])
+        self.assertEqual(resumed(objects), [])
 
     def test_the_members_say_why_they_wait(self):
         pods = [o for o in self.saving(plain(size=2, grace=1200), 2).snapshot(HOUR + 300) if o["kind"] == "Pod"]

@@ -201,6 +201,8 @@ void host_print(struct host *h, const struct mst_effect *e)
     case MST_EFFECT_WRITE: mst_buf_printf(b, "update %.*s", MST_ARG(e->name)); break;
     case MST_EFFECT_EVICT:
         mst_buf_printf(b, "evict %.*s/%.*s", MST_ARG(e->ns), MST_ARG(e->name));
+        if (e->grace_s)
+            mst_buf_printf(b, " within %ds", e->grace_s);
         if (e->condition_set)
             mst_buf_printf(b, " %.*s: %.*s", MST_ARG(e->condition.type),
                            MST_ARG(e->condition.message));
@@ -211,9 +213,11 @@ void host_print(struct host *h, const struct mst_effect *e)
         break;
     case MST_EFFECT_TRACKING:
         mst_buf_printf(b, "%s %.*s/%.*s at %lld%s%.*s",
-                       e->tracking == MST_TRACK ? "track" : "untrack", MST_ARG(e->ns),
-                       MST_ARG(e->name), (long long)e->version, e->condition_set ? " " : "",
-                       MST_ARG(e->condition.reason));
+                       e->tracking == MST_TRACK     ? "track"
+                       : e->tracking == MST_UNTRACK ? "untrack"
+                                                    : "retrack",
+                       MST_ARG(e->ns), MST_ARG(e->name), (long long)e->version,
+                       e->condition_set ? " " : "", MST_ARG(e->condition.reason));
         break;
     case MST_EFFECT_EVENT:
         mst_buf_printf(b, "event %.*s/%.*s %.*s: %.*s", MST_ARG(e->ns), MST_ARG(e->name),

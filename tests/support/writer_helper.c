@@ -123,8 +123,9 @@ void rig_take_answer(void *ctx, const struct mst_event *event)
     struct rig *r = ctx;
     mst_assert(!r->inside);
     if (event->kind == MST_EVENT_EFFECT_DONE)
-        mst_buf_printf(&r->answers, "done %d%s\n", (int)event->effect_id,
-                       event->gone ? " gone" : "");
+        mst_buf_printf(&r->answers, "done %d%s%s\n", (int)event->effect_id,
+                       event->gone ? " gone" : "",
+                       mst_str_is(event->body, MST_ANSWER_SUCCEEDED) ? " succeeded" : "");
     else
         mst_buf_printf(&r->answers, "failed %d: %.*s\n", (int)event->effect_id,
                        MST_ARG(event->reason));

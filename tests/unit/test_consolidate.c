@@ -347,7 +347,8 @@ static void test_half_evicted_gang_is_completed(struct mst_test *t)
         h->evictions = HOST_BINDS_WORK;
         host_forget(h);
         host_wait(h, 3);
-        t_ok(t, host_saw(h, "evict default/g2 *"));
+        /* Only the scheduler's name in the message lets a pod that stays get its finalizer back. */
+        t_ok(t, host_saw(h, "evict default/g2 DisruptionTarget: default-scheduler: *"));
         host_free(h);
     }
 }

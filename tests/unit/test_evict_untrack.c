@@ -1,6 +1,8 @@
 /* Victims lose their Job's finalizer before any is deleted, and get it back if they stay. */
 #include "api/tracking.h"
+#include "context/context.h"
 #include "engine_helper.h"
+#include "rules/rules.h"
 #include "tap.h"
 
 #define JOB                                                                                        \
@@ -306,6 +308,123 @@ static void test_a_second_eviction_does_not_prolong_the_untracking(struct mst_te
     host_free(h);
 }
 
+#define OPEN_ENDED                                                                                 \
+    "apiVersion: batch/v1\nkind: Job\nmetadata: {name: j, uid: j}\nspec: {parallelism: 3}\n"
+
+/* The first victim has ended before its patch arrived. */
+static struct host *ended_meanwhile(const char *job, const char *body)
+{
+    struct host *h = untracking(NULL);
+    host_apply(h, job);
+    const struct mst_event ended = { .kind = MST_EVENT_EFFECT_DONE,
+                                     .effect_id = h->last_tracking - 1,
+                                     .gone = true,
+                                     .body = mst_str_of(body) };
+    host_remove(h, MST_KIND_POD, "j0");
+    mst_engine_event(h->engine, &ended, h->now);
+    pass(h, h->last_tracking);
+    return h;
+}
+
+static void test_a_victims_success_restores_the_others_before_they_go(struct mst_test *t)
+{
+    struct host *h = ended_meanwhile(OPEN_ENDED, MST_ANSWER_SUCCEEDED);
+    t_ok(t, host_saw(h, "retrack default/j1 at 21 PreemptionByScheduler"));
+    host_wait(h, 20);
+    t_int(t, host_count(h, "evict default/"), 0);
+    pass(h, h->last_tracking);
+    t_int(t, host_count(h, "evict default/j1"), 1);
+    t_int(t, host_count(h, "retrack "), 1);
+    host_free(h);
+}
+
+static void test_a_failure_or_completions_restore_nothing(struct mst_test *t)
+{
+    for (int failed = 0; failed < 2; failed++) {
+        struct host *h =
+            failed ? ended_meanwhile(OPEN_ENDED, "")
+                   : ended_meanwhile("apiVersion: batch/v1\nkind: Job\nmetadata: {name: j, uid: "
+                                     "j}\nspec: {parallelism: 2, completions: 2}\n",
+                                     MST_ANSWER_SUCCEEDED);
+        t_int(t, host_count(h, "retrack "), 0);
+        t_int(t, host_count(h, "evict default/j1"), 1);
+        host_free(h);
+    }
+}
+
+static void test_another_pods_success_restores_all(struct mst_test *t)
+{
+    struct host *h = untracking(NULL);
+    host_apply(h, OPEN_ENDED "status: {succeeded: 1}\n");
+    pass_both(h);
+    t_int(t, host_count(h, "retrack default/"), 2);
+    t_int(t, host_count(h, "evict default/"), 0);
+    pass_both(h);
+    t_int(t, host_count(h, "evict default/"), 2);
+    host_free(h);
+}
+
+static void test_only_a_refusal_lets_an_unrestored_victim_go(struct mst_test *t)
+{
+    for (int refused = 0; refused < 2; refused++) {
+        struct host *h = ended_meanwhile(OPEN_ENDED, MST_ANSWER_SUCCEEDED);
+        fail(h, h->last_tracking, refused);
+        if (!refused)
+            pass(h, h->last_rehearsal);
+        host_wait(h, 20);
+        t_int(t, host_count(h, "evict default/j1"), refused);
+        t_int(t, host_count(h, "retrack default/j1"), refused ? 1 : 2); /* by the next eviction */
+        host_free(h);
+    }
+}
+
+static void test_a_victim_without_grace_gets_a_second(struct mst_test *t)
+{
+#define STARTED "startTime: '1970-01-01T00:00:01Z'"
+#define BY_CODE                                                                                    \
+    ", podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: In, values: [137]}}]}"
+    static const struct {
+        const char *name, *status, *ready, *job;
+        int grace_s;
+        bool upstream, off, gets;
+    } cases[] = {
+        { "no grace", STARTED, "True", "", .gets = true },
+        { "without the rule", STARTED, "True", "", .off = true },
+        { "profile upstream", STARTED, "True", "", .upstream = true },
+        { "its own grace", STARTED, "True", "", .grace_s = 30 },
+        { "no kubelet has started it", "", "True", "", .gets = false },
+        { "its node has died", STARTED, "Unknown", "", .gets = false },
+        { "its exit code would fail the Job", STARTED, "True", BY_CODE, .gets = false },
+    };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        t_case(t, cases[i].name);
+        struct host *h = host_with(cases[i].upstream, NULL, NULL);
+        h->rehearses = true;
+        host_restart(h);
+        h->engine->cluster.rules->off = (uint64_t)cases[i].off << MST_RULE_victim_gets_a_second;
+        host_apply(h, mst_arena_printf(&h->arena, JOB, cases[i].job).p);
+        host_apply(h,
+                   mst_arena_printf(
+                       &h->arena,
+                       "apiVersion: v1\nkind: Node\nmetadata: {name: n1}\nstatus: {allocatable: "
+                       "{cpu: 1, pods: 9}, conditions: [{type: Ready, status: '%s'}]}\n---\n"
+                       "apiVersion: v1\nkind: Pod\nmetadata:\n  name: j0\n  resourceVersion: '9'\n"
+                       "  finalizers: [" MST_JOB_FINALIZER "]\n  ownerReferences: [{apiVersion: "
+                       "batch/v1, kind: Job, name: j, uid: j, controller: true}]\n"
+                       "spec: {nodeName: n1, terminationGracePeriodSeconds: %d, containers: "
+                       "[{name: c, image: i, resources: {requests: {cpu: 1}}}]}\nstatus: {%s}\n",
+                       cases[i].ready, cases[i].grace_s, cases[i].status)
+                       .p);
+        host_add(h, (struct host_pod_spec){ .name = "high", .cpu = "1", .priority = 9 });
+        host_run(h);
+        if (!cases[i].upstream)
+            pass(h, h->last_tracking);
+        t_int(t, host_count(h, "evict default/j0"), 1);
+        t_int(t, host_count(h, "evict default/j0 within 1s"), cases[i].gets);
+        host_free(h);
+    }
+}
+
 MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_refused_removal_falls_back_to_the_plain_eviction),
               T(test_an_outage_deletes_nothing_and_restores_all),
@@ -319,4 +438,9 @@ MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_victim_that_has_ended_is_not_deleted),
               T(test_a_refused_fallback_leaves_the_mark_of_an_untracked_pod),
               T(test_an_old_mark_is_renewed),
-              T(test_a_second_eviction_does_not_prolong_the_untracking))
+              T(test_a_second_eviction_does_not_prolong_the_untracking),
+              T(test_a_victims_success_restores_the_others_before_they_go),
+              T(test_a_failure_or_completions_restore_nothing),
+              T(test_another_pods_success_restores_all),
+              T(test_only_a_refusal_lets_an_unrestored_victim_go),
+              T(test_a_victim_without_grace_gets_a_second))

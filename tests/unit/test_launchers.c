@@ -15,6 +15,7 @@ static const struct {
     { "{annotations: {metaflow/user: argo-workflows}}", true },
     { "{labels: {nextflow.io/app: nextflow}}", true },
     { "{labels: {app: a, dagster/run-id: 9c2d}}", true },
+    { "{labels: {wandb.ai/monitor: 'true'}}", true },
     { "{name: bare}", false },
     { "{ownerReferences: [{kind: Job, name: train}], labels: {job-name: train}}", false },
     { "{ownerReferences: [{kind: Job, name: my-snakejob-1}]}", false },

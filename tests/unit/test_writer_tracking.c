@@ -48,7 +48,7 @@ static void test_after_a_conflict_only_a_running_pod_is_patched(struct mst_test 
         rig_reply(&r, 0, 409, "the object has been modified");
         t_has(t, &r, 1, "GET ");
         rig_body(&r, 1, over[i]);
-        t_answers(t, &r, "done 1 gone\n");
+        t_answers(t, &r, i ? "done 1 gone\n" : "done 1 gone succeeded\n");
         t_int(t, r.client.sent.n, 2);
         rig_stop(&r, t);
     }
@@ -68,6 +68,18 @@ static void test_a_restoration_is_never_repeated_on_another_version(struct mst_t
     rig_reply(&r, 0, 409, "the object has been modified");
     t_answers(t, &r, "done 1\n");
     t_int(t, r.client.sent.n, 1);
+    rig_stop(&r, t);
+}
+
+static void test_a_restoration_before_a_deletion_is_repeated(struct mst_test *t)
+{
+    struct rig r;
+    begin(&r, MST_RETRACK);
+    rig_reply(&r, 0, 409, "the object has been modified");
+    rig_body(&r, 1, POD("\"uid\":\"u\"", "Running"));
+    t_has(t, &r, 2, "\"resourceVersion\":\"8\",\"" FINALIZERS);
+    rig_body(&r, 2, "{\"metadata\":{\"" FINALIZERS "}");
+    t_answers(t, &r, "done 1\n");
     rig_stop(&r, t);
 }
 
@@ -117,6 +129,37 @@ static void test_only_a_verdict_of_the_server_is_a_refusal(struct mst_test *t)
     }
 }
 
+static void test_a_removal_that_is_ignored_is_a_refusal(struct mst_test *t)
+{
+    for (int kept = 0; kept < 2; kept++) {
+        struct rig r;
+        begin(&r, MST_UNTRACK);
+        r.writer->options.answer = note_refusal;
+        rig_body(&r, 0,
+                 kept ? "{\"metadata\":{\"" FINALIZERS "}"
+                      : POD("\"finalizers\":[\"other\"]", "Running"));
+        t_answers(t, &r,
+                  kept ? "failed 1: it has accepted the patch, but kept the finalizer\n"
+                       : "done 1\n");
+        t_bool(t, refused, kept);
+        rig_stop(&r, t);
+    }
+}
+
+static void test_a_deletion_names_only_a_grace_period_of_its_own(struct mst_test *t)
+{
+    for (int32_t grace_s = 0; grace_s < 2; grace_s++) {
+        struct rig r;
+        struct mst_effect e = rig_evict(1, "p", "go");
+        e.condition_set = false;
+        e.grace_s = grace_s;
+        rig_start(&r, (struct mst_writer_options){ 0 });
+        rig_want(&r, e);
+        t_has(t, &r, 0, grace_s ? "\"v1\",\"gracePeriodSeconds\":1," : "\"v1\",\"preconditions\"");
+        rig_stop(&r, t);
+    }
+}
+
 static void test_no_victim_waits_long_for_retries(struct mst_test *t)
 {
     static const struct {
@@ -147,4 +190,7 @@ MST_TEST_MAIN(T(test_the_removal_is_one_conditional_patch_with_the_mark),
               T(test_a_restoration_is_never_repeated_on_another_version),
               T(test_restorations_that_fail_hold_up_no_removal),
               T(test_only_a_verdict_of_the_server_is_a_refusal),
+              T(test_a_restoration_before_a_deletion_is_repeated),
+              T(test_a_removal_that_is_ignored_is_a_refusal),
+              T(test_a_deletion_names_only_a_grace_period_of_its_own),
               T(test_no_victim_waits_long_for_retries))

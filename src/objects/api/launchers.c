@@ -35,6 +35,9 @@ static const struct {
     /* dagster-k8s 0.29.27, launcher.py and executor.py, which watch for a failed Job. In dagster
      * 1.13.35, a second pod refuses the work (_core/execution/api.py; _cli/api.py, verify_step). */
     { .label = "dagster/run-id" },
+    /* wandb 0.33.0, sdk/launch/agent/agent.py: a preempted run is queued again as a new Job, and
+     * its first Job stays. */
+    { .label = "wandb.ai/monitor" },
 };
 
 const struct mst_launcher *mst_launchers(uint32_t *ret_count)

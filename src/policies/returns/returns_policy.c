@@ -27,22 +27,36 @@ static void pod_removed(struct mst_engine *engine, uint32_t row)
     mst_job_records_pod_remove(&engine->cluster, row);
 }
 
+static void pod_finished(struct mst_engine *engine, const struct mst_pod *pod)
+{
+    mst_job_records_pod_finished(&engine->cluster, pod);
+}
+
 static void other_object(struct mst_engine *engine, const struct mst_object *object, bool exists)
 {
     mst_job_records_object(&engine->cluster, object, exists);
 }
 
+/* PreEnqueue holds a group for any one member, so one that waits alone leaves the entity. */
+static void review(struct mst_engine *engine, uint32_t pod)
+{
+    if (mst_queue_store_of(engine->queue, pod, NULL) == MST_STORE_NONE)
+        return;
+    const mst_predecessors awaited = mst_predecessors_of(&engine->cluster, pod);
+    mst_queue_bench(engine->queue, pod,
+                    awaited == MST_AWAITS_OWN_INDEX ? MST_SAYS_AWAITS_PREDECESSORS : NULL,
+                    engine->now_ns);
+    bool gated;
+    (void)mst_queue_store_of(engine->queue, pod, &gated);
+    if (gated != (awaited != MST_AWAITS_NONE))
+        mst_queue_ask_again(engine->queue, pod, engine->now_ns);
+}
+
 static void poll(struct mst_engine *engine)
 {
-    const struct mst_cluster *c = &engine->cluster;
     struct mst_group_log *changed = &engine->returns->records.changed;
-    MST_EACH_ITEM (pod, changed->rows) {
-        bool gated = false;
-        if (mst_job_pod_of(c, *pod) &&
-            mst_queue_store_of(engine->queue, *pod, &gated) != MST_STORE_NONE &&
-            gated != mst_awaits_predecessors(c, *pod))
-            mst_queue_ask_again(engine->queue, *pod, engine->now_ns);
-    }
+    MST_EACH_ITEM (pod, changed->rows)
+        review(engine, *pod);
     mst_group_log_clear(changed);
 }
 
@@ -87,6 +101,7 @@ const struct mst_policy mst_returns_policy = {
     .deadline = deadline,
     .pod_set = pod_set,
     .pod_removed = pod_removed,
+    .pod_finished = pod_finished,
     .other_object = other_object,
     .poll = poll,
     .check = check,

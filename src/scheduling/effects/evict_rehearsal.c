@@ -59,16 +59,9 @@ bool mst_eviction_ask_answered(struct mst_engine *engine, struct mst_eviction *e
         return false;
     v->asked_id = 0;
     e->asked--;
-    /* A pod that has ended keeps its result. It counts as a victim until the watch agrees. */
-    if (event->gone && e->step == MST_EVICTION_UNTRACKS) {
-        v->gone = true;
-        v->marked = false;
-    }
-    if (event->kind == MST_EVENT_EFFECT_DONE)
-        return true;
-    if (e->step == MST_EVICTION_UNTRACKS)
-        mst_victim_untracking_failed(engine, e, v, event);
-    else
+    if (e->step >= MST_EVICTION_UNTRACKS)
+        mst_victim_tracking_answered(engine, e, v, event);
+    else if (event->kind == MST_EVENT_EFFECT_FAILED)
         mst_eviction_fail(e, v, event->reason);
     return true;
 }

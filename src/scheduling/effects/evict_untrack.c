@@ -8,6 +8,9 @@
  * keeps its finalizer and is not deleted. If the patch is refused, or conflicts more than ten
  * times, the pod is evicted with the finalizer.
  *
+ * A success may meanwhile have ended an open-ended Job's making of pods. Its victims then get the
+ * finalizer back in a second step, or the Job would complete without them and without a failure.
+ *
  * Invariants: a victim that is `untracked` counts in its pod's `untracked_by`.
  * Not here:   which Jobs keep the finalizer (cluster/returning.h); how a pod that stays gets it
  *             back (returns/retracking.c).
@@ -33,10 +36,15 @@ bool mst_victim_is_excused(const struct mst_engine *engine, const struct mst_evi
                            const struct mst_eviction_victim *v)
 {
     const struct mst_cluster *c = &engine->cluster;
+    const bool expired = c->pods.v[v->pod].clock.expired;
     /* Otherwise a job that hangs, or that cannot finish within its limit, would return for ever. */
-    if ((e->release && !e->repairs) || c->pods.v[v->pod].clock.expired)
+    if ((e->release && !e->repairs) || (expired && mst_time_limit_counts(c, v->pod)))
         return false;
-    return (mst_victim_counts(c, v->pod) == MST_COUNTS_NOT || is_given_up(c, v->pod)) &&
+    const mst_counting counting = mst_victim_counts(c, v->pod);
+    if (counting == MST_COUNTS_LAST)
+        return !mst_rule_acts(c->rules, MST_RULE_last_pods_count, v->pod);
+    return (counting == MST_COUNTS_NOT || is_given_up(c, v->pod)) &&
+           (!expired || mst_rule_acts(c->rules, MST_RULE_filler_uses_no_retry, v->pod)) &&
            mst_rule_acts(c->rules, MST_RULE_eviction_uses_no_retry, v->pod);
 }
 
@@ -91,15 +99,23 @@ static bool would_prolong_untracking(const struct mst_engine *engine, const stru
     return false;
 }
 
-bool mst_eviction_untrack(struct mst_engine *engine, struct mst_eviction *e)
+static void ask(struct mst_engine *engine, struct mst_eviction *e, struct mst_eviction_victim *v,
+                mst_tracking change)
 {
-    if (!engine->rehearses || e->step == MST_EVICTION_UNTRACKS)
-        return false;
-    mst_assert(!e->sent && !e->asked);
-    if (would_prolong_untracking(engine, e)) {
-        e->retry_ns = engine->now_ns + MST_NS_PER_S;
-        return true;
-    }
+    struct mst_job_pod *pod = mst_job_pod_of(&engine->cluster, v->pod);
+    struct mst_effect *effect = mst_eviction_ask(engine, e, MST_EFFECT_TRACKING, v);
+    mst_victim_set_condition(engine, e, v, effect);
+    effect->tracking = change;
+    effect->version = pod->version;
+    /* Either way, the policy that restores finalizers must leave the pod to this eviction. */
+    pod->untracked_by += !v->untracked;
+    v->job_name = engine->cluster.pods.v[v->pod].runtime.job;
+    v->untracked = true;
+    v->survives = false;
+}
+
+static void untrack(struct mst_engine *engine, struct mst_eviction *e)
+{
     e->step = MST_EVICTION_UNTRACKS;
     for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++) {
         mst_assert(!v->untracked);
@@ -107,17 +123,40 @@ bool mst_eviction_untrack(struct mst_engine *engine, struct mst_eviction *e)
             !mst_victim_is_excused(engine, e, v))
             continue;
         /* By its turn, the pod could be bound, and would then be deleted with the finalizer. */
-        if (mst_victim_cancel_bind(engine, e, v))
-            continue;
-        struct mst_job_pod *pod = mst_job_pod_of(&engine->cluster, v->pod);
-        struct mst_effect *effect = mst_eviction_ask(engine, e, MST_EFFECT_TRACKING, v);
-        mst_victim_set_condition(engine, e, v, effect);
-        effect->tracking = MST_UNTRACK;
-        effect->version = pod->version;
-        v->untracked = true;
-        v->survives = false;
-        pod->untracked_by++;
+        if (!mst_victim_cancel_bind(engine, e, v))
+            ask(engine, e, v, MST_UNTRACK);
     }
+}
+
+/* An earlier eviction or leader may have removed the finalizer too. */
+static void retrack(struct mst_engine *engine, struct mst_eviction *e)
+{
+    const struct mst_cluster *c = &engine->cluster;
+    e->step = MST_EVICTION_RETRACKS;
+    for (struct mst_eviction_victim *v = e->victims; v < e->victims + e->n; v++) {
+        if (v->gone || !mst_eviction_same_pod(engine, v))
+            continue;
+        if ((v->untracked || mst_pod_lacks_tracking(engine, v->pod)) &&
+            mst_victim_counts(c, v->pod) == MST_COUNTS_LAST &&
+            mst_rule_acts(c->rules, MST_RULE_last_pods_count, v->pod))
+            ask(engine, e, v, MST_RETRACK);
+    }
+}
+
+bool mst_eviction_untrack(struct mst_engine *engine, struct mst_eviction *e)
+{
+    if (!engine->rehearses || e->step == MST_EVICTION_RETRACKS)
+        return false;
+    mst_assert(!e->sent && !e->asked);
+    if (e->step != MST_EVICTION_UNTRACKS) {
+        if (would_prolong_untracking(engine, e)) {
+            e->retry_ns = engine->now_ns + MST_NS_PER_S;
+            return true;
+        }
+        untrack(engine, e);
+    }
+    if (!e->asked)
+        retrack(engine, e);
     return e->asked > 0;
 }
 
@@ -134,20 +173,37 @@ void mst_victim_end_untracking(struct mst_engine *engine, struct mst_eviction_vi
         MST_CALL_HOOKS(untracking_ended, engine, v->pod);
 }
 
-void mst_victim_untracking_failed(struct mst_engine *engine, struct mst_eviction *e,
+static void report_refusal(struct mst_engine *engine, const struct mst_eviction *e,
+                           const struct mst_eviction_victim *v, struct mst_str reason)
+{
+    const bool removes = e->step == MST_EVICTION_UNTRACKS;
+    if (removes && engine->untracking_refused)
+        return;
+    engine->untracking_refused |= removes;
+    mst_log(engine->log, 0,
+            removes ? "The API server refuses to remove a Job's finalizer, so evictions use the "
+                      "Job's retries"
+                    : "The API server refuses to restore a Job's finalizer, so the Job will "
+                      "complete without this pod",
+            MST_KSTR("namespace", mst_sym_str(engine->syms, v->ns)), MST_KSTR("pod", v->name),
+            MST_KSTR("err", reason));
+}
+
+void mst_victim_tracking_answered(struct mst_engine *engine, struct mst_eviction *e,
                                   struct mst_eviction_victim *v, const struct mst_event *event)
 {
-    if (!event->survives) { /* An outage must not fail the Job, so the eviction is tried again. */
+    const bool failed = event->kind == MST_EVENT_EFFECT_FAILED;
+    /* A pod that has ended keeps its result. It counts as a victim until the watch agrees. */
+    if (event->gone) {
+        v->gone = true;
+        v->marked = false;
+        if (e->step == MST_EVICTION_UNTRACKS && mst_str_is(event->body, MST_ANSWER_SUCCEEDED))
+            mst_job_records_success(&engine->cluster, v->ns, v->job_name);
+    } else if (failed && !event->survives) {
+        /* An outage must not decide the Job's fate, so the eviction is tried again. */
         mst_eviction_fail(e, v, event->reason);
-        return;
+    } else if (failed) {
+        mst_victim_end_untracking(engine, v); /* Its deletion will set the condition alone. */
+        report_refusal(engine, e, v, event->reason);
     }
-    mst_victim_end_untracking(engine, v); /* Its deletion will set the condition alone. */
-    if (engine->untracking_refused)
-        return;
-    engine->untracking_refused = true;
-    mst_log(
-        engine->log, 0,
-        "The API server refuses to remove a Job's finalizer, so evictions use the Job's retries",
-        MST_KSTR("namespace", mst_sym_str(engine->syms, v->ns)), MST_KSTR("pod", v->name),
-        MST_KSTR("err", event->reason));
 }

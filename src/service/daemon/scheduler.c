@@ -7,6 +7,7 @@
 
 #include "api/kinds.h"
 #include "client/clock.h"
+#include "cluster/job_records.h"
 #include "cluster/volumes.h"
 #include "config/adapter_args.h"
 #include "config/gang_options.h"
@@ -200,11 +201,13 @@ static void serve_adapters(struct mst_scheduler *s)
 
 static void tell_engine(struct mst_scheduler *s, const struct mst_event *event);
 
-/* Gang health and quorums need the succeeded pods, which the pod watch hides. */
+/* Gang health, quorums and open-ended Jobs need the succeeded pods, which the pod watch hides. */
 static void watch_successes(struct mst_scheduler *s)
 {
     const struct mst_behaviour *b = &s->options.config->behaviour;
-    if (!(b->gang_health || b->count_succeeded_members) || !mst_engine_cluster(s->engine)->groups.n)
+    const struct mst_cluster *c = mst_engine_cluster(s->engine);
+    const bool for_gangs = (b->gang_health || b->count_succeeded_members) && c->groups.n;
+    if (!for_gangs && !(c->job_records && c->job_records->needs_successes))
         return;
     mst_feeds_watch_succeeded(s->feeds);
     const bool stale = !mst_feeds_know_succeeded(s->feeds);

@@ -3,12 +3,14 @@
  */
 #include "cluster/job_records.h"
 
+#include "adapters/followers.h"
 #include "adapters/inference.h"
 #include "api/launchers.h"
 #include "cluster/returning.h"
 #include "codec/doc.h"
 #include "controllers/failure_rules.h"
 #include "controllers/job_fields.h"
+#include "controllers/plan.h"
 
 /* ---- records ---- */
 
@@ -30,9 +32,16 @@ static struct mst_job_record *open_record(struct mst_job_records *all, mst_kind 
     return r;
 }
 
+static struct mst_job_record *find_job(const struct mst_job_records *all, mst_sym ns, uint64_t name)
+{
+    const uint64_t key[] = { MST_KIND_JOB, ns, name };
+    return mst_map_get_ptr(&all->by_key, MST_KEY(key));
+}
+
 static void free_record(struct mst_job_record *r)
 {
     mst_vec_done(&r->pods);
+    mst_map_done(&r->by_index);
     mst_vec_done(&r->templates);
     mst_free(r);
 }
@@ -95,6 +104,20 @@ static struct mst_job_terms read_terms(const struct mst_value *job, bool active)
     return terms;
 }
 
+static void read_job(struct mst_job_records *all, struct mst_job_record *r,
+                     const struct mst_object *job, bool active)
+{
+    const uint64_t uid = hash_of(job->u.meta.uid);
+    const int64_t pods = mst_value_int_at(job->source, "spec.parallelism", -1);
+    r->terms = read_terms(job->source, active);
+    /* The API server sets `completions` if both fields are absent. */
+    r->terms.open_ended = pods >= 0 && mst_value_int_at(job->source, "spec.completions", -1) < 0;
+    r->has_success &= r->uid == uid;
+    r->has_success |= mst_value_int_at(job->source, "status.succeeded", 0) > 0;
+    r->uid = uid;
+    all->needs_successes |= r->terms.open_ended && r->counts[MST_JOB_POD_RUNNING] > 1;
+}
+
 static void read_job_set(struct mst_job_record *r, const struct mst_value *set, bool active)
 {
     const struct mst_value *jobs = mst_value_at(set, "spec.replicatedJobs");
@@ -139,10 +162,11 @@ void mst_job_records_object(struct mst_cluster *cluster, const struct mst_object
     r->terms = (struct mst_job_terms){ 0 };
     r->templates.n = 0;
     r->has_restart = false;
+    r->has_success &= exists;
     if (!exists)
         drop_if_unused(cluster->job_records, r);
     else if (object->kind == MST_KIND_JOB)
-        r->terms = read_terms(object->source, active);
+        read_job(cluster->job_records, r, object, active);
     else if (object->kind == MST_KIND_JOB_SET)
         read_job_set(r, object->source, active);
     else
@@ -160,6 +184,76 @@ struct mst_job_terms mst_job_terms_of(const struct mst_job_pod *pod)
     return (struct mst_job_terms){ 0 };
 }
 
+/* ---- successes ---- */
+
+void mst_job_records_success(struct mst_cluster *cluster, mst_sym ns, uint64_t job)
+{
+    struct mst_job_record *r = find_job(cluster->job_records, ns, job);
+    if (r)
+        r->has_success = true;
+}
+
+void mst_job_records_pod_finished(struct mst_cluster *cluster, const struct mst_pod *pod)
+{
+    const struct mst_owner *owner = mst_controlling_owner(&pod->meta);
+    if (!owner || !mst_str_is(mst_sym_str(cluster->syms, pod->status.phase), "Succeeded") ||
+        mst_is_untracked_victim(pod))
+        return;
+    struct mst_job_record *r =
+        find_job(cluster->job_records, pod->meta.namespace_, hash_of(owner->name));
+    if (r && r->uid == hash_of(owner->uid)) /* The pods of an earlier namesake may linger. */
+        r->has_success = true;
+}
+
+/* ---- indexes ---- */
+
+uint32_t mst_job_first_of_index(const struct mst_job_pod *pod)
+{
+    uint64_t row;
+    mst_assert(pod->index != MST_JOB_NO_INDEX);
+    return mst_map_get(&pod->job->by_index, MST_KEY(pod->index), &row) ? (uint32_t)row
+                                                                       : MST_ROW_NONE;
+}
+
+static void link_index(struct mst_job_pod *pod, uint32_t row, const struct mst_meta *meta)
+{
+    int64_t index;
+    const struct mst_str text = mst_meta_annotation(meta, MST_LABEL_JOB_INDEX);
+    pod->index = MST_JOB_NO_INDEX;
+    if (!text.n || !mst_str_int64(text, &index) || index < 0 || index > INT32_MAX)
+        return;
+    pod->index = (uint32_t)index;
+    pod->same_index = mst_job_first_of_index(pod);
+    mst_map_set(&pod->job->by_index, MST_KEY(pod->index), row);
+}
+
+static void unlink_index(struct mst_job_records *all, uint32_t row)
+{
+    const struct mst_job_pod *pod = &all->pods.v[row];
+    if (pod->index == MST_JOB_NO_INDEX)
+        return;
+    uint32_t at = mst_job_first_of_index(pod);
+    if (at != row) {
+        while (all->pods.v[at].same_index != row)
+            at = all->pods.v[at].same_index;
+        all->pods.v[at].same_index = pod->same_index;
+    } else if (pod->same_index != MST_ROW_NONE) {
+        mst_map_set(&pod->job->by_index, MST_KEY(pod->index), pod->same_index);
+    } else {
+        mst_map_delete(&pod->job->by_index, MST_KEY(pod->index));
+    }
+}
+
+static void log_successors(struct mst_job_records *all, const struct mst_job_pod *pod)
+{
+    if (pod->index == MST_JOB_NO_INDEX)
+        return;
+    for (uint32_t at = mst_job_first_of_index(pod); at != MST_ROW_NONE;
+         at = all->pods.v[at].same_index)
+        if (all->pods.v[at].role == MST_JOB_POD_PENDING)
+            mst_group_log_add(&all->changed, at);
+}
+
 /* ---- pods ---- */
 
 static mst_job_pod_role role_of(const struct mst_pod_row *p)
@@ -174,7 +268,7 @@ static mst_job_pod_role role_of(const struct mst_pod_row *p)
                : MST_JOB_POD_OTHER;
 }
 
-/* The two answers of mst_awaits_predecessors: for a gang, and for other pods. */
+/* The two answers of mst_job_awaits: for a gang, and for other pods. */
 static uint32_t waits_of(const struct mst_job_record *job)
 {
     return mst_job_awaits(job, true) + 2u * mst_job_awaits(job, false);
@@ -194,12 +288,15 @@ static void set_role(struct mst_job_records *all, uint32_t row, mst_job_pod_role
         pod->set->counts[pod->role]--;
         pod->set->counts[role]++;
     }
+    if (role == MST_JOB_POD_LEAVING || pod->role == MST_JOB_POD_LEAVING)
+        log_successors(all, pod);
     pod->role = (uint8_t)role;
+    all->needs_successes |= job->terms.open_ended && job->counts[MST_JOB_POD_RUNNING] > 1;
     if (waits_of(job) != before) {
         MST_EACH_ITEM (other, job->pods)
             if (all->pods.v[*other].role == MST_JOB_POD_PENDING)
                 mst_group_log_add(&all->changed, *other);
-    } else if (before && role == MST_JOB_POD_PENDING) {
+    } else if (job->counts[MST_JOB_POD_LEAVING] && role == MST_JOB_POD_PENDING) {
         mst_group_log_add(&all->changed, row); /* Its gang may have passed PreEnqueue already. */
     }
 }
@@ -217,6 +314,7 @@ void mst_job_records_pod_remove(struct mst_cluster *cluster, uint32_t row)
     if (!pod)
         return;
     set_role(all, row, MST_JOB_POD_OTHER);
+    unlink_index(all, row);
     const uint32_t last = pod->job->pods.v[--pod->job->pods.n];
     pod->job->pods.v[pod->at] = last;
     all->pods.v[last].at = pod->at;
@@ -243,6 +341,7 @@ static void join(struct mst_cluster *cluster, uint32_t row, const struct mst_met
     pod->job = open_record(all, MST_KIND_JOB, p->ns, p->runtime.job);
     pod->at = pod->job->pods.n;
     pod->launcher_retries = mst_launcher_retries(cluster->syms, meta);
+    link_index(pod, row, meta);
     mst_vec_push(&pod->job->pods, row);
     pod->job->counts[MST_JOB_POD_OTHER]++;
     if (link.kind == MST_KIND_JOB)
@@ -258,6 +357,8 @@ void mst_job_records_pod_set(struct mst_cluster *cluster, uint32_t row, const st
     const uint64_t job = cluster->pods.v[row].runtime.job;
     struct mst_job_pod *known = mst_job_pod_of(cluster, row);
     if (!known || known->job->key[2] != job) {
+        if (known && known->role == MST_JOB_POD_PENDING) /* An orphan waits no longer. */
+            mst_group_log_add(&cluster->job_records->changed, row);
         mst_job_records_pod_remove(cluster, row);
         if (job)
             join(cluster, row, &pod->meta);
@@ -271,6 +372,16 @@ void mst_job_records_pod_set(struct mst_cluster *cluster, uint32_t row, const st
     mst_job_records_recount(cluster, row);
 }
 
+static void check_index(const struct mst_job_records *all, uint32_t row)
+{
+    const struct mst_job_pod *pod = &all->pods.v[row];
+    if (pod->index == MST_JOB_NO_INDEX)
+        return;
+    for (uint32_t at = mst_job_first_of_index(pod); at != row; at = all->pods.v[at].same_index)
+        mst_assert(at != MST_ROW_NONE && all->pods.v[at].job == pod->job &&
+                   all->pods.v[at].index == pod->index);
+}
+
 void mst_job_records_check(const struct mst_cluster *cluster)
 {
     const struct mst_job_records *all = cluster->job_records;
@@ -282,6 +393,7 @@ void mst_job_records_check(const struct mst_cluster *cluster)
         MST_EACH_ITEM (row, r->pods) {
             mst_assert(cluster->pods.v[*row].live && all->pods.v[*row].job == r);
             counts[role_of(&cluster->pods.v[*row])]++;
+            check_index(all, *row);
         }
         for (uint32_t role = 0; role < MST_JOB_POD_ROLES; role++) {
             mst_assert(r->members || counts[role] == r->counts[role]);

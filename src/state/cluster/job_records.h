@@ -22,6 +22,7 @@ struct mst_job_terms {
     bool asks_to_count; /* That rule is another one. */
     bool ends_by_code;  /* A rule may fail the Job on the exit code of an evicted pod. */
     bool once;          /* The Job has one pod and no retries. */
+    bool open_ended;    /* It has no `completions`, so its first success ends the making of pods. */
     int8_t slack; /* -1, 0 or 1: the sign of the retries left once all pods but one have failed */
 };
 
@@ -44,12 +45,17 @@ struct mst_job_record {
     uint32_t counts[MST_JOB_POD_ROLES];
     /* Of a Job */
     struct mst_job_terms terms;
+    uint64_t uid;     /* a hash */
+    bool has_success; /* Its status may not show that yet. */
     MST_VEC(uint32_t) pods;
+    struct mst_map by_index; /* from a completion index to the row of one of its pods */
     /* Of a JobSet or MPIJob */
     uint32_t members;
     bool has_restart; /* A failure of one of its Jobs restarts them all. */
     MST_VEC(struct mst_job_template) templates;
 };
+
+constexpr uint32_t MST_JOB_NO_INDEX = UINT32_MAX;
 
 struct mst_job_pod {
     struct mst_job_record *job; /* NULL: no Job controls the pod */
@@ -57,6 +63,8 @@ struct mst_job_pod {
     uint64_t template_role;
     int64_t version;       /* its resourceVersion; 0: unknown */
     uint32_t at;           /* in the Job's pods */
+    uint32_t index;        /* its completion index, or MST_JOB_NO_INDEX */
+    uint32_t same_index;   /* the row of the next pod with that index, or MST_ROW_NONE */
     uint32_t untracked_by; /* So many evictions have removed its finalizer, and will delete it. */
     uint8_t role;
     bool tracked; /* The pod has the finalizer MST_JOB_FINALIZER. */
@@ -67,6 +75,7 @@ struct mst_job_records {
     struct mst_map by_key;
     MST_VEC(struct mst_job_pod) pods; /* by row */
     struct mst_group_log changed;     /* mst_awaits_predecessors may have changed for these pods. */
+    bool needs_successes;             /* An open-ended Job has run several pods. */
     bool (*has_accelerator)(const void *ctx, uint32_t pod);
     const void *ctx;
 };
@@ -81,11 +90,18 @@ static inline struct mst_job_pod *mst_job_pod_of(const struct mst_cluster *clust
 /* Returns the terms of the pod's Job or, if that has no object, of its template. */
 struct mst_job_terms mst_job_terms_of(const struct mst_job_pod *pod);
 
+/* Returns the row of the first of the Job's pods with this pod's index, which it must have. */
+uint32_t mst_job_first_of_index(const struct mst_job_pod *pod);
+
 /* No effect for other kinds than Job, JobSet and MPIJob. */
 void mst_job_records_object(struct mst_cluster *cluster, const struct mst_object *object,
                             bool exists);
 void mst_job_records_pod_set(struct mst_cluster *cluster, uint32_t row, const struct mst_pod *pod);
 void mst_job_records_pod_remove(struct mst_cluster *cluster, uint32_t row);
+/* A pod has succeeded, and its Job will count that. `job` is as in struct mst_runtime. */
+void mst_job_records_success(struct mst_cluster *cluster, mst_sym ns, uint64_t job);
+/* The same if the pod, which may have no row, shows such a success. */
+void mst_job_records_pod_finished(struct mst_cluster *cluster, const struct mst_pod *pod);
 /* The pod's `evictions` or `overdue` has changed. */
 void mst_job_records_recount(struct mst_cluster *cluster, uint32_t row);
 /* Asserts the invariants. O(pods). */

@@ -5,6 +5,7 @@
 
 #include "cluster/job_queue.h"
 #include "cluster/tree.h"
+#include "cluster/victims.h"
 #include "rules/rules.h"
 
 /* Some systems put every pod into a gang, so a gang of one counts as none. */
@@ -27,6 +28,8 @@ mst_counting mst_eviction_counts(const struct mst_cluster *c, uint32_t pod, bool
         return MST_COUNTS_UNKNOWN;
     if (terms.asks_to_count)
         return MST_COUNTS_ASKED;
+    if (terms.open_ended && p->job->has_success)
+        return MST_COUNTS_LAST;
     if (terms.ignores) /* The failure would only delay the replacement. */
         return MST_COUNTS_NOT;
     if (terms.once && !has_peers(c, pod)) {
@@ -43,6 +46,12 @@ mst_counting mst_victim_counts(const struct mst_cluster *c, uint32_t pod)
     const struct mst_job_pod *p = mst_job_pod_of(c, pod);
     mst_assert(!p || p->role != MST_JOB_POD_RUNNING);
     return mst_eviction_counts(c, pod, p && p->set && !p->set->counts[MST_JOB_POD_RUNNING]);
+}
+
+/* A filler's limit only makes it yield, and one that evicts nothing takes no turns with others. */
+bool mst_time_limit_counts(const struct mst_cluster *c, uint32_t pod)
+{
+    return !c->pods.v[pod].never_preempts || !mst_pod_is_filler(c, pod);
 }
 
 bool mst_pod_returns(const struct mst_cluster *c, uint32_t pod)
@@ -68,12 +77,27 @@ bool mst_pod_returns_alone(const struct mst_cluster *c, uint32_t pod)
            !mst_rule_acts(c->rules, MST_RULE_frail_job_spared, pod);
 }
 
-bool mst_awaits_predecessors(const struct mst_cluster *c, uint32_t pod)
+static bool index_is_leaving(const struct mst_job_records *all, const struct mst_job_pod *p)
+{
+    for (uint32_t at = mst_job_first_of_index(p); at != MST_ROW_NONE;
+         at = all->pods.v[at].same_index)
+        if (all->pods.v[at].role == MST_JOB_POD_LEAVING)
+            return true;
+    return false;
+}
+
+mst_predecessors mst_predecessors_of(const struct mst_cluster *c, uint32_t pod)
 {
     const struct mst_job_pod *p = mst_job_pod_of(c, pod);
-    if (!p || p->role != MST_JOB_POD_PENDING || !mst_job_awaits(p->job, true))
-        return false;
+    if (!p || p->role != MST_JOB_POD_PENDING || !p->job->counts[MST_JOB_POD_LEAVING])
+        return MST_AWAITS_NONE;
     const bool in_gang = c->pods.v[pod].group != MST_ROW_NONE && !mst_pod_is_task(c, pod);
-    return mst_job_awaits(p->job, in_gang) &&
-           mst_rule_acts(c->rules, MST_RULE_predecessors_awaited, pod);
+    const bool has_index = p->index != MST_JOB_NO_INDEX;
+    if ((in_gang || !has_index) && mst_job_awaits(p->job, in_gang) &&
+        mst_rule_acts(c->rules, MST_RULE_predecessors_awaited, pod))
+        return MST_AWAITS_ALL;
+    if (has_index && index_is_leaving(c->job_records, p) &&
+        mst_rule_acts(c->rules, MST_RULE_own_index_awaited, pod))
+        return MST_AWAITS_OWN_INDEX;
+    return MST_AWAITS_NONE;
 }

@@ -4,8 +4,11 @@
  * The Job controller counts only pods with its finalizer (api/tracking.h), so muster removes that
  * from its victims. The scheduler and the commands both ask here. Every answer costs O(1).
  *
- * Not here: time limits and explicit releases, which always count, and the removal itself
+ * Not here: explicit releases, which always count, and the removal itself
  *           (effects/evict_untrack.c).
+ * Source:   kubernetes v1.37 and v1.38, pkg/controller/job/job_controller.go (syncJob, manageJob).
+ *           A Job that has met its successPolicy or its completions replaces no pod either. It
+ *           would delete the victim itself, though, and a counted failure could undo its success.
  */
 #ifndef MST_RETURNING_H
 #define MST_RETURNING_H
@@ -20,6 +23,7 @@ typedef enum {
     MST_COUNTS_NOT,
     MST_COUNTS_UNKNOWN,  /* No known Job would replace the pod, or the profile is upstream. */
     MST_COUNTS_ASKED,    /* The first rule for DisruptionTarget is not Ignore. */
+    MST_COUNTS_LAST,     /* An open-ended Job has a success, and would complete without the pod. */
     MST_COUNTS_ONCE,     /* A Job of one pod without retries or accelerators must not run twice. */
     MST_COUNTS_LAUNCHER, /* Nor must one with accelerators, if its launcher retries by itself. */
     MST_COUNTS_RESTART,  /* A JobSet loses only some pods, and restarts all ranks at a failure. */
@@ -30,6 +34,9 @@ mst_counting mst_eviction_counts(const struct mst_cluster *cluster, uint32_t pod
 /* The same for a victim that is marked together with the others of its eviction. */
 mst_counting mst_victim_counts(const struct mst_cluster *cluster, uint32_t pod);
 
+/* Returns whether any eviction of the pod counts once it is past its queue's time limit. */
+bool mst_time_limit_counts(const struct mst_cluster *cluster, uint32_t pod);
+
 /* Returns whether the pod's job outlives the eviction of all its pods, and creates it again. */
 bool mst_pod_returns(const struct mst_cluster *cluster, uint32_t pod);
 /* The same if the job's other pods stay, and crash because they have lost this one. */
@@ -38,6 +45,7 @@ bool mst_pod_returns_alone(const struct mst_cluster *cluster, uint32_t pod);
 /*
  * Returns whether the Job's new pods must wait, because its old ones may still be saving their
  * work. An array's other tasks go on, so outside a gang no more pods wait than terminate.
+ * Tasks with an index do not ask here.
  */
 static inline bool mst_job_awaits(const struct mst_job_record *job, bool in_gang)
 {
@@ -46,7 +54,13 @@ static inline bool mst_job_awaits(const struct mst_job_record *job, bool in_gang
            (in_gang || job->counts[MST_JOB_POD_PENDING] <= leaving);
 }
 
-/* The same for one pending pod. */
-bool mst_awaits_predecessors(const struct mst_cluster *cluster, uint32_t pod);
+/* Which old pods one pending pod waits for. */
+typedef enum { MST_AWAITS_NONE, MST_AWAITS_ALL, MST_AWAITS_OWN_INDEX } mst_predecessors;
+mst_predecessors mst_predecessors_of(const struct mst_cluster *cluster, uint32_t pod);
+
+static inline bool mst_awaits_predecessors(const struct mst_cluster *cluster, uint32_t pod)
+{
+    return mst_predecessors_of(cluster, pod) != MST_AWAITS_NONE;
+}
 
 #endif

@@ -33,6 +33,7 @@ void mst_runtime_update(struct mst_runtime *runtime, const struct mst_pod *pod)
         .deadline_s = deadline_s > 0 && deadline_s <= INT32_MAX ? (int32_t)deadline_s : 0,
         .long_grace_s = grace_s > MST_USUAL_GRACE_S ? (int32_t)(grace_s - MST_USUAL_GRACE_S) : 0,
         .restart_policy = pod->spec.restart_policy,
+        .no_grace = pod->spec.termination_grace_s.set && !grace_s,
         .overran = runtime->overran,
         .backfilled = runtime->backfilled,
         .evicted_ns = runtime->evicted_ns,

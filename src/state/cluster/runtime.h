@@ -27,6 +27,7 @@ struct mst_runtime {
     int32_t deadline_s;     /* activeDeadlineSeconds; 0: absent */
     int32_t long_grace_s;   /* terminationGracePeriodSeconds beyond MST_USUAL_GRACE_S */
     mst_sym restart_policy;
+    bool no_grace;    /* terminationGracePeriodSeconds is 0. */
     bool of_kubeflow; /* A Kubeflow job controls the pod. */
     bool overran;     /* an Event has reported it */
     bool backfilled;  /* The pod passed a reservation because it was to end in time. */
