@@ -41,19 +41,52 @@ def explain(target, *items, code=3):
     return done.stdout + done.stderr
 
 
-def everywhere(target, *items):
+def everywhere(target, *items, code=3):
     """Yields the answers from a dump, a cluster, its redacted snapshot, and to a user who reads one namespace."""
-    yield explain(target, *items)
+    yield explain(target, *items, code=code)
     text = re.sub(r"2026-07-01T[\d:]+Z", present(), json.dumps([node(), *items]))
     items = json.loads(text.replace('"lab"', '"a"'))
     with cluster(items) as live:
-        yield muster("explain", "-n", "a", target, live).stdout
+        yield muster("explain", "-n", "a", target, live, code=code).stdout
         snapshot = muster("snapshot", "--redact", live, code=0).stdout
-    yield muster("explain", "-n", "a", target, text=snapshot).stdout
+    yield muster("explain", "-n", "a", target, text=snapshot, code=code).stdout
     with cluster(items, "/tenant") as live:
-        done = muster("explain", "-n", "a", target, live)
+        done = muster("explain", "-n", "a", target, live, code=code)
     assert "comes from the objects and Events of namespace a" in done.stderr, done
     yield done.stdout
+
+
+def complete(succeeded, minute=21, **fields):
+    done = {"type": "Complete", "status": "True", "lastTransitionTime": at(minute)}
+    return stored("batch/v1", "Job", "fit", spec={"parallelism": 4, "template": TEMPLATE} | fields,
+                  status={"succeeded": succeeded, "conditions": [done]})
+
+
+class CutShort(unittest.TestCase):
+    """Kubernetes says Complete, although an evicted pod has never returned."""
+
+    def test_its_owner_learns_of_the_eviction(self):
+        for answer in everywhere("job/fit", complete(1), evicted("Job/fit"), code=0):
+            self.assertRegex(answer, rf"(?s)only 1 of 4 pods succeeded.*it was evicted at 20\S+Z: 2 pods evicted: "
+                                     rf"{RECLAIMED}.*set its completions")
+
+    def test_without_the_event_the_missing_pods_still_show(self):
+        self.assertRegex(explain("job/fit", complete(1), code=0), "only 1 of 4 .*log would show an eviction")
+
+    def test_a_success_policy_is_news_only_with_an_eviction(self):
+        early = complete(1, completions=4, completionMode="Indexed", successPolicy={"rules": [{"succeededCount": 1}]})
+        self.assertRegex(explain("job/fit", early, evicted("Job/fit"), code=0), "successPolicy.*it was evicted")
+        self.assertNotIn("only 1", explain("job/fit", early, code=0))
+
+    def test_a_job_that_has_returned_is_simply_complete(self):
+        for whole in complete(4), complete(4, completions=4):
+            self.assertNotIn("pods succeeded", explain("job/fit", whole, evicted("Job/fit"), code=0))
+
+    def test_doctor_warns_after_a_known_eviction(self):
+        for events in [evicted("Job/fit")], []:
+            done = muster("doctor", "-n", "lab", "-o", "json", items=[node(now=59), complete(1), *events], code=0)
+            levels = [one["level"] for one in json.loads(done.stdout)["findings"] if one["check"] == "cut-short-job"]
+            self.assertEqual(levels, ["warning"] * len(events))
 
 
 class Vanished(unittest.TestCase):

@@ -9,7 +9,8 @@ from builders import muster
 from dumps import at, event
 from named_failures import job as stored_job
 from named_failures import rank
-from returning import DISRUPTED, FINALIZER, as_set, plain, with_rules, with_spec
+from returning import (DISRUPTED, FILLER_TEAMS, FINALIZER, as_set, filling, plain, staggered, with_rules, with_spec,
+                       workers)
 from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
 from timeline_dumps import ask, dump, exact, whole_dump
 
@@ -154,6 +155,33 @@ class Risks(Case):
             Run(nodes(2), o)
             found = json.loads(dumps.muster("doctor", "-f", "in.yaml", "-o", "json", code=0).stdout)["findings"]
             self.assertEqual([one["level"] for one in found if one["check"] == "lost-pod"], ["info"] * told)
+
+
+class Warnings(Case):
+    def warnings(self, run, now):
+        text = listed(whole_dump(run, now))
+        found = [one for one in findings(text) if one["check"] == "backoff-limit"]
+        return found, ask(text, "jobs", "-A", "-o", "wide"), ask(text, "explain", "-n", "a", "job/j")
+
+    def test_a_job_that_makes_no_more_pods_may_not_return_whatever_its_retries(self):
+        run = Run(staggered(), workers("a/j", backoffLimit=99))
+        (found,), jobs, explained = self.warnings(run, 3400)
+        self.assertIn("it has no completions and a pod has succeeded", found["message"])
+        self.assertEqual(found["remedy"], "when you next create the Job, set its completions to its parallelism")
+        self.assertIn("one eviction can end it for good", jobs)
+        self.assertIn("Kubernetes replaces no other pod", explained)
+        found, jobs, explained = self.warnings(run, 2000)
+        self.assertEqual((found, "for good" in jobs, "for good" in explained), ([], False, False))
+
+    def test_only_a_filler_that_preempts_is_warned_of_its_time_limit(self):
+        for policy, warned in ("Never", False), ("PreemptLowerPriority", True):
+            run = Run(nodes(2), filling(preemptionPolicy=policy), teams=FILLER_TEAMS)
+            found, _, explained = self.warnings(run, HOUR)
+            self.assertEqual((bool(found), "for good" in explained), (warned, warned), explained)
+
+
+def listed(objects):
+    return json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 /*
- * failures.c - why the pods of a job have failed, and jobs that have failed for good.
+ * failures.c - why the pods of a job have failed, and jobs that have ended without their work.
  *
  * When one rank fails, its peers follow within seconds. Of such a wave, the pod with the most
  * telling end is quoted.
@@ -232,6 +232,19 @@ static bool led_to_failure(const struct mst_failure_event *eviction, const struc
     return verdict.at_s - eviction->at_s - AFTERMATH_S <= grace_s;
 }
 
+/* The workload has ended, so no other layer's cause holds. */
+static struct mst_hold *hold_for_ended(struct mst_diagnosis *d, uint32_t workload,
+                                       const char *check)
+{
+    struct mst_hold *hold = mst_hold_for_workload(d, workload);
+    hold->layer = MST_LAYER_NONE;
+    (void)mst_hold_claim(hold, MST_LAYER_CREATION);
+    hold->check = check;
+    hold->uncreated = 0;
+    hold->has_forecast = true;
+    return hold;
+}
+
 static void check_failed(struct mst_diagnosis *d, uint32_t workload)
 {
     const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, workload).plan;
@@ -239,14 +252,9 @@ static void check_failed(struct mst_diagnosis *d, uint32_t workload)
     const int64_t age_s = d->scenario->evidence.now_s - verdict.at_s;
     if (!verdict.failed || (age_s >= RECENT_S && !d->options.named))
         return;
-    struct mst_hold *hold = mst_hold_for_workload(d, workload);
+    struct mst_hold *hold = hold_for_ended(d, workload, "failed-job");
     const struct mst_job_failure *f = failure_of_hold(d, hold);
     const struct mst_str said = mst_evidence_quote(verdict.reason, verdict.message, &d->arena);
-    hold->layer = MST_LAYER_NONE;
-    (void)mst_hold_claim(hold, MST_LAYER_CREATION);
-    hold->check = "failed-job";
-    hold->uncreated = 0;
-    hold->has_forecast = true;
     hold->deliberate = !d->options.named;
     hold->short_cause = mst_evidence_quote(MST_STR("has failed"), verdict.reason, &d->arena);
     hold->cause = mst_evidence_quote(MST_STR("has failed"), said, &d->arena);
@@ -271,6 +279,45 @@ static void check_failed(struct mst_diagnosis *d, uint32_t workload)
     hold->advice = TEXT(d, "%s; first %s", hold->advice.p, f->advice.p);
 }
 
+/*
+ * A Job without `completions` replaces no pod after its first success, and says Complete when none
+ * is left. A successPolicy ends a Job early by design, so there only a known eviction is news.
+ */
+static void check_cut_short(struct mst_diagnosis *d, uint32_t workload)
+{
+    const struct mst_plan *plan = mst_reconciler_status(d->server->reconciler, workload).plan;
+    if (!plan || plan->sets.n != 1 || !mst_str_is(mst_workload_title(plan->kind), "Job"))
+        return;
+    const struct mst_value *end = mst_queue_condition(plan->source, "Complete", "True");
+    if (!end) /* Its victims may still be terminating. */
+        end = mst_queue_condition(plan->source, "SuccessCriteriaMet", "True");
+    const struct mst_pod_set *set = plan->sets.v;
+    const long long succeeded = mst_value_int_at(plan->source, "status.succeeded", 0);
+    if (!end || succeeded <= 0 || succeeded >= set->total)
+        return;
+    const struct mst_failure_event *eviction = mst_last_eviction(d, workload);
+    const int64_t age_s =
+        d->scenario->evidence.now_s - mst_evidence_time(end, "lastTransitionTime");
+    const bool is_news = eviction && set->work_queue && age_s < RECENT_S;
+    if (!is_news && !(d->options.named && (eviction || set->work_queue)))
+        return;
+    struct mst_hold *hold = hold_for_ended(d, workload, MST_CHECK_CUT_SHORT);
+    hold->deliberate = true;
+    hold->short_cause =
+        TEXT(d, "complete, but only %lld of %u pods succeeded", succeeded, set->total);
+    hold->cause = TEXT(d, "is %s: %s", hold->short_cause.p,
+                       set->work_queue ? "a Job without completions replaces no pod after its "
+                                         "first success"
+                                       : "its successPolicy needs no more");
+    if (eviction)
+        APPEND(&d->arena, hold->cause, "; it was evicted %s",
+               mst_eviction_text(eviction, &d->arena).p);
+    else if (!failure_of_hold(d, hold))
+        hold->cause = TEXT(d, "%s; the scheduler's log would show an eviction", hold->cause.p);
+    hold->advice =
+        TEXT(d, "check its results%s", set->work_queue ? "; " MST_ADVICE_COMPLETIONS : "");
+}
+
 void mst_find_failures(struct mst_diagnosis *d)
 {
     if (d->options.simulation)
@@ -280,8 +327,10 @@ void mst_find_failures(struct mst_diagnosis *d)
         if (hold->layer == MST_LAYER_CREATION && hold->passes)
             add_failure(d, hold);
     mst_find_stuck(d);
-    for (uint32_t i = 0; i < d->scenario->workload_count; i++)
+    for (uint32_t i = 0; i < d->scenario->workload_count; i++) {
         check_failed(d, i);
+        check_cut_short(d, i);
+    }
 }
 
 bool mst_diagnosis_explain_ended(struct mst_diagnosis *d, uint32_t index,

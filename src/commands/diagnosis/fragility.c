@@ -191,6 +191,12 @@ struct mst_fragility mst_fragility_of(const struct mst_diagnosis *d, uint32_t wo
         return found;
     /* A JobSet counts the loss of only some pods just if it has a restart left to survive that. */
     const mst_counting counting = mst_eviction_counts(d->cluster, loss.pod, true);
+    if (counting == MST_COUNTS_LAST)
+        return (struct mst_fragility){ "it has no completions and a pod has succeeded, so "
+                                       "Kubernetes replaces no other pod",
+                                       .last = true };
+    if (loss.kind == MST_LOSS_TIME_LIMIT && !mst_time_limit_counts(d->cluster, loss.pod))
+        loss.kind = MST_LOSS_EVICTION;
     const bool counts = loss.kind != MST_LOSS_EVICTION || counting != MST_COUNTS_NOT;
     for (uint32_t i = 0; i < plan->sets.n; i++) {
         const struct job job = { .plan = plan,

@@ -14,6 +14,7 @@ struct mst_fragility {
     bool worn;       /* The cause is retries that have been used. */
     bool wanted;     /* The workload's author has asked for that. */
     bool once;       /* The Job has one pod, which muster does not let run twice. */
+    bool last;       /* The Job has no `completions`, and makes no more pods. */
 };
 
 /* A Job counts a drain and a time limit, and seldom one of muster's other evictions. */

@@ -58,6 +58,9 @@ struct mst_str mst_survival_advice(const struct mst_plan *plan, struct mst_arena
                        "after losing its driver");
     if (!mst_str_is(kind, "Job"))
         return MST_STR_NONE;
+    if (plan->sets.n == 1 && plan->sets.v->work_queue &&
+        mst_value_int_at(plan->source, "status.succeeded", 0) > 0)
+        return MST_STR(MST_ADVICE_COMPLETIONS);
     if (plan->sets.n == 1 && plan->sets.v->total == 1 && !plan->sets.v->backoff_limit)
         return MST_STR(MST_ADVICE_ONE_POD);
     struct mst_job_prerequisites missing = { 0 };

@@ -10,6 +10,11 @@
     "if a Job of one pod may run twice, give it a backoffLimit above 0; if a launcher has made "   \
     "it, turn on that launcher's retries instead"
 
+/* doctor's name for a Job that Kubernetes has completed without some of its pods */
+#define MST_CHECK_CUT_SHORT "cut-short-job"
+#define MST_ADVICE_COMPLETIONS                                                                     \
+    "when you next create the Job, set its completions to its parallelism"
+
 /* Returns the retries to recommend. An upgrade drains each pod's node, which fails its peers. */
 uint32_t mst_survival_retries(const struct mst_plan *plan);
 struct mst_str mst_survival_job_advice(uint32_t retries, struct mst_arena *arena);

@@ -148,12 +148,14 @@ static struct mst_str remedy_for(struct doctor *d, const struct fragile_job *job
 {
     struct mst_arena *arena = &d->out->arena;
     uint32_t retries = 0, restarts = 0;
-    bool worn = false, once = false;
+    bool worn = false, once = false, last = false;
     struct mst_job_prerequisites missing = { 0 };
     for (uint32_t i = 0; i < count; i++) {
         worn |= jobs[i].risk.worn;
         if (jobs[i].risk.once) {
             once = true;
+        } else if (jobs[i].risk.last) {
+            last = true;
         } else if (mst_plan_is_job_set(jobs[i].plan)) {
             restarts = MST_MAX(restarts, mst_survival_retries(jobs[i].plan));
         } else {
@@ -166,6 +168,8 @@ static struct mst_str remedy_for(struct doctor *d, const struct fragile_job *job
         mst_buf_text(&text, "; to renew its retries, recreate the job after a checkpoint");
     if (once)
         mst_buf_text(&text, "; " MST_ADVICE_ONE_POD);
+    if (last)
+        mst_buf_text(&text, "; " MST_ADVICE_COMPLETIONS);
     if (retries)
         mst_buf_printf(&text, "; %s%s", mst_survival_job_advice(retries, arena).p,
                        mst_job_prerequisites_text(missing, arena).p);
