@@ -33,7 +33,7 @@ CONVERSIONS: dict[str, Callable[[Manifest], Manifest]] = {
 class Kind(NamedTuple):
     name: str
     form: Literal["job", "gang", "array", "shell", "service", "impatient", "elastic", "filler", "mistyped", "stuck",
-                  "deployment", "ray job", "ray cluster", "spark", "ranks", "tasks", "inferred gang"]
+                  "deployment", "ray job", "ray cluster", "spark", "ranks", "tasks", "inferred gang", "workers"]
     count: int  # in a month
     sizes: tuple[float, ...]  # of a pod, in the site's resource
     hours: float = 0  # the median run time; with 0, the pods never end
@@ -50,6 +50,7 @@ class Kind(NamedTuple):
     scales: bool = False  # An autoscaler removes replicas twice a day, for seconds or for hours.
     storage: tuple[str, ...] = ()  # The pods share a new volume of one such class. The job is deleted after a day.
     no_retries: bool = False  # The Job has backoffLimit 0, and replaces a pod as soon as that terminates.
+    indexed: bool = False
     guarded: bool = False  # A disruption budget allows no eviction of its pods.
 
 
@@ -224,6 +225,8 @@ SITES = {
         Kind("sweep without retries", "array", 40, (4,), 6, (2, 4), no_retries=True),
         Kind("job that saves", "job", 40, (4,), 6, grace=600, no_retries=True),
         Kind("urgent job", "job", 30, (4,), 1, rank="high"),
+        Kind("indexed sweep that saves", "array", 10, (2,), 6, (4,), grace=600, no_retries=True, indexed=True),
+        Kind("no completions", "workers", 20, (2,), 6, (6,)),
     ), failures=6, surge=3 * HOUR),
     "unprotected": Site("two teams with a minimum run time, whose covered jobs are not protected", "a" * 6, (
         Kind("small job", "job", 200, (1, 2, 4), 5),
@@ -347,8 +350,12 @@ class Month:
         if kind.cpu_limit:
             o["spec"]["template"]["spec"]["containers"][0]["resources"] = {
                 "requests": {"cpu": drawn.size}, "limits": {"cpu": kind.cpu_limit}}
-        if kind.form == "filler":
-            o["spec"]["backoffLimit"] = 10**6
+        if kind.form == "filler":  # Only the loss of a node may use a filler's retries.
+            o["spec"]["backoffLimit"] = 6 + drawn.pods * self.site.outages
+        if kind.form == "workers":
+            del o["spec"]["completions"]
+        if kind.indexed:
+            o["spec"]["completionMode"] = "Indexed"
         if kind.no_retries:
             o["spec"] |= {"backoffLimit": 0, "podReplacementPolicy": "TerminatingOrFailed"}
         if kind.form == "gang":
