@@ -1,9 +1,10 @@
 """A Job that muster evicts uses no retry, and comes back once its old pods have ended and there is room."""
 
 import json
+import subprocess
 from pathlib import Path
 
-from builders import GPU, make, muster
+from builders import GPU, MUSTER, make, muster
 from timeline import GANG, HOUR, Case, Run, job, job_set, main, node, nodes, pod, team
 from timeline_dumps import ask, whole_dump
 
@@ -170,6 +171,14 @@ class OpenEnded(Case):
         run = Run(staggered(), workers(), urgent())
         self.assertEqual((untracked(run), run.starts["j"]), ([False], [0, 1800]))
         self.assertIn("it lost more pods than backoffLimit allows", run.at(3 * HOUR))
+
+    def test_the_history_of_the_log_knows_whether_it_has_returned(self):
+        for completions, result in (None, "Evicted"), (2, "Completed"):
+            Run(staggered(), workers(backoffLimit=6, completions=completions), urgent())
+            flags = "-f", "in.yaml", "--config", "config.yaml", "--until", "4h", "-v", "2"
+            done = subprocess.run([MUSTER, "simulate", *flags], capture_output=True, check=False)
+            Path("log").write_bytes(done.stderr)
+            self.assertRegex(muster("history", "job/j", "-f", "log"), rf" 1 +{result}\n")
 
     def test_so_it_does_in_a_dump(self):
         objects = whole_dump(Run(staggered(), workers()), 3400)
