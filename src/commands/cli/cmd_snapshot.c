@@ -6,70 +6,23 @@
  */
 #include <stdio.h>
 
-#include "adapters/gang_evidence.h"
-#include "adapters/inference.h"
-#include "api/api.h"
-#include "api/redact.h"
+#include "base/map.h"
 #include "cli/live.h"
-#include "codec/json.h"
+#include "cli/redacted.h"
+#include "codec/doc.h"
 #include "codec/yaml.h"
-#include "manifest/evidence.h"
 
 enum { FLUSH_BYTES = 1 << 20 };
 
 struct printing {
     const struct mst_args *args;
-    bool yaml, redact, messages;
+    bool yaml;
+    mst_keeps keeps;
     bool any;            /* an object is printed already */
     struct mst_map pods; /* A pod that ends between two lists is in both, but is printed once. */
     struct mst_buf out;
     struct mst_arena arena;
 };
-
-/* "PodList" says what kind its items are of, which do not say so themselves. */
-static struct mst_str item_kind(const struct mst_value *list)
-{
-    const struct mst_value *kind = mst_value_get(list, "kind");
-    struct mst_str text = kind && kind->type == MST_STRING ? mst_value_str(kind) : MST_STR_NONE;
-    const size_t suffix = sizeof("List") - 1;
-    if (text.n > suffix && memcmp(text.p + text.n - suffix, "List", suffix) == 0)
-        text.n -= suffix;
-    return text;
-}
-
-static struct mst_str api_version(const struct mst_value *list)
-{
-    const struct mst_value *v = mst_value_get(list, "apiVersion");
-    return v && v->type == MST_STRING ? mst_value_str(v) : MST_STR_NONE;
-}
-
-/* One object with its type first, as JSON. */
-static void write_object(struct printing *p, const struct mst_value *list,
-                         const struct mst_value *item, struct mst_json_writer *w)
-{
-    /* Items of a generic List, as proxies and mock servers return, carry their own type. */
-    const struct mst_value *typed = item_kind(item).n && api_version(item).n ? item : list;
-    struct mst_doc *doc = mst_doc_of(&p->arena, item);
-    mst_doc_remove(doc, "apiVersion");
-    mst_doc_remove(doc, "kind");
-    mst_redact_noise(doc);
-    if (p->redact) {
-        mst_redact_with_evidence(doc, api_version(typed), item_kind(typed), p->messages, &p->arena);
-        mst_gang_evidence_keep(mst_owner_kind(api_version(typed), item_kind(typed)), item,
-                               &p->arena, doc);
-    }
-    if (mst_str_is(item_kind(typed), "Event"))
-        mst_doc_set_str(&p->arena, mst_doc_at(&p->arena, doc, "metadata.annotations", MST_OBJECT),
-                        MST_ANN_LISTED, MST_STR("true"));
-    mst_jw_object_begin(w);
-    mst_jw_put_str(w, "apiVersion", api_version(typed));
-    mst_jw_put_str(w, "kind", item_kind(typed));
-    for (const struct mst_doc *member = doc->first; member; member = member->next) {
-        mst_jw_key_str(w, member->key);
-        mst_doc_write(member, w);
-    }
-    mst_jw_object_end(w);
-}
 
 /* YAML: a list of one item, which continues the one before it. */
 static mst_rc print_yaml(struct printing *p, const struct mst_value *list,
@@ -81,7 +34,7 @@ static mst_rc print_yaml(struct printing *p, const struct mst_value *list,
     if (!p->any)
         mst_buf_char(&p->out, '\n');
     mst_jw_array_begin(&w);
-    write_object(p, list, item, &w);
+    mst_redacted_write(list, item, p->keeps, &p->arena, &w);
     mst_jw_array_end(&w);
     mst_rc rc = mst_json_parse(mst_buf_span(&json), NULL, &p->arena, NULL, &value, err);
     return rc ? rc : mst_yaml_write(value, &p->out, err);
@@ -92,7 +45,7 @@ static void print_json(struct printing *p, const struct mst_value *list,
 {
     struct mst_json_writer w = { .out = &p->out };
     mst_buf_text(&p->out, p->any ? ",\n" : "\n");
-    write_object(p, list, item, &w);
+    mst_redacted_write(list, item, p->keeps, &p->arena, &w);
 }
 
 static int flush(struct printing *p, size_t above)
@@ -121,11 +74,6 @@ static bool is_repeated(struct printing *p, struct mst_str label, const struct m
                         0);
 }
 
-static bool is_routine(struct mst_str label, const struct mst_value *item)
-{
-    return mst_str_has_prefix(label, "cluster/events") && !mst_event_is_wanted(item);
-}
-
 static int print_document(struct printing *p, const struct mst_snapshot_document *document)
 {
     struct mst_arena arena = { 0 };
@@ -140,7 +88,7 @@ static int print_document(struct printing *p, const struct mst_snapshot_document
     if (items && items->type == MST_ARRAY) {
         MST_EACH_ELEMENT (item, items) {
             if (code || item->type != MST_OBJECT || is_repeated(p, document->label, item) ||
-                is_routine(document->label, item))
+                mst_is_routine_event(document->label, item))
                 continue;
             if (!p->yaml)
                 print_json(p, list, item);
@@ -175,23 +123,26 @@ static int print_all(struct printing *p, const struct mst_snapshot *snapshot)
 static int run(const struct mst_args *args)
 {
     struct mst_live live = { .diagnoses = true };
+    const bool redact = mst_args_bool(args, "redact", true);
+    const bool messages = !mst_args_has(args, "no-messages");
     struct printing p = {
         .args = args,
         .yaml = strcmp(mst_args_text(args, "output", "yaml"), "yaml") == 0,
-        .redact = mst_args_bool(args, "redact", true),
-        .messages = !mst_args_has(args, "no-messages"),
+        .keeps = !redact    ? MST_KEEPS_ALL
+                 : messages ? MST_KEEPS_SAFE_MESSAGES
+                            : MST_KEEPS_NO_MESSAGES,
     };
-    if (!p.redact && !p.messages)
+    if (!redact && !messages)
         return mst_usage_error(args->command,
                                "--no-messages cannot be combined with --redact=false");
     int code = mst_live_read(&live, args, NULL);
     if (!code)
         code = print_all(&p, live.snapshot);
-    if (!code && p.redact && p.messages)
+    if (!code && redact && messages)
         mst_print_error(
             "muster snapshot: some messages of Events, containers and conditions are included, and "
             "can name Secrets or cloud accounts; --no-messages leaves them out\n");
-    if (!code && !p.redact)
+    if (!code && !redact)
         mst_print_error("muster snapshot: commands, environment values and annotations "
                         "are included, and can hold secrets\n");
     mst_map_done(&p.pods);
