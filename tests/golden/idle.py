@@ -41,6 +41,21 @@ class Idle(Case):
         self.check(objects, {"reserved": 18}, notes, whole=0)
         assert "0 of 3 nodes wholly free, 2 more held or reserved" in top()
 
+    def test_a_job_of_one_pod_is_named(self):
+        objects = [node("n0"), pod("old", 6, deadline=2 * HOUR), job("one", at=1)]
+        self.check(objects, {"reserved": 2}, {"n0": "2 reserved for job/one"}, whole=0)
+        assert re.search(r"^job/one +reservation", top(), re.M), top()
+
+    def test_a_taint_that_no_waiting_job_tolerates(self):
+        taint = {"key": "dedicated", "value": "inference", "effect": "NoSchedule"}
+        site = [node("n0"), node("n1") | {"spec": {"taints": [taint]}}, pod("old", on="n0")]
+        notes = {"n1": "no waiting job tolerates its taint dedicated=inference:NoSchedule"}
+        self.check([*site, pod("large", 9, at=1)], {"unwanted": 8}, notes, whole=1)
+        assert "0 of 2 nodes wholly free, 1 more with a taint that no waiting job tolerates" in top()
+        for waiting in [], [pod("cpu", 0, cpu=99)], [pod("large", 9), pod("tolerant", 9, tolerations=[taint])]:
+            self.check([*site, *waiting], {"unwanted": 8}, {}, whole=1, forms=[list])
+            assert "1 of 2 nodes wholly free, 0 of" in top()
+
     def test_held_for_a_restart(self):
         objects = [*nodes(3), *members("g", 2, [0], on="n0"), *members("g", 2, [1], on="n1", delete=HOUR)]
         notes = {"n1": "8 held for PodGroup default/labels:g (restart)"}

@@ -129,13 +129,16 @@ static void print_accelerators(struct mst_top *top, struct mst_buf *out)
 {
     for (uint32_t i = 0; i < top->idle.accelerators.n; i++) {
         const struct mst_idle_accelerator *f = &top->idle.accelerators.v[i];
-        mst_buf_printf(
-            out, "%.*s: %u of %u node%s wholly free%s, %s of %s free devices stranded\n",
-            MST_ARG(f->name), f->empty_nodes - f->kept_nodes, f->nodes, f->nodes == 1 ? "" : "s",
-            f->kept_nodes
-                ? mst_arena_printf(&top->arena, ", %u more held or reserved", f->kept_nodes).p
-                : "",
-            cards_text(top, f->stranded_milli), cards_text(top, f->free_milli));
+        mst_buf_printf(out, "%.*s: %u of %u node%s wholly free", MST_ARG(f->name),
+                       f->empty_nodes - f->kept_nodes - f->tainted_nodes, f->nodes,
+                       f->nodes == 1 ? "" : "s");
+        if (f->kept_nodes)
+            mst_buf_printf(out, ", %u more held or reserved", f->kept_nodes);
+        if (f->tainted_nodes)
+            mst_buf_printf(out, ", %u more with a taint that no waiting job tolerates",
+                           f->tainted_nodes);
+        mst_buf_printf(out, ", %s of %s free devices stranded\n",
+                       cards_text(top, f->stranded_milli), cards_text(top, f->free_milli));
         const struct mst_str kept = mst_idle_text(f->milli, NULL, 0, &top->arena);
         if (kept.n)
             mst_buf_printf(out, "%.*s: free on all nodes: %.*s; %s idle\n", MST_ARG(f->name),
@@ -285,6 +288,8 @@ static void accelerators_json(const struct mst_top *top, struct mst_json_writer 
         mst_jw_put_int(w, "wholeFreeNodes", f->empty_nodes);
         if (f->kept_nodes)
             mst_jw_put_int(w, "heldOrReservedNodes", f->kept_nodes);
+        if (f->tainted_nodes)
+            mst_jw_put_int(w, "untoleratedNodes", f->tainted_nodes);
         if (f->restart_nodes)
             mst_jw_put_int(w, "heldForRestartNodes", f->restart_nodes);
         mst_jw_put_int(w, "freeMilli", f->free_milli);

@@ -6,8 +6,10 @@
 #include "api/gpu_names.h"
 #include "backlog/holdings.h"
 #include "cluster/closing.h"
+#include "cluster/eligible.h"
 #include "dra/counts.h"
 #include "dra/gpus.h"
+#include "effects/job_log.h"
 #include "engine/engine.h"
 #include "packing/usable.h"
 #include "remedy/remedy.h"
@@ -30,7 +32,8 @@ struct survey {
     const struct mst_cluster *cluster;
     struct mst_arena *arena;
     struct mst_accelerators all;
-    struct cell *cells; /* by row, then by accelerator */
+    struct cell *cells;     /* by row, then by accelerator */
+    struct mst_str *taints; /* by taint set; see mst_idle_node.taint */
     struct mst_idle out;
 };
 
@@ -74,6 +77,60 @@ static void read_nodes(struct survey *s, int64_t now_ns)
                             (nodes->closes_s[row] ? mst_closes_by(nodes, row, near_s)
                                                   : nodes->maintenance[row] != 0);
     }
+}
+
+/* Returns a taint of the node that the class does not tolerate, which must exist. */
+static struct mst_str taint_text(const struct survey *s, const struct mst_class *class,
+                                 uint32_t row)
+{
+    const struct mst_nodes *nodes = &s->cluster->nodes;
+    MST_EACH_ITEM (taint, nodes->taint_sets.v[nodes->taint_set[row]]) {
+        const struct mst_str effect = mst_sym_str(nodes->syms, taint->effect);
+        bool tolerated = mst_str_is(effect, "PreferNoSchedule");
+        MST_EACH_ITEM (toleration, class->tolerations)
+            tolerated |= mst_toleration_tolerates(nodes->syms, toleration, taint, true);
+        if (tolerated)
+            continue;
+        const struct mst_str value =
+            taint->value > MST_SYM_EMPTY ? mst_sym_str(nodes->syms, taint->value) : MST_STR("");
+        return mst_arena_printf(s->arena, "%.*s%s%.*s:%.*s",
+                                MST_ARG(mst_sym_str(nodes->syms, taint->key)), value.n ? "=" : "",
+                                MST_ARG(value), MST_ARG(effect));
+    }
+    mst_assert(false);
+    return MST_STR_NONE;
+}
+
+/* Only pods that want accelerators count: a taint that keeps others off is there to do so. */
+static void read_taints(struct survey *s)
+{
+    const struct mst_cluster *c = s->cluster;
+    MST_AUTO(mst_map) seen = { 0 };
+    MST_VEC(const struct mst_class *) classes = { 0 };
+    s->taints = MST_NEW_N(s->arena, struct mst_str, c->nodes.taint_sets.n);
+    for (uint32_t pod = 0; pod < c->pods.n; pod++) {
+        const struct mst_pod_row *p = &c->pods.v[pod];
+        if (!p->live || p->placeholder || p->per_node || !mst_pod_awaits_attempt(p))
+            continue;
+        if (mst_map_set(&seen, MST_KEY(p->class_id), 0) && mst_job_pod_gpus(s->engine, pod))
+            mst_vec_push(&classes, mst_cluster_class(c, p->class_id));
+    }
+    if (!classes.n)
+        return;
+    bool *known = MST_NEW_N(s->arena, bool, c->nodes.taint_sets.n);
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        const uint32_t set = c->nodes.taint_set[row];
+        if (known[set])
+            continue;
+        known[set] = true;
+        uint32_t repelled = 0;
+        while (repelled < classes.n &&
+               !mst_class_tolerates(classes.v[repelled], &c->nodes, row, true))
+            repelled++;
+        if (repelled == classes.n)
+            s->taints[set] = taint_text(s, classes.v[0], row);
+    }
+    mst_vec_done(&classes);
 }
 
 /* Returns what the pod takes. On a node without a device plugin, a driver serves its resources. */
@@ -163,6 +220,8 @@ static void divide(struct survey *s, uint32_t row, uint32_t i, const struct mst_
         sum->milli[reason] += by_reason[reason];
     }
     cell->unwanted = by_reason[MST_IDLE_UNWANTED];
+    if (by_reason[MST_IDLE_UNWANTED] + by_reason[MST_IDLE_STRANDED])
+        node->taint = s->taints[c->nodes.taint_set[row]];
     node->lost += tainted.devices;
     sum->total_milli += total;
     if (c->nodes.unschedulable[row])
@@ -171,6 +230,7 @@ static void divide(struct survey *s, uint32_t row, uint32_t i, const struct mst_
     sum->nodes++;
     sum->empty_nodes += empty;
     sum->kept_nodes += empty && cell->held + cell->reserved > 0;
+    sum->tainted_nodes += empty && !(cell->held + cell->reserved) && node->taint.n;
     sum->restart_nodes += empty && cell->restart;
     sum->free_milli += idle;
     sum->stranded_milli += stranded;
@@ -292,6 +352,7 @@ struct mst_idle mst_idle_of(struct mst_engine *engine, int64_t now_ns, struct ms
     s.out.accelerators.v = MST_NEW_N(arena, struct mst_idle_accelerator, s.all.n);
     s.out.accelerators.n = s.all.n;
     read_nodes(&s, now_ns);
+    read_taints(&s);
     const mst_held_places places = mst_held_places_of(engine, arena);
     for (uint32_t i = 0; i < places.n; i++)
         add_place(&s, &places.v[i], &memo);

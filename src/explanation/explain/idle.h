@@ -29,6 +29,8 @@ struct mst_idle_node {
     bool maintenance;                /* under way or near */
     struct mst_str fault;            /* a taint's key or "not ready"; absent if it is healthy */
     uint32_t lost;                   /* devices that have failed or are tainted */
+    /* As in "a=b:NoSchedule", if a taint keeps every waiting job from the node's free cards. */
+    struct mst_str taint;
 };
 
 struct mst_idle_accelerator {
@@ -39,6 +41,7 @@ struct mst_idle_accelerator {
     uint32_t empty_nodes;   /* All cards are there and free, and the node is not closing. */
     uint32_t kept_nodes;    /* the empty ones that are held or reserved; the others are whole */
     uint32_t restart_nodes; /* the kept ones that are held for a restart */
+    uint32_t tainted_nodes; /* the empty ones that are not kept, and have a `taint` */
     int64_t free_milli, stranded_milli; /* whatever else keeps them; see mst_stranded */
 };
 

@@ -43,6 +43,20 @@ static void print_holder(const struct mst_holding *h, struct mst_buf *out)
                    MST_ARG(h->name));
 }
 
+/* A pod stands for its job. Generated groups are named as in other texts. */
+static struct mst_str holder_name(const struct mst_scenario *scenario, const struct mst_holding *h,
+                                  struct mst_arena *arena)
+{
+    MST_AUTO(mst_buf) holder = { 0 };
+    const bool is_pod = !h->service && !mst_ref_is_group(h->holder);
+    const struct mst_str job =
+        is_pod ? mst_job_of(scenario, MST_KIND_POD, h->ns, h->name) : MST_STR_NONE;
+    if (job.n)
+        return mst_arena_str(arena, mst_job_qualified(job, h->ns, arena));
+    print_holder(h, &holder);
+    return mst_arena_str(arena, mst_job_words(scenario, h->ns, mst_buf_span(&holder), arena));
+}
+
 void mst_holdings_print(const struct mst_scenario *scenario, mst_holdings held, bool colours,
                         struct mst_buf *out)
 {
@@ -55,14 +69,11 @@ void mst_holdings_print(const struct mst_scenario *scenario, mst_holdings held, 
     struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
     for (uint32_t at = 0; at < held.n; at++) {
         const struct mst_holding *h = &held.v[at];
-        MST_AUTO(mst_buf) holder = { 0 };
         MST_AUTO(mst_buf) amounts = { 0 };
         MST_AUTO(mst_buf) nodes = { 0 };
-        print_holder(h, &holder);
         print_amounts(h, &amounts);
         print_nodes(h, &nodes);
-        mst_table_add(&table, MST_STYLE_PLAIN,
-                      mst_job_words(scenario, h->ns, mst_buf_span(&holder), &table.arena));
+        mst_table_add(&table, MST_STYLE_PLAIN, holder_name(scenario, h, &table.arena));
         mst_table_add(&table, MST_STYLE_PLAIN, mst_str_of(mst_holding_kind_name(h->kind)));
         mst_table_addf(&table, MST_STYLE_PLAIN, "%d", h->priority);
         mst_table_addf(&table, MST_STYLE_PLAIN, "%u", h->pods);
@@ -172,22 +183,24 @@ const struct mst_str *mst_idle_notes(const struct mst_scenario *scenario,
                                      const struct mst_nodes *nodes, const struct mst_idle *idle,
                                      mst_holdings held, struct mst_arena *arena)
 {
+    MST_AUTO(mst_map) named = { 0 };
     struct mst_str *notes = MST_NEW_N(arena, struct mst_str, nodes->count);
     struct mst_str *details =
         MST_NEW_N(arena, struct mst_str, (size_t)nodes->count * MST_IDLE_REASONS);
     for (uint32_t at = 0; at < held.n; at++) {
         const struct mst_holding *h = &held.v[at];
         const bool reserved = h->kind == MST_HOLDING_RESERVATION;
-        MST_AUTO(mst_buf) holder = { 0 };
-        print_holder(h, &holder);
+        struct mst_str name = holder_name(scenario, h, arena);
         if (!reserved)
-            mst_buf_printf(&holder, " (%s)", mst_holding_kind_name(h->kind));
-        const struct mst_str name = mst_job_words(scenario, h->ns, mst_buf_span(&holder), arena);
+            name = mst_arena_printf(arena, "%s (%s)", name.p, mst_holding_kind_name(h->kind));
         for (uint32_t i = 0; i < h->nodes.n; i++) {
             const size_t row = mst_nodes_row(nodes, mst_sym_find(nodes->syms, h->nodes.v[i].name));
             struct mst_str *detail =
                 &details[row * MST_IDLE_REASONS + (reserved ? MST_IDLE_RESERVED : MST_IDLE_HELD)];
-            if (reserved ? idle->nodes[row].reserved : idle->nodes[row].held)
+            const bool counts = reserved ? idle->nodes[row].reserved : idle->nodes[row].held;
+            /* Several pods of one job may hold places on one node. */
+            const struct mst_str key = mst_arena_printf(arena, "%zu %s", row, name.p);
+            if (counts && mst_map_set(&named, key, 0))
                 *detail = with_holder(*detail, name, arena);
         }
     }
@@ -196,6 +209,10 @@ const struct mst_str *mst_idle_notes(const struct mst_scenario *scenario,
         struct mst_str *own = &details[(size_t)row * MST_IDLE_REASONS];
         own[MST_IDLE_CLOSING] = closing_detail(nodes, row, node, arena);
         notes[row] = mst_idle_text(node->milli, own, node->lost, arena);
+        if (node->taint.n)
+            notes[row] =
+                mst_arena_printf(arena, "%.*s%sno waiting job tolerates its taint %s",
+                                 MST_ARG(notes[row]), notes[row].n ? "; " : "", node->taint.p);
     }
     return notes;
 }
