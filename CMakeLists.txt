@@ -126,7 +126,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS src/layers.txt)
 set(packages_codec yaml-0.1 libcrypto)
 set(packages_cel libpcre2-8)
 set(packages_credentials libcurl libevent openssl)
-set(packages_server libevent libevent_openssl openssl)
+set(packages_server libevent libevent_openssl openssl zlib)
 
 set(below mst_flags)
 foreach(path IN LISTS rooms)

@@ -17,4 +17,5 @@ file(WRITE ${OUTPUT} "#include \"inspect/web_page.h\"\n")
 embed(mst_web_body body.html)
 embed(mst_web_style style.css)
 # One script: the files share a scope, and main.js starts the page.
-embed(mst_web_script dom.js model.js nodes.js gangs.js search.js detail.js totals.js queues.js charts.js plan_layout.js plan.js main.js)
+embed(mst_web_script dom.js names.js model.js nodes.js gangs.js search.js detail.js totals.js queues.js charts.js plan_layout.js plan.js
+  accounts.js server.js main.js)

@@ -42,6 +42,17 @@ function bar(className, from, to) {
   return element;
 }
 
+/** @param {Eviction} eviction */
+function evictionWhen({ at, pods }) {
+  return `at ${formatDuration(at)}, ${pods} ${pods > 1 ? "pods" : "pod"}`;
+}
+
+/** @param {Eviction} eviction */
+function evictionText(eviction) {
+  const { by, why } = eviction;
+  return evictionWhen(eviction) + (by ? `, for ${by.job} in ${by.namespace}` : `: ${why}`);
+}
+
 /** Alternates between the largest and the longest-waiting job that is left. @param {Gang[]} gangs */
 function byImportance(gangs) {
   const byWait = gangs.filter(({ spans }) => spans.length).sort((a, b) => (b.wait ?? 0) - (a.wait ?? 0));
@@ -52,6 +63,7 @@ function byImportance(gangs) {
 /** @param {Gang[]} gangs @param {number} limit @param {number} end */
 function renderTimeline(gangs, limit, end) {
   const jobs = byImportance(gangs);
+  byId("eviction-legend").hidden = !jobs.some(({ evictions }) => evictions);
   byId("more-lanes").hidden = jobs.length <= limit;
   byId("timeline-count").textContent = jobs.length > limit
     ? `The ${formatNumber(limit)} largest and longest-waiting of ${formatNumber(jobs.length)} jobs`
@@ -62,7 +74,9 @@ function renderTimeline(gangs, limit, end) {
       const title = `${phase} from ${formatDuration(from)} to ${formatDuration(to)}`;
       return Object.assign(bar(phase, from / end, to / end), { title });
     });
-    const lane = el("div", "lane", Object.assign(shortened(gang.label), { title: gang.id }), el("div", "track", ...bars));
+    const marks = (gang.evictions ?? []).map((eviction) =>
+      Object.assign(bar("eviction", eviction.at / end, eviction.at / end), { title: `evicted ${evictionText(eviction)}` }));
+    const lane = el("div", "lane", Object.assign(shortened(gang.label, "job"), { title: gang.id }), el("div", "track", ...bars, ...marks));
     lane.dataset.gang = gang.id;
     return lane;
   }));

@@ -2,6 +2,7 @@
 
 const NODES_NAMED = 12;
 const JOBS_NAMED = 6;
+const OLD_EXPLANATION_MS = 60000;
 
 /** Entries without a value are left out. @param {[string, Node | string | number | undefined][]} entries */
 function factList(entries) {
@@ -64,7 +65,7 @@ function causeBlock({ layer, text, reported, forecast }) {
 }
 
 /** @param {View} view @param {Gang} gang @param {Explanation} explanation */
-function explanationParts(view, gang, { text, cause, rules, data }) {
+function explanationParts(view, gang, { text, cause, rules, data, madeAt = Date.now() }) {
   const fixes = data.fixes.filter(({ kind }) => kind !== "nothingNeeded");
   const root = view.gangs.find(({ id }) => id === gang.rootId);
   /** @type {Node[]} */
@@ -80,7 +81,18 @@ function explanationParts(view, gang, { text, cause, rules, data }) {
     parts.push(el("h3", "", fixes.length > 1 ? "What would help (any one)" : "What would help"),
       el("ol", "", ...fixes.map(remedyItem)));
   }
+  const age = Date.now() - madeAt;
+  if (age >= OLD_EXPLANATION_MS) parts.splice(1, 0, keyed("age", el("p", "dim", `As of ${formatWait(age)} ago`)));
   return [...parts, disclosure("full", "Full explanation", el("pre", "", text))];
+}
+
+/** @param {View} view @param {Eviction} eviction */
+function evictionItem(view, eviction) {
+  const other = eviction.by && gangFinder(view.gangs)(eviction.by);
+  if (!other) return el("div", "", evictionText(eviction));
+  const button = el("button", "link", other.label);
+  button.dataset.gang = other.id;
+  return el("div", "", `${evictionWhen(eviction)}, for `, button, ` in ${other.namespace}`);
 }
 
 /** @param {View} view @param {Gang} gang */
@@ -97,6 +109,7 @@ function gangFacts(view, gang) {
     [hasTimeline(model) ? "State at the end" : "State", stateLabel(gang)],
     ["Health", healthOf(gang) && [group?.health, group?.healthMessage].filter(Boolean).join(": ")],
     ["Pods", pods ? `${pods - waitingPods} of ${pods} bound` : undefined],
+    [GPUS, gang.gpus ? formatParts(gang.gpus) : undefined],
     ["Part of", gang.depth ? undefined : group?.parent],
     ["minCount", group?.minCount],
     ["minGroupCount", group?.minGroupCount],
@@ -108,19 +121,24 @@ function gangFacts(view, gang) {
     ["Ran", formatRunTime(gang.ranSeconds)],
     ["Left", formatRunTime(gang.secondsLeft)],
     ["Risk", gang.risk?.text],
-    ["Evicted", gang.evicted],
-    ["Estimated start", formatStart(gang)],
+    ["Evicted", gang.evictions ? el("div", "", ...gang.evictions.map((eviction) => evictionItem(view, eviction))) : gang.evicted],
+    ["Estimated start", startText(gang)],
     ["Domains", gang.domains && el("div", "", ...gang.domains.map((level) => el("div", "", domainsText(level))))],
     ["Models", gang.models?.join(", ")],
     ["Nodes", nodes.length ? el("div", "", el("p", "", nodes.slice(0, NODES_NAMED).join(", ") + others), mapButton()) : undefined],
   ]);
 }
 
+/** What the job's row says, while there is no explanation. @param {Gang} gang */
+function knownCause(gang) {
+  const reason = reasonOf(gang);
+  return reason ? [keyed("known", el("p", "known-cause", reason))] : [];
+}
+
 /** @param {View} view */
 function renderDetail(view) {
   const { selected: gang, explanation } = view;
   byId("detail").hidden = !gang;
-  byId("main").classList.toggle("selecting", Boolean(gang));
   if (!gang) {
     update(byId("detail"), []);
     return;
@@ -130,7 +148,7 @@ function renderDetail(view) {
   /** @type {Node[]} */
   const parts = [el("div", "toolbar", el("h2", "", gang.label), close), gangFacts(view, gang)];
   if (typeof explanation !== "string") parts.push(...explanationParts(view, gang, explanation));
-  else if (explanation) parts.push(el("h3", "", "Why it waits"), el("p", "dim", explanation));
+  else if (explanation) parts.push(el("h3", "", "Why it waits"), ...knownCause(gang), el("p", "dim", explanation));
   else if (gang.cause) parts.push(el("p", "cause", gang.cause));
   const { group } = gang;
   if (group?.message) parts.push(disclosure("message", "Status message", el("p", "", group.message)));

@@ -80,14 +80,6 @@ function keyed(key, element) {
   return element;
 }
 
-const NAME_TAIL = 10;
-
-/** A name that loses its middle where it does not fit, since long names differ at their ends. @param {string} name */
-function shortened(name) {
-  const parts = name.length > NAME_TAIL + 2 ? [el("span", "", name.slice(0, -NAME_TAIL)), el("span", "", name.slice(-NAME_TAIL))] : [name];
-  return Object.assign(el("span", "short", ...parts), { title: name });
-}
-
 /**
  * Fills a menu, keeping the user's choice while it exists. The empty value reads `emptyLabel`.
  * @param {string} id

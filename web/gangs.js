@@ -11,6 +11,10 @@
  * @typedef {{column: string, descending: boolean}} Order An unknown column stands for the default order.
  */
 
+/** Where the table is too narrow, these columns give way, in this order. The panel has their facts. */
+const SPARE_COLUMNS = ["Domains", "Priority", "Bound", "Left", "Ran", "Arrived", "Models", "Health", "Team", "Wait", "Namespace",
+  "Request", "User", "Place"];
+
 /** Waiting for nodes is no fault. @param {Gang} gang */
 function stateLabel({ state }) {
   return state && el("span", { Running: "good", Failing: "bad" }[state] ?? "dim", state);
@@ -26,6 +30,19 @@ function formatStart({ startsInSeconds }) {
   return startsInSeconds === undefined ? undefined : formatFromNow(1000 * startsInSeconds);
 }
 
+/** With what the time rests on, as `muster explain` has it. @param {Gang} gang */
+function startText(gang) {
+  const start = formatStart(gang);
+  if (!start) return gang.reason;
+  return gang.basisText ? `${start}, if no other job arrives (${gang.basisText})` : start;
+}
+
+/** @param {Gang} gang */
+function startCell(gang) {
+  const start = formatStart(gang);
+  return start && Object.assign(el("span", "", start), { title: startText(gang) });
+}
+
 /** @param {number | undefined} seconds */
 function formatRunTime(seconds) {
   return seconds === undefined ? undefined : formatWait(1000 * seconds);
@@ -39,7 +56,7 @@ function riskCell({ risk }) {
 
 /** @param {Gang} gang */
 function nameButton({ depth, label }) {
-  const button = el("button", depth ? "child" : "", shortened(label));
+  const button = el("button", depth ? "child" : "", shortened(label, "job"));
   if (depth) button.style.paddingLeft = `${depth - 1}em`;
   return button;
 }
@@ -89,8 +106,9 @@ function columnsOf(model) {
   const runTime = (/** @type {number | undefined} */ seconds) => formatRunTime(hasTimeline(model) ? undefined : seconds);
   return [
     { title: "Job", className: "name", cell: nameButton, key: ({ label }) => label },
-    { title: "Namespace", className: "namespace wide", cell: ({ namespace }) => shortened(namespace) },
-    { title: "User", className: "user wide", cell: ({ user, namespace }) => (user && user !== namespace ? shortened(user) : undefined) },
+    { title: "Namespace", className: "namespace wide", cell: ({ namespace }) => shortened(namespace, "namespace") },
+    { title: "Team", className: "user wide", cell: ({ team, namespace }) => (team && team !== namespace ? shortened(team, "team") : undefined) },
+    { title: "User", className: "user wide", cell: ({ user, namespace }) => (user && user !== namespace ? shortened(user, "user") : undefined) },
     { title: hasTimeline(model) ? "State at the end" : "State", className: "", cell: stateLabel },
     { title: "Health", className: "wide", cell: healthOf },
     { title: "Bound", className: "number wide", cell: ({ pods, waitingPods = 0 }) => (pods ? `${pods - waitingPods}/${pods}` : undefined) },
@@ -105,7 +123,7 @@ function columnsOf(model) {
     { title: "Left", className: "number wide run-time", cell: ({ secondsLeft }) => runTime(secondsLeft), key: ({ secondsLeft }) => secondsLeft },
     { title: "Wait", className: hasTimeline(model) ? "number" : "number wide", key: ({ wait }) => wait, cell: ({ wait }) => duration(wait) },
     { title: "Place", className: "number wide", cell: placeCell, key: ({ position, team = "" }) => position && `${team} ${position}` },
-    { title: "Est. start", className: "number", cell: formatStart, key: ({ startsInSeconds }) => startsInSeconds },
+    { title: "Est. start", className: "number", cell: startCell, key: ({ startsInSeconds }) => startsInSeconds },
     { title: "Cause", className: "why", cell: causeCell },
   ];
 }
@@ -205,25 +223,44 @@ function revealRow() {
   else if (below > 0) box.scrollTop += Math.ceil(below);
 }
 
-/** @param {View} view @param {Gang[]} matching @param {number} limit @param {Order} order */
-function renderRows({ model, gangs }, matching, limit, order) {
+/** Hides columns until the table needs no sideways scrolling. @param {Column[]} columns @param {Order} order */
+function fitColumns(columns, order) {
+  const box = byId("job-table");
+  for (const id of SPARE_COLUMNS.filter((each) => each !== order.column)) {
+    const index = columns.findIndex((column) => columnId(column) === id);
+    if (index < 0) continue;
+    if (box.scrollWidth <= box.clientWidth) return;
+    for (const row of box.querySelectorAll("tr")) row.cells[index].hidden = true;
+  }
+}
+
+/** @param {Gang[]} gangs all @param {Found} found @param {number} shown jobs */
+function countText(gangs, { exact, partial }, shown) {
+  const [exactJobs, others] = [exact, partial].map((some) => rootsOf(some).length);
+  if (!exactJobs && !others) return gangs.length ? "No job matches." : "No jobs.";
+  const byName = others ? `; the last ${others > 1 ? `${formatNumber(others)} match` : "matches"} only by name` : "";
+  return `Showing ${formatNumber(shown)} of ${formatNumber(exactJobs + others)}${byName}`;
+}
+
+/** The selected job has a row even beyond the limit. @param {View} view @param {Found} found @param {number} limit @param {Order} order */
+function renderRows({ model, gangs, selected }, found, limit, order) {
   const focused = gangIdAt(byId("rows").querySelector(":focus"));
-  const sorted = sortGangs(model, matching, order);
-  const jobs = rootsOf(sorted);
-  const shown = jobs.length > limit ? sorted.slice(0, sorted.indexOf(jobs[limit])) : sorted;
-  const columns = columnsOf(model).filter(({ cell }, i) => !i || matching.some(cell));
-  keepTableHeight(matching.length < gangs.length);
+  const sorted = [found.exact, found.partial].flatMap((some) => sortGangs(model, some, order));
+  const first = new Set(rootsOf(sorted).slice(0, limit).map(({ id }) => id));
+  const shown = sorted.filter(({ rootId }) => first.has(rootId) || rootId === selected?.rootId);
+  const columns = columnsOf(model).filter(({ cell }, i) => !i || sorted.some(cell));
+  keepTableHeight(sorted.length < gangs.length);
   renderHeadings(columns, order);
   update(byId("rows"), shown.map((gang) => {
-    const row = el("tr", "", ...columns.map(({ className, cell }) => el("td", className, cell(gang) ?? NOTHING)));
+    const row = el("tr", gang === sorted[found.exact.length] ? "partial" : "",
+      ...columns.map(({ className, cell }) => el("td", className, cell(gang) ?? NOTHING)));
     row.dataset.gang = gang.id;
     return row;
   }));
+  fitColumns(columns, order);
   rowButton(focused)?.focus({ preventScroll: true });
-  byId("more").hidden = shown.length === matching.length;
-  let count = `Showing ${formatNumber(Math.min(limit, jobs.length))} of ${formatNumber(jobs.length)}`;
-  if (!matching.length) count = gangs.length ? "No job matches." : "No jobs.";
-  update(byId("count"), [new Text(count)]);
+  byId("more").hidden = shown.length === sorted.length;
+  update(byId("count"), [new Text(countText(gangs, found, rootsOf(shown).length))]);
 }
 
 /** The table is one tab stop; the arrow keys move within it. @param {Gang | undefined} selected */

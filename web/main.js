@@ -1,20 +1,13 @@
-// The page's state, its events, and polling.
-
-/**
- * @typedef {object} Poll
- * @property {string} version
- * @property {number} age of the model
- * @property {number} listing how long the cluster has taken to answer so far
- * @property {string} problem
- * @property {Model} [model] absent if the version is known
- * @property {Model} [forecast] the last model with a forecast, if that is an earlier one and has not been sent
- */
+// The page's state, its address and its events.
 
 const PAGE_ROWS = 200;
-const POLL_MS = 1000;
-const SLOW_MS = 15000;
-const TIMEOUT_MS = 60000;
 const SLIDER_STEPS = 1000;
+const PATIENCE_MS = 3000;
+const SLOW_EXPLANATION = "This explanation is slow, and still being worked out.";
+
+const embedded = byId("model").textContent;
+/** A shared view's address is sent to people who have to log in first, which loses a fragment. */
+const ADDRESS_MARK = embedded || TOKEN ? "#" : "?";
 
 /** @type {View} */
 let view;
@@ -22,45 +15,37 @@ let rowLimit = PAGE_ROWS;
 let selectedId = "";
 /** @type {Order} */
 let rowOrder;
+/** @type {Accounts | undefined} */
+let accounts;
+/** The request for an explanation that is under way. @type {AbortController | undefined} */
+let explaining;
+/** Whether the model has changed during that request. */
+let explainsAgain = false;
+let explanationFailed = false;
 
 function readAddress() {
-  const fragment = new URLSearchParams(location.hash.slice(1));
-  selectedId = fragment.get("job") ?? "";
-  rowOrder = { column: fragment.get("sort") ?? "", descending: fragment.get("order") === "descending" };
+  const state = new URLSearchParams(location.hash.slice(1) || location.search);
+  const namespace = state.get("namespace") ?? "";
+  selectedId = state.get("job") ?? "";
+  rowOrder = { column: state.get("sort") ?? "", descending: state.get("order") === "descending" };
+  control("search").value = state.get("search") ?? "";
+  if (!view) setOptions("namespace", [namespace], namespace);
+  control("namespace").value = namespace;
+  byId("namespace").dataset.chosen = "true";
 }
 
-/** The address keeps the selection and the order, so that they survive a reload. */
-function saveAddress() {
-  const state = { job: selectedId, sort: rowOrder.column, order: rowOrder.descending ? "descending" : "" };
-  const fragment = new URLSearchParams(Object.entries(state).filter(([, value]) => value));
-  history.replaceState(null, "", `#${String(fragment).replaceAll("%2F", "/")}`);
-}
-
-/** @param {string} path @param {Record<string, string>} parameters @returns {Promise<unknown>} */
-async function request(path, parameters) {
-  const token = new URLSearchParams(location.search).get("token") ?? "";
-  const url = `${path}?${new URLSearchParams({ ...parameters, token })}`;
-  const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => {
-    throw new Error("Lost the connection to muster ui. Is it still running?");
-  });
-  if (!response.ok) throw new Error(await response.text());
-  return response.json();
-}
-
-/** @param {unknown} error */
-function messageOf(error) {
-  return error instanceof Error ? error.message : String(error);
-}
-
-/** @param {Gang} job @returns {Promise<Explanation | string>} */
-async function explain({ subject = {}, explanation }) {
-  if (view.model.mode !== "simulation") return /** @type {Explanation} */ (await request("explain", subject));
-  return explanation ?? "A report explains only the first of many waiting jobs; muster simulate --explain covers all.";
+/** The address keeps what the table shows, so that it survives a reload. @param {boolean} isStep whether Back undoes it */
+function saveAddress(isStep = false) {
+  const state = { job: selectedId, search: control("search").value, namespace: control("namespace").value,
+    sort: rowOrder.column, order: rowOrder.descending ? "descending" : "" };
+  const text = String(new URLSearchParams(Object.entries(state).filter(([, value]) => value))).replaceAll("%2F", "/");
+  history[isStep ? "pushState" : "replaceState"](null, "", ADDRESS_MARK + text);
 }
 
 function renderGangs() {
-  const matching = filterGangs(view);
-  renderRows(view, matching, rowLimit, rowOrder);
+  const found = searchGangs(view);
+  const matching = [...found.exact, ...found.partial];
+  renderRows(view, found, rowLimit, rowOrder);
   renderCauses(view.model, matching);
   renderPlan(view, matching);
   if (hasTimeline(view.model)) {
@@ -68,6 +53,12 @@ function renderGangs() {
     renderWaits(matching);
   }
   markSelected(view.selected);
+}
+
+/** @param {Accounts | undefined} fetched */
+function showAccounts(fetched) {
+  accounts = fetched;
+  renderAccounts(accounts);
 }
 
 /** Everything that depends on the chosen resource, except the map. */
@@ -113,47 +104,104 @@ function showAbsence(absent) {
   update(byId("gone-text"), [new Text(absent ? text : "")]);
 }
 
-async function renderSelection() {
-  const gang = view.gangs.find(({ id }) => id === selectedId);
-  const job = view.gangs.find(({ id }) => id === gang?.rootId);
-  const pending = job?.subject;
-  showAbsence(Boolean(selectedId) && !gang);
-  view.selected = gang;
-  view.explanation = pending ? view.explanation || "Explaining\u2026" : "";
-  markSelected(gang);
-  setTime(gang ? timeFor(gang) : view.time);
-  if (!gang || !pending) return;
-  const answer = await explain(job).catch(messageOf);
-  if (view.selected?.id !== gang.id || !view.explanation) return;
-  view.explanation = answer;
+function selectedJob() {
+  return view.gangs.find(({ id }) => id === view.selected?.rootId);
+}
+
+/** @param {Explanation | string} explanation */
+function showExplanation(explanation) {
+  const isFirst = typeof view.explanation === "string";
+  view.explanation = explanation;
   paintMap(view);
   renderDetail(view);
+  if (isFirst) revealMembers();
+}
+
+/** The server computes it anew only if the job has changed. Meanwhile the last one stays, unless it has another cause. */
+async function renewExplanation() {
+  const job = selectedJob();
+  explainsAgain = Boolean(explaining);
+  explanationFailed = false;
+  if (explaining || !job?.subject) return;
+  const own = explaining = new AbortController();
+  const stays = typeof view.explanation !== "string" && view.explanation.rowCause === job.cause;
+  const onDelay = (/** @type {string} */ why) => stays || own.signal.aborted || showExplanation(why);
+  const timer = setTimeout(onDelay, PATIENCE_MS, SLOW_EXPLANATION);
+  const answer = await fetchExplanation({ ...job.subject, renews: stays ? "true" : "" }, own.signal, onDelay).catch(messageOf);
+  clearTimeout(timer);
+  if (own.signal.aborted) return;
+  explaining = undefined;
+  explanationFailed = typeof answer === "string";
+  showExplanation(typeof answer === "string" ? answer : { ...answer, rowCause: job.cause });
+  if (explainsAgain) renewExplanation();
+}
+
+function dropExplanation() {
+  explaining?.abort();
+  explaining = undefined;
+  view.explanation = "";
+}
+
+function renderSelection() {
+  const gang = view.selected;
+  const job = selectedJob();
+  showAbsence(Boolean(selectedId) && !gang);
+  if (!job?.subject) dropExplanation();
+  else if (embedded) view.explanation = job.explanation ?? "A report explains only the first of many waiting jobs; muster simulate --explain covers all.";
+  else view.explanation ||= "Explaining\u2026";
+  setTime(gang ? timeFor(gang) : view.time);
+}
+
+function findSelected() {
+  view.selected = view.gangs.find(({ id }) => id === selectedId);
+  // The panel narrows the table, which has to know that before it chooses its columns.
+  byId("main").classList.toggle("selecting", Boolean(view.selected));
+}
+
+function selectionChanged() {
+  dropExplanation();
+  findSelected();
+  byId("side").scrollTop = 0;
+  renderGangs();
+  renderSelection();
+  revealRow();
+  revealMembers();
+  revealBars();
+  if (!embedded) renewExplanation();
 }
 
 /** @param {string} id empty: none */
-async function select(id) {
+function select(id) {
   if (!id) rowButton(selectedId)?.focus({ preventScroll: true });
+  const isStep = id !== selectedId;
   selectedId = id;
-  view.explanation = "";
-  saveAddress();
-  byId("side").scrollTop = 0;
-  const explained = renderSelection();
-  revealRow();
-  await explained;
-  revealMembers();
-  revealBars();
+  saveAddress(isStep);
+  selectionChanged();
+}
+
+/** @param {Model} model @param {Gang[]} gangs */
+function learnNames(model, gangs) {
+  setKnownNames("job", gangs.map(({ label }) => label));
+  setKnownNames("bar", (model.plan?.items ?? []).map(barName));
+  setKnownNames("user", gangs.flatMap(({ user }) => user ?? []));
+  setKnownNames("team", gangs.flatMap(({ team }) => team ?? []));
+  setKnownNames("namespace", [...gangs.map(({ namespace }) => namespace), ...model.namespaces.map(({ name }) => name)]);
+  setKnownNames("node", model.nodes.map(({ name }) => name));
 }
 
 /** @param {Model} model */
 function show(model) {
   const sources = model.sources.join(", ");
+  const isFirst = !view;
   fillNodeMenus(model);
   // A cluster that ends empty is shown at its peak.
   const { total } = chosenResource(model);
   const peak = total.reduce((best, point) => (point[1] > best[1] ? point : best), [model.end, 0, 0]);
   const time = useAt(total, model.end).used ? model.end : peak[0];
   view = { model, gangs: gangsOf(model), explanation: view?.explanation ?? "", time };
-  document.title = `muster: ${sources}`;
+  learnNames(model, view.gangs);
+  findSelected();
+  document.title = sources ? `muster: ${sources}` : "muster";
   byId("source").textContent = {
     cluster: sources,
     files: `${sources}, after one simulated scheduling pass`,
@@ -169,11 +217,12 @@ function show(model) {
   byId("clock").hidden = byId("history").hidden = byId("sizes").hidden = !hasTimeline(model);
   byId("colour-menu").hidden = model.mode === "simulation";
   byId("main").hidden = false;
-  const namespaces = [...new Set(view.gangs.map(({ namespace }) => namespace))].sort(compareNames);
-  setOptions("namespace", ["", ...namespaces], "", "All namespaces");
+  const namespaces = new Set(["", control("namespace").value, ...view.gangs.map(({ namespace }) => namespace)]);
+  setOptions("namespace", [...namespaces].sort(compareNames), "", "All namespaces");
   buildMap(model);
   renderAmounts();
   renderSelection();
+  if (isFirst) revealRow();
 }
 
 function regroup() {
@@ -195,7 +244,11 @@ function onPlanClick({ target }) {
 
 function filterChanged() {
   rowLimit = PAGE_ROWS;
+  openedRows.length = 0;
+  saveAddress();
   renderGangs();
+  renderAccounts(accounts);
+  renderNodeFacts(view);
 }
 
 /** @param {MouseEvent} event */
@@ -216,6 +269,7 @@ function onMapPointer({ type, target }) {
   if (type !== "click") return;
   control("search").value = view.model.nodes[node].name;
   filterChanged();
+  byId("node-facts").scrollIntoView({ block: "nearest" });
 }
 
 /** @param {MouseEvent} event */
@@ -237,12 +291,13 @@ function onKey(event) {
 function onAddressChange() {
   readAddress();
   if (!view) return;
-  renderGangs();
-  select(selectedId);
+  renderAccounts(accounts);
+  selectionChanged();
 }
 
 function listen() {
-  const menus = { level: regroup, resource: renderAmounts, namespace: filterChanged, "plan-span": renderGangs };
+  const menus = { level: regroup, resource: renderAmounts, namespace: filterChanged, "plan-span": renderGangs,
+    month: () => renderAccounts(accounts) };
   for (const [id, render] of Object.entries(menus)) {
     byId(id).addEventListener("change", () => {
       byId(id).dataset.chosen = "true";
@@ -262,7 +317,11 @@ function listen() {
   byId("time").addEventListener("input", () => setTime((Number(control("time").value) / SLIDER_STEPS) * view.model.end));
   byId("plan").addEventListener("click", onPlanClick);
   byId("utilisation").addEventListener("click", onChartClick);
-  window.addEventListener("resize", () => view && fitMap(view.model));
+  window.addEventListener("resize", () => {
+    if (!view) return;
+    renderGangs();
+    fitMap(view.model);
+  });
   byId("map").addEventListener("mouseover", onMapPointer);
   byId("map").addEventListener("click", onMapPointer);
   byId("expand").addEventListener("click", toggleTableHeight);
@@ -273,7 +332,7 @@ function listen() {
       renderGangs();
     });
   }
-  window.addEventListener("hashchange", onAddressChange);
+  window.addEventListener("popstate", onAddressChange);
   document.addEventListener("keydown", onKey);
   document.addEventListener("click", ({ target }) => {
     const id = gangIdAt(target);
@@ -281,45 +340,7 @@ function listen() {
   });
 }
 
-/** @param {string} problem @param {number} age @param {number} forecastLag how much older the forecast is */
-function showConnection(problem, age, forecastLag) {
-  const forecast = forecastLag ? `, forecast ${formatDuration(age + forecastLag)} ago` : "";
-  byId("problem").hidden = !problem;
-  update(byId("problem"), [new Text(problem)]);
-  byId("freshness").className = problem ? "bad" : "";
-  byId("freshness").textContent = `${problem ? "Stale: last updated" : "Updated"} ${formatDuration(age)} ago${forecast}`;
-}
-
-/** A hidden tab does not poll, so no model is built for it. */
-async function pollForever() {
-  let version = "";
-  let loadedAt = Date.now();
-  /** @type {Model | undefined} */
-  let forecast;
-  const lag = () => (forecast && view ? view.model.now - forecast.now : 0);
-  for (;;) {
-    try {
-      if (!version || !document.hidden) {
-        const poll = /** @type {Poll} */ (await request("state", { version }));
-        if (poll.model) {
-          forecast = poll.model.lacksForecast ? poll.forecast ?? forecast : poll.model;
-          if (poll.model.lacksForecast && forecast) addForecast(poll.model, forecast);
-          show(poll.model);
-        }
-        version = poll.version;
-        loadedAt = Date.now() - poll.age;
-        const slow = poll.listing > SLOW_MS ? "The cluster is slow to answer, or unreachable." : "";
-        showConnection(poll.problem || slow, poll.age, lag());
-      }
-    } catch (error) {
-      showConnection(messageOf(error), Date.now() - loadedAt, lag());
-    }
-    await new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
-  }
-}
-
 readAddress();
 listen();
-const embedded = byId("model").textContent;
 if (embedded) show(JSON.parse(embedded));
 else pollForever();

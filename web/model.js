@@ -30,12 +30,13 @@
  * @typedef {{key: string, domain: string, queued: number, missing: number}} Nearest
  * @typedef {{text: string, cause: Cause, rules: string[], nearest: Nearest[], data: Named & {
  *   kind: string, advice?: string, fixes: Fix[], facts?: {evidence?: string[]},
- * }}} Explanation `data` is a line of `muster explain -o json`.
+ * }, madeAt?: number, rowCause?: string}} Explanation `data` is a line of `muster explain -o json`. The page adds when it
+ *   was computed, and the cause that the job's row had then.
  *
  * @typedef {{usage: number, guarantee: number, borrowed?: number, share?: number, limit?: number}} QueueAmounts
  * @typedef {{
  *   name: string, depth: number, closed: boolean, implicit: boolean, runningJobs: number, pendingJobs: number,
- *   resources: Record<string, QueueAmounts>,
+ *   reclaimedPods: number, resources: Record<string, QueueAmounts>,
  * }} Queue
  * @typedef {{error?: string, capacity: Amounts, queues: Queue[]}} Queues `muster top queues -o json`
  * @typedef {{namespace: string, job: string, gpus?: number, expectedStart?: string, startsInSeconds?: number,
@@ -50,11 +51,14 @@
  *   namespace: string, job: string, team?: string, user: string, state: string, priority: number, pods: number,
  *   waitingPods: number, gpus: number, gpusInUse: number, nodes: string[], ranSeconds?: number, secondsLeft?: number,
  *   waitedSeconds?: number, position?: number, waitingJobs?: number, cause?: string, startsInSeconds?: number, evicted?: string,
- *   risk?: {text: string, summary?: string, expectedEviction?: {inSeconds: number}},
+ *   reason?: string, risk?: {text: string, summary?: string, expectedEviction?: {inSeconds: number}},
  * }} Job A row of `muster jobs -o json`.
+ * @typedef {{namespace: string, job: string}} JobName
+ * @typedef {{at: number, pods: number, by?: JobName, why?: string}} Eviction It has `why` if it was for no job.
  * @typedef {Partial<Job> & Extent & {
  *   namespace: string, job: string, sentence?: string, hold?: Cause, groups?: string[], podNames?: string[], requests?: Amounts,
- *   subject?: Record<string, string>, explanation?: Explanation, size?: number, waited?: number, phases?: Phase[],
+ *   basisText?: string, subject?: Record<string, string>, explanation?: Explanation, size?: number, waited?: number,
+ *   phases?: Phase[], evictions?: Eviction[],
  * }} Details `groups` are the ids of its pods' groups, and `subject` is what to explain. The keys from `explanation` on
  *   are those of a simulation, where `waited` is the WAITED of its text.
  *
@@ -68,12 +72,13 @@
  * @property {"cluster" | "files" | "simulation"} mode
  * @property {string[]} sources
  * @property {string} notes
+ * @property {number} [accounts] a hash of them, if the cluster has any
  * @property {string} later a sentence about jobs that have not arrived, or empty
  * @property {number} now Unix time of the state
  * @property {number} end length of the simulation
  * @property {number} [evictedPods] during it
- * @property {{name: string, cordoned: boolean, fault?: string, kept?: "reserved" | "held" | "closing", lost?: number,
- *   notes?: string}[]} nodes at the end; `notes` are those of `muster top nodes`
+ * @property {{name: string, cordoned: boolean, fault?: string, kept?: "reserved" | "held" | "closing" | "tainted",
+ *   lost?: number, reservedFor?: JobName, notes?: string}[]} nodes at the end; `notes` are those of `muster top nodes`
  * @property {Level[]} levels
  * @property {Resource[]} resources
  * @property {{groups: Status[], compositeGroups: Status[], pending: number, teamQueues?: Queues,
@@ -100,7 +105,7 @@ const COMPOSITE = "CompositePodGroup";
 /** Those of `muster jobs`, and that of a job which a simulation has ended. */
 const STATES = ["Failing", "Partial", "Waiting", "Suspended", "Starting", "Running", "Ending", "Ended"];
 
-/** "job/vision/train", as the commands take it. @param {{namespace: string, job: string}} named */
+/** "job/vision/train", as the commands take it. @param {JobName} named */
 function jobId({ namespace, job }) {
   return job.replace("/", `/${namespace}/`);
 }

@@ -53,11 +53,21 @@ function chosenLevel(model) {
   return model.levels.find(({ key }) => key === control("level").value);
 }
 
+/** The accelerator that is used most, or else asked for most, or else the most plentiful. @param {Model} model */
+function mainResource({ resources, jobs, end }) {
+  const candidates = [/\/gpu$|^gpu\./, /gpu|tpu|neuron|gaudi/, /^cpu$/]
+    .map((pattern) => resources.filter(({ name }) => pattern.test(name))).find(({ length }) => length) ?? resources;
+  const ranked = candidates.map((resource) => ({ name: resource.name, ...sumsOverTime([resource], end + 1),
+    asked: jobs.reduce((sum, { requests }) => sum + amountOf(requests, resource.name), 0) }));
+  return ranked.sort((a, b) => Number(b.used - a.used) || b.asked - a.asked || Number(b.capacity - a.capacity))[0]?.name;
+}
+
 /** @param {Model} model */
 function fillNodeMenus(model) {
   const names = model.resources.map(({ name }) => name);
-  const preferred = [/\/gpu$|^gpu\./, /gpu|tpu|neuron|gaudi/, /^cpu$/].flatMap((p) => names.filter((n) => p.test(n)));
-  setOptions("resource", names, preferred[0]);
+  const [shown, main] = [control("resource").value, mainResource(model)];
+  // The page does not go to and fro between two vendors whose use is about equal.
+  setOptions("resource", names, names.includes(shown) && unitName(shown) === unitName(main) ? shown : main);
   const keys = model.levels.map(({ key }) => key).sort(compareNames);
   setOptions("level", ["", ...keys], topologyLevels(model)[0]?.key ?? "", "nothing");
   // The list of jobs does not know where a simulated pass has placed them.
@@ -200,6 +210,14 @@ function paintMap(view) {
     }
     update(use, [new Text(formatUse(resource.name, sum.used, sum.capacity))]);
   }
+  renderNodeFacts(view);
+}
+
+/** A tap shows no tooltip, but searches for the node. So the searched node's facts stand below the map. @param {View} view */
+function renderNodeFacts(view) {
+  const node = view.model.nodes.findIndex(({ name }) => name === control("search").value);
+  byId("node-facts").hidden = node < 0;
+  update(byId("node-facts"), [new Text(node < 0 ? "" : describeNode(view, node).replace("\n", ": ").replaceAll("\n", "; "))]);
 }
 
 /** @param {View} view @param {number} node */

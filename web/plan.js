@@ -7,7 +7,7 @@
  * @property {Use[][]} uses by node
  * @property {number} end the time at the right edge
  * @property {number} pixels the height of a row
- * @property {(booking: Booking) => Gang | undefined} gangOf
+ * @property {(job: JobName) => Gang | undefined} gangOf
  * @property {(booking: Booking) => boolean} matches whether the search leaves its job
  */
 
@@ -28,7 +28,7 @@ function isPlanned({ startsInSeconds }) {
 /** A booking may name a part of its job, as in "jobset/rl+actor". @param {Gang[]} gangs */
 function gangFinder(gangs) {
   const jobs = new Map(gangs.map((gang) => [gang.id, gang]));
-  return (/** @type {Booking} */ booking) => jobs.get(jobId(booking)) ?? jobs.get(jobId(booking).split("+")[0]);
+  return (/** @type {JobName} */ named) => jobs.get(jobId(named)) ?? jobs.get(jobId(named).split("+")[0]);
 }
 
 /** By default, the plan shows three quarters of the coming starts, or without any, of the ends. @param {Booking[]} bookings */
@@ -54,6 +54,11 @@ function endText({ to, booking }) {
   return { declared: `ends ${when}, as declared`, assumed: `is assumed to end ${when}`, evicted: `is evicted ${when}` }[booking.end];
 }
 
+/** @param {Booking} booking */
+function barName({ job }) {
+  return job.slice(job.indexOf("/") + 1);
+}
+
 /** @param {PlanFrame} frame @param {Block} block */
 function blockBar(frame, block) {
   const { booking, from, to, amount } = block;
@@ -63,7 +68,7 @@ function blockBar(frame, block) {
   element.title = [`${booking.job} in ${booking.namespace}, ${amountText(frame, amount)} here`,
     isPlanned(booking) ? `starts ${formatFromNow(from)}` : "runs", endText(block)].join("\n");
   element.classList.add("short");
-  element.append(...shortened(booking.job.slice(booking.job.indexOf("/") + 1)).childNodes);
+  element.append(...shortened(barName(booking), "bar").childNodes);
   const gang = frame.gangOf(booking);
   if (gang) element.dataset.gang = gang.id;
   return element;
@@ -71,28 +76,31 @@ function blockBar(frame, block) {
 
 /** Why a node's free capacity may not be for everyone, the gravest first. @param {Model["nodes"][number]} node */
 function idleReasons({ fault, cordoned, kept, lost }) {
-  const reasons = [fault && "unhealthy", cordoned && "cordoned", !fault && !cordoned && kept, lost && `lost ${lost} ${lost > 1 ? GPUS : "GPU"}`];
+  const mark = kept === "tainted" ? "tainted, and no waiting job tolerates that" : kept;
+  const reasons = [fault && "unhealthy", cordoned && "cordoned", !fault && !cordoned && mark, lost && `lost ${lost} ${lost > 1 ? GPUS : "GPU"}`];
   return reasons.flatMap((reason) => (reason ? [reason] : []));
 }
 
-/** A gap leads to the job that ends it. @param {PlanFrame} frame @param {number} node @param {Gap} gap */
+/** A gap leads to the job that has reserved it, or else to the one that ends it. @param {PlanFrame} frame @param {number} node @param {Gap} gap */
 function gapBar(frame, node, { low, high, to, next }) {
   const facts = frame.model.nodes[node];
   const reasons = idleReasons(facts);
   const reason = reasons.join(", ");
   const idle = next ? `idle for ${formatWait(to)}, until ${next.job} starts` : "idle, with no job planned";
   const element = bar("gap", 0, Math.min(to / frame.end, 1));
-  element.dataset.reason = reasons.at(0)?.split(" ")[0] ?? "";
+  element.dataset.reason = reasons.at(0)?.split(/\W/)[0] ?? "";
   element.title = [`${amountText(frame, high - low)} ${idle}`, ...reason ? [reason] : [], ...facts.notes?.split("; ") ?? []].join("\n");
   element.textContent = next ? `${formatWait(to)} ${reason || "idle"}, until ${next.job} starts` : reason;
-  const gang = next && frame.gangOf(next);
+  const reserver = reasons.includes("reserved") ? facts.reservedFor : undefined;
+  const gang = [reserver, next].map((job) => job && frame.gangOf(job)).find(Boolean);
+  if (reserver && (!next || frame.gangOf(next) !== frame.gangOf(reserver))) element.textContent = `reserved for ${reserver.job}`;
   if (gang) element.dataset.gang = gang.id;
   return element;
 }
 
 /** The label of a merged row opens that row. @param {Model} model @param {PlanRow} row */
 function rowLabel(model, { name, nodes }) {
-  if (nodes.length === 1) return shortened(name);
+  if (nodes.length === 1) return shortened(name, "node");
   const reserved = nodes.filter((node) => model.nodes[node].kept === "reserved").length;
   const size = `${formatNumber(nodes.length)} nodes${reserved ? `, ${formatNumber(reserved)} reserved` : ""}`;
   const button = el("button", "", shortened(name), " ", el("span", "dim", size));
@@ -141,18 +149,20 @@ function planTerms({ status: { forecast }, plan }, end) {
 }
 
 /** @param {View} view @param {Gang[]} matching those that the search leaves */
-function renderPlan({ model, gangs }, matching) {
+function renderPlan(view, matching) {
+  const { model, gangs } = view;
   const bookings = model.plan?.items ?? [];
   byId("plan").hidden = !bookings.some(({ endsInSeconds }) => endsInSeconds);
   if (byId("plan").hidden) return;
   const resource = chosenResource(model);
   const uses = usesByNode(model, resource.name);
   const gangOf = gangFinder(gangs);
-  const filtered = matching.length < gangs.length;
+  const domain = searchedDomain(view);
+  const filtered = !domain && matching.length < gangs.length;
   /** @type {Set<Gang | undefined>} */
   const wanted = new Set(matching);
   const matches = (/** @type {Booking} */ booking) => !filtered || wanted.has(gangOf(booking));
-  const opened = openedRows.at(-1);
+  const opened = openedRows.at(-1) ?? domain;
   const search = control("search").value;
   const rows = planRows(model, [...model.nodes.keys()].filter((node) => {
     const { name, lost } = model.nodes[node];
@@ -168,7 +178,7 @@ function renderPlan({ model, gangs }, matching) {
   update(byId("plan-axis"), [el("span", "dim", unitName(resource.name)), timeAxis(end, "now")]);
   update(byId("plan-terms"), [new Text(planTerms(model, end))]);
   byId("plan-title").textContent = opened ? `Plan of ${opened.name}` : "Plan";
-  byId("plan-back").hidden = !opened;
+  byId("plan-back").hidden = !openedRows.length;
 }
 
 /** Scrolls the plan, but not the page, to the selected job, unless one of its bars is in sight. */

@@ -30,23 +30,33 @@ function chunksOf(items, size) {
   return Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
 }
 
-/**
- * A row for each node, in the order of the map. Too many nodes are merged, by whole domains if there are several.
- * @param {Model} model @param {number[]} nodes @returns {PlanRow[]}
- */
-function planRows(model, nodes) {
-  const level = chosenLevel(model);
-  const sorted = nodes.toSorted((a, b) => compareNames(model.nodes[a].name, model.nodes[b].name));
-  const groups = splitNodes(sorted, level && outerLevel(model, level)).flatMap(([, part]) => splitNodes(part, level));
-  const singles = groups.flatMap(([domain, own]) =>
-    own.map((node, i) => ({ name: model.nodes[node].name, heading: level && !i ? domain : "", nodes: [node] })));
-  if (singles.length <= NODE_ROWS_MAX) return singles;
-  const parts = groups.length > 1 ? groups.map(([name, own]) => ({ name, nodes: own })) : singles;
-  return chunksOf(parts, Math.ceil(parts.length / MERGED_ROWS_MAX)).map((chunk) => ({
+/** @typedef {{name: string, nodes: number[]}} Part */
+
+/** Joins neighbours into at most `count` rows. @param {Part[]} parts @param {number} count */
+function mergeParts(parts, count) {
+  return chunksOf(parts, Math.ceil(parts.length / count)).map((chunk) => ({
     name: chunk.length > 1 ? `${chunk[0].name} \u2013 ${chunk.at(-1)?.name}` : chunk[0].name,
     heading: "",
     nodes: chunk.flatMap((part) => part.nodes),
   }));
+}
+
+/**
+ * A row for each node, in the order of the map. Too many nodes are merged: by whole zones or other outer domains if there are
+ * several, else by whole domains if there are several.
+ * @param {Model} model @param {number[]} nodes @returns {PlanRow[]}
+ */
+function planRows(model, nodes) {
+  const level = chosenLevel(model);
+  const outer = level && outerLevel(model, level);
+  const sorted = nodes.toSorted((a, b) => compareNames(model.nodes[a].name, model.nodes[b].name));
+  const zones = splitNodes(sorted, outer);
+  const groups = zones.flatMap(([, part]) => splitNodes(part, level));
+  const singles = groups.flatMap(([domain, own]) =>
+    own.map((node, i) => ({ name: model.nodes[node].name, heading: level && !i ? domain : "", nodes: [node] })));
+  if (singles.length <= NODE_ROWS_MAX) return singles;
+  const widest = [zones, groups].find(({ length }) => length > 1);
+  return mergeParts(widest?.map(([name, own]) => ({ name, nodes: own })) ?? singles, MERGED_ROWS_MAX);
 }
 
 /**

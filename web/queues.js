@@ -24,8 +24,8 @@ function queueAmounts({ resources }, resource) {
   return Object.hasOwn(resources, resource) ? resources[resource] : { usage: 0, guarantee: 0 };
 }
 
-/** @param {Queue} queue @param {string} counted @param {number} scale */
-function queueRow(queue, counted, scale) {
+/** @param {Queue} queue @param {string} counted @param {number} scale @param {boolean} reclaims whether that column is shown */
+function queueRow(queue, counted, scale, reclaims) {
   const [resource, pool] = counted.split("@");
   const amounts = queueAmounts(queue, counted);
   const { usage, guarantee, share, limit, borrowed } = amounts;
@@ -41,7 +41,8 @@ function queueRow(queue, counted, scale) {
   return el("tr", "", name, el("td", "wide", byPool ? "" : queueMeter(amounts, scale)),
     cell(usage), cell(guarantee || undefined), cell(share, "wide"), cell(limit, usage >= (limit ?? Infinity) ? "bad" : ""),
     cell(borrowed, "wide"),
-    el("td", "number wide", jobs(queue.runningJobs)), el("td", "number", jobs(queue.pendingJobs)));
+    el("td", "number wide", jobs(queue.runningJobs)), el("td", "number", jobs(queue.pendingJobs)),
+    ...(reclaims ? [el("td", "number", jobs(queue.reclaimedPods))] : []));
 }
 
 /** @param {Model} model */
@@ -57,9 +58,11 @@ function renderQueues(model) {
   byId("queues-unit").textContent = `Amounts of ${resource}`;
   byId("queues-note").hidden = !teams.queues.flatMap((queue) => shown.map((name) => queueAmounts(queue, name)))
     .some(({ usage, guarantee, borrowed = 0 }) => borrowed > Math.max(usage - guarantee, 0));
+  const reclaims = teams.queues.some(({ reclaimedPods }) => reclaimedPods);
+  byId("reclaimed").hidden = !reclaims;
   byId("queues-problem").hidden = !teams.error;
   update(byId("queues-problem"), [new Text(teams.error ?? "")]);
   update(byId("queue-rows"), teams.queues
-    .filter(({ implicit, runningJobs, pendingJobs }) => !implicit || runningJobs || pendingJobs)
-    .flatMap((queue) => shown.map((name) => queueRow(queue, name, scale))));
+    .filter(({ implicit, runningJobs, pendingJobs, reclaimedPods }) => !implicit || runningJobs || pendingJobs || reclaimedPods)
+    .flatMap((queue) => shown.map((name) => queueRow(queue, name, scale, reclaims))));
 }

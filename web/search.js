@@ -1,5 +1,7 @@
 // The search: which jobs each word selects.
 
+/** @typedef {{exact: Gang[], partial: Gang[]}} Found Each is in tree order. */
+
 /** The kind and name of everything that the commands print for a row. @param {Gang} gang */
 function namesOf({ job, depth, group, podNames = [] }) {
   const names = depth ? [] : [job];
@@ -32,24 +34,60 @@ function teamsBelow({ status }, word) {
   return queues.slice(first, end < 0 ? undefined : end).map(({ name }) => name);
 }
 
-/** Only a word that is nothing known is looked for in the texts. @param {View} view @param {string} word @returns {Gang[]} */
-function gangsForWord({ model, gangs }, word) {
-  const state = STATES.find((each) => each.toLowerCase() === (word === "pending" ? "waiting" : word));
-  const teams = teamsBelow(model, word);
-  const isNode = model.nodes.some(({ name }) => name === word);
-  /** @param {Gang} gang */
-  const isOnNode = ({ nodes, phases }) => nodes?.includes(word) || phases?.some((phase) => phase.nodes.includes(word));
-  const exact = gangs.filter((gang) => (state && gang.state === state) || gang.namespace === word ||
-    gang.user?.toLowerCase() === word || teams.includes(gang.team ?? "") || (isNode && isOnNode(gang)) ||
-    (word.includes("/") && isNamed(gang, word)));
-  if (exact.length || state || teams.length || isNode) return exact;
-  return gangs.filter((gang) => textOf(gang).includes(word) || isNamed(gang, word));
+/** The nodes that have this name, or lie in a rack, zone or other domain of this name. @param {Model} model @param {string} word */
+function nodesForWord(model, word) {
+  const levels = [...topologyLevels(model), chosenLevel(model) ?? []].flat()
+    .map(({ values, byNode }) => ({ byNode, wanted: values.findIndex((value) => value.toLowerCase() === word) }));
+  return new Set(model.nodes.flatMap(({ name }, node) =>
+    (name === word || levels.some(({ byNode, wanted }) => byNode[node] === wanted) ? [name] : [])));
 }
 
-/** The jobs, with their groups, that the namespace and all words select. @param {View} view */
-function filterGangs(view) {
+/** Whether the word is the job's state, namespace, user or name, or one of the teams. @param {Model} model @param {string} word */
+function exactTest(model, word) {
+  const state = STATES.find((each) => each.toLowerCase() === (word === "pending" ? "waiting" : word));
+  const teams = teamsBelow(model, word);
+  const test = (/** @type {Gang} */ gang) => (state && gang.state === state) || gang.namespace === word ||
+    gang.user?.toLowerCase() === word || teams.includes(gang.team ?? "") || (word.includes("/") && isNamed(gang, word));
+  return { test, isState: Boolean(state), isTeam: teams.length > 0 };
+}
+
+/**
+ * Only a word that is nothing known is looked for in all texts. Any other also finds the jobs that have it in their own
+ * names, unless it is a state, a place or a whole name.
+ * @param {View} view @param {string} word
+ */
+function gangsForWord({ model, gangs }, word) {
+  const { test, isState, isTeam } = exactTest(model, word);
+  const places = nodesForWord(model, word);
+  /** @param {Gang} gang */
+  const isThere = ({ nodes, phases = [] }) => [nodes, ...phases.map((phase) => phase.nodes)].some((own) => own?.some((node) => places.has(node)));
+  const exact = gangs.filter((gang) => test(gang) || (places.size && isThere(gang)));
+  if (!exact.length && !isState && !isTeam && !places.size) {
+    return { exact: gangs.filter((gang) => textOf(gang).includes(word) || isNamed(gang, word)), partial: [] };
+  }
+  const isWhole = isState || places.size || word.includes("/");
+  return { exact, partial: isWhole ? [] : gangs.filter(({ label }) => label.slice(label.indexOf("/") + 1).toLowerCase().includes(word)) };
+}
+
+function searchWords() {
+  return control("search").value.toLowerCase().split(/\s+/).filter(Boolean);
+}
+
+/** The nodes of a rack or other domain, if the search is just its name and names no job's owner. @param {View} view */
+function searchedDomain({ model, gangs }) {
+  const [word, ...others] = searchWords();
+  if (!word || others.length || gangs.some(exactTest(model, word).test)) return undefined;
+  const nodes = nodesForWord(model, word);
+  return nodes.size && !nodes.has(word) ? { name: control("search").value.trim(), nodes } : undefined;
+}
+
+/** The jobs, with their groups, that the namespace and all words select. @param {View} view @returns {Found} */
+function searchGangs(view) {
   const namespace = control("namespace").value;
-  const selections = control("search").value.toLowerCase().split(/\s+/).filter(Boolean)
-    .map((word) => new Set(gangsForWord(view, word).map(({ rootId }) => rootId)));
-  return view.gangs.filter((gang) => (!namespace || gang.namespace === namespace) && selections.every((ids) => ids.has(gang.rootId)));
+  const rootIds = (/** @type {Gang[]} */ gangs) => new Set(gangs.map(({ rootId }) => rootId));
+  const selections = searchWords().map((word) => gangsForWord(view, word))
+    .map(({ exact, partial }) => ({ exact: rootIds(exact), any: rootIds([...exact, ...partial]) }));
+  const all = view.gangs.filter((gang) => (!namespace || gang.namespace === namespace) && selections.every(({ any }) => any.has(gang.rootId)));
+  const byExactness = groupBy(all, ({ rootId }) => selections.every(({ exact }) => exact.has(rootId)));
+  return { exact: byExactness.get(true) ?? [], partial: byExactness.get(false) ?? [] };
 }

@@ -11,23 +11,37 @@ function waitsOf(gangs) {
   return [0.5, 0.95, 1].map((share) => (waits.length ? formatDuration(waits[Math.ceil(share * waits.length) - 1]) : NOTHING));
 }
 
-/** Requested over allocatable across the run, in percent. It rounds down, as the terminal does. @param {Series} series @param {number} end */
-function meanPercent(series, end) {
+/** The use and the capacity, each summed over the run. @param {Resource[]} resources @param {number} end */
+function sumsOverTime(resources, end) {
   const sum = { used: 0n, capacity: 0n };
-  series.forEach(([at, used, capacity], i) => {
-    const length = BigInt((series[i + 1]?.[0] ?? end) - at);
-    sum.used += BigInt(used) * length;
-    sum.capacity += BigInt(capacity) * length;
-  });
-  return sum.capacity ? Number((100n * sum.used) / sum.capacity) : 0;
+  for (const { total } of resources) {
+    total.forEach(([at, used, capacity], i) => {
+      const length = BigInt((total[i + 1]?.[0] ?? end) - at);
+      sum.used += BigInt(used) * length;
+      sum.capacity += BigInt(capacity) * length;
+    });
+  }
+  return sum;
+}
+
+/** Requested over allocatable across the run, in percent. It rounds down, as the terminal does. @param {Resource[]} resources @param {number} end */
+function meanPercent(resources, end) {
+  const { used, capacity } = sumsOverTime(resources, end);
+  return capacity ? Number((100n * used) / capacity) : 0;
+}
+
+/** The summary counts the GPUs of all vendors. @param {Model} model */
+function summedResources(model) {
+  const unit = unitName(chosenResource(model).name);
+  return model.resources.filter(({ name }) => unitName(name) === unit);
 }
 
 /** Unmarked nodes that have the resource, with none of it requested. @param {Model} model */
 function wholeFreeNodes(model) {
-  const { byNode } = chosenResource(model);
+  const resources = summedResources(model);
   return model.nodes.filter(({ cordoned, fault, kept, lost }, node) => {
-    const { used, capacity } = useAt(byNode[node], model.end);
-    return capacity && !used && !cordoned && !fault && !kept && !lost;
+    const uses = resources.map(({ byNode }) => useAt(byNode[node], model.end));
+    return uses.some(({ capacity }) => capacity) && !uses.some(({ used }) => used) && !cordoned && !fault && !kept && !lost;
   }).length;
 }
 
@@ -40,7 +54,7 @@ function renderSummary({ model, gangs }) {
   const partial = roots.filter(({ state }) => state === "Partial").length;
   const [median, , longest] = waitsOf(roots);
   const entries = hasTimeline(model) ? [
-    [`${unitName(name)}, mean use`, `${meanPercent(total, model.end)}%`],
+    [`${unitName(name)}, mean use`, `${meanPercent(summedResources(model), model.end)}%`],
     ["Jobs", formatNumber(roots.length)],
     ["Median wait", median],
     ["Longest wait", longest],
@@ -93,7 +107,7 @@ function renderTeams({ model, gangs }) {
   update(byId("teams"), names.map((name) => {
     const own = jobs.get(name) ?? [];
     const [median, , longest] = waitsOf(own);
-    return numberRow(shortened(name), hasTimeline(model) ? [formatNumber(own.length), median, longest] : [
+    return numberRow(shortened(name, "namespace"), hasTimeline(model) ? [formatNumber(own.length), median, longest] : [
       formatAmount(resource, amountOf(amounts.get(name)?.used, counted)),
       formatNumber(own.filter(isWaiting).length),
       formatAmount(resource, amountOf(amounts.get(name)?.pending, counted)),

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import {
-  count, directory, gang, job, manifest, muster, node, open, pick, report, screenshot, see, serve, storedAfter, texts,
+  count, directory, gang, job, legible, manifest, muster, node, open, pick, report, screenshot, see, serve, storedAfter, texts,
 } from "./support.js";
 
 const DESKTOP = { viewport: { width: 1440, height: 900 } };
@@ -101,24 +101,6 @@ test("an update keeps the panel's selected text, focus and scrolling", async (t)
   await page.waitForResponse(/state/);
   assert.deepEqual(await state(), before);
 });
-
-/** The texts of the elements, without the characters that are cut off. */
-const legible = (page, selector) => page.locator(selector).evaluateAll((all) => all.map((element) => {
-  const walker = document.createTreeWalker(element, 4);
-  const range = document.createRange();
-  let text = "";
-  while (walker.nextNode()) {
-    const own = walker.currentNode;
-    const [inner, outer] = [own.parentElement, element].map((each) => each.getBoundingClientRect());
-    for (let i = 0; i < own.length; i++) {
-      range.setStart(own, i);
-      range.setEnd(own, i + 1);
-      const { left, right } = range.getBoundingClientRect();
-      if (left >= Math.max(inner.left, outer.left) - 1 && right <= Math.min(inner.right, outer.right) + 1) text += own.data[i];
-    }
-  }
-  return text;
-}));
 
 const long = (start, end) => `${start}-${"x".repeat(58 - start.length - end.length)}-${end}`;
 const overflows = (page) => page.locator("html, section, .scroll").evaluateAll((all) =>

@@ -1,12 +1,11 @@
 // The live view during and between refreshes. ui.test.js imports these tests, so that all share one browser.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { renameSync, writeFileSync } from "node:fs";
+import { renameSync } from "node:fs";
 import { open as openFile } from "node:fs/promises";
-import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { count, directory, gang, manifest, node, open, pick, see, serve, start, texts } from "./support.js";
+import { cluster, count, gang, manifest, node, open, pick, see, serve, texts } from "./support.js";
 
 /** Puts a pipe in the file's place. Resolves once a refresh reads it, to a function that lets the refresh go on. */
 async function holdRefresh(t, path) {
@@ -19,20 +18,6 @@ async function holdRefresh(t, path) {
     await pipe.write(JSON.stringify({ apiVersion: "v1", kind: "List", items: objects.flat() }));
     await pipe.close();
   };
-}
-
-/** Stores the objects in a mock cluster. Returns its flags, and a function that stores more. */
-async function cluster(t, ...objects) {
-  const api = start(t, "python3", ["tests/support/stand_in.py"]);
-  const kubeconfig = join(directory, "mock-config");
-  writeFileSync(kubeconfig, `{current-context: c, contexts: [{name: c, context: {cluster: c}}],
-    clusters: [{name: c, cluster: {server: "http://127.0.0.1:${await api.line()}"}}]}`);
-  const store = (...more) => {
-    api.stdin.write(`${JSON.stringify(more.flat())}\n`);
-    return api.line();
-  };
-  await store(...objects);
-  return { flags: ["--kubeconfig", kubeconfig], store };
 }
 
 /** A gang of one pod with a time limit, as a server stores it. */

@@ -108,6 +108,20 @@ export async function serve(t, ...args) {
   return { url: await ui.line(), stop: ui.stop };
 }
 
+/** Stores the objects in a mock cluster. Returns its flags, and a function that stores more. */
+export async function cluster(t, ...objects) {
+  const api = start(t, "python3", ["tests/support/stand_in.py"]);
+  const kubeconfig = join(directory, "mock-config");
+  writeFileSync(kubeconfig, `{current-context: c, contexts: [{name: c, context: {cluster: c}}],
+    clusters: [{name: c, cluster: {server: "http://127.0.0.1:${await api.line()}"}}]}`);
+  const store = (...more) => {
+    api.stdin.write(`${JSON.stringify(more.flat())}\n`);
+    return api.line();
+  };
+  await store(...objects);
+  return { flags: ["--kubeconfig", kubeconfig], store };
+}
+
 /** Script errors, dialogs, CSP violations and requests to other origins fail the test. */
 export async function open(t, url, options = {}) {
   const page = await browser.newPage({ viewport: { width: 1200, height: 835 }, ...options });
@@ -146,3 +160,21 @@ export const inSight = (page, selector) => page.locator(selector).evaluateAll((a
   const { left, right, top, bottom } = element.getBoundingClientRect();
   return [top + 1, bottom - 1].every((y) => element.contains(document.elementFromPoint((left + right) / 2, y)));
 }).length);
+
+/** The texts of the elements, without the characters that are cut off. */
+export const legible = (page, selector) => page.locator(selector).evaluateAll((all) => all.map((element) => {
+  const walker = document.createTreeWalker(element, 4);
+  const range = document.createRange();
+  let text = "";
+  while (walker.nextNode()) {
+    const own = walker.currentNode;
+    const [inner, outer] = [own.parentElement, element].map((each) => each.getBoundingClientRect());
+    for (let i = 0; i < own.length; i++) {
+      range.setStart(own, i);
+      range.setEnd(own, i + 1);
+      const { left, right } = range.getBoundingClientRect();
+      if (left >= Math.max(inner.left, outer.left) - 1 && right <= Math.min(inner.right, outer.right) + 1) text += own.data[i];
+    }
+  }
+  return text;
+}));

@@ -116,6 +116,19 @@ class WatchTest(unittest.TestCase):
         thawed.set()
         self.until(lambda state: state["version"] != frozen["version"])
 
+    def test_late_data_is_stale_and_slow_probes_lengthen_no_pause(self):
+        self.serve()
+        probes = threading.Semaphore(0)
+        self.addCleanup(probes.release, 1000)
+        self.intercept("/version", lambda: probes.acquire() and None)
+        self.assertFalse(self.get("state?version=")["stale"])
+        for _ in range(2):
+            frozen = self.until(lambda state: state["listing"] > 7000)
+            probes.release()
+            self.until(lambda state, frozen=frozen: state["version"] != frozen["version"])
+        self.assertFalse(self.until(lambda state: state["listing"])["stale"])
+        self.assertGreater(self.until(lambda state: state["stale"])["age"], 31000)
+
     def test_an_api_that_is_installed_later_is_found(self):
         absent = [{"apiVersion": "scheduling.k8s.io/v1beta1", "kind": "PodGroup",
                    "metadata": {"name": "late", "namespace": "default"},

@@ -9,11 +9,13 @@ import {
   colours, count, directory, gang, inSight, job, manifest, muster, node, open, pick, report, rowsOf, screenshot, see, serve, sortBy,
   start, texts,
 } from "./support.js";
+import "./facts.test.js";
 import "./figures.test.js";
 import "./finding.test.js";
 import "./first_screen.test.js";
 import "./plan.test.js";
 import "./refresh.test.js";
+import "./shared.test.js";
 
 const RACKS = ["-f", "examples/rack-gang"];
 const SHARED = ["-f", "examples/shared-cluster", "--until", "3h", "--nodes",
@@ -422,7 +424,7 @@ test("the map says why nodes are empty, and for whom", async (t) => {
     }
     const looks = await page.locator("#nodes .legend i.use0").evaluateAll((all) => all.map((e) =>
       [getComputedStyle(e).background, getComputedStyle(e).boxShadow, getComputedStyle(e, "::before").background].join()));
-    assert.deepEqual([looks.length, new Set(looks).size], [8, 8]);
+    assert.deepEqual([looks.length, new Set(looks).size], [9, 9]);
   }
   await screenshot(live, "marks");
   assert.deepEqual((await texts(live, "#summary div")).slice(1, 4), ["Unhealthy1", "Cordoned0", "Whole nodes free1"]);

@@ -2,6 +2,7 @@
  * cmd_ui.c - muster ui: serves the web view on loopback.
  *
  * The token keeps out other users of the machine, the Host check pages that rebind a DNS name.
+ * A shared view has no token: only its pod's proxy and port-forwards reach that loopback.
  */
 #include <event2/event.h>
 #include <openssl/crypto.h>
@@ -10,7 +11,7 @@
 #include <stdlib.h>
 
 #include "cli/setup.h"
-#include "cli/web_source.h"
+#include "cli/web_explainer.h"
 #include "inspect/web_page.h"
 #include "server/https.h"
 #include "view/status_line.h"
@@ -19,6 +20,7 @@ enum { TOKEN_BYTES = 16, REFRESH_S = 5, REFRESH_S_MAX = 86400 };
 
 struct ui {
     struct mst_web_source source;
+    struct mst_web_explainer *explainer;
     struct mst_buf token, policy;
 };
 
@@ -41,17 +43,30 @@ static void refuse(struct mst_https_request *request, int status, const char *te
 
 static void explain(struct ui *ui, struct mst_https_request *request)
 {
-    MST_AUTO(mst_buf) out = { 0 };
     const struct mst_str kind = mst_https_query(request, "kind");
     const struct mst_str ns = mst_https_query(request, "namespace");
     const struct mst_str name = mst_https_query(request, "name");
+    const struct mst_web_asker asker = { .viewer = mst_https_query(request, "viewer"),
+                                         .renews = mst_https_query(request, "renews").n > 0 };
     if (!kind.n || !ns.n || !name.n)
         refuse(request, 400, "Give kind (such as PodGroup or Pod), namespace and name.\n");
-    else if (!mst_web_source_explain(&ui->source, (struct mst_web_question){ kind, ns, name },
-                                     &out))
-        refuse(request, 404, "There is no such pod, group or held job.\n");
     else
-        mst_https_answer(request, 200, "application/json", mst_buf_span(&out));
+        mst_web_explainer_ask(ui->explainer, (struct mst_web_question){ kind, ns, name }, asker,
+                              request);
+}
+
+static void send_state(struct ui *ui, struct mst_https_request *request)
+{
+    MST_AUTO(mst_buf) out = { 0 };
+    const bool takes_gzip = mst_str_contains(mst_https_header(request, "Accept-Encoding"), "gzip");
+    if (mst_web_source_poll(&ui->source, mst_https_query(request, "version"), takes_gzip, &out))
+        mst_https_add_header(request, "Content-Encoding", "gzip");
+    mst_https_answer(request, 200, "application/json", mst_buf_span(&out));
+}
+
+static bool is_token(const struct ui *ui, struct mst_str token)
+{
+    return token.n == ui->token.n && CRYPTO_memcmp(token.p, ui->token.p, token.n) == 0;
 }
 
 static void handle(void *ctx, struct mst_https_request *request)
@@ -64,9 +79,12 @@ static void handle(void *ctx, struct mst_https_request *request)
     mst_https_add_header(request, "Cache-Control", "no-store");
     mst_https_add_header(request, "Referrer-Policy", "no-referrer");
     mst_https_add_header(request, "X-Content-Type-Options", "nosniff");
+    mst_https_add_header(request, "Cross-Origin-Resource-Policy", "same-origin");
     if (!is_loopback(mst_https_header(request, "Host"))) {
-        refuse(request, 403, "The host must be 127.0.0.1 or localhost.\n");
-    } else if (token.n != ui->token.n || CRYPTO_memcmp(token.p, ui->token.p, token.n) != 0) {
+        refuse(request, 403,
+               "The host must be 127.0.0.1 or localhost. A proxy must not pass on the browser's "
+               "Host header.\n");
+    } else if (!ui->source.shared && !is_token(ui, token)) {
         refuse(request, 403, "Wrong or missing token. Open the address that muster ui printed.\n");
     } else if (!mst_str_is(method, "GET") && !mst_str_is(method, "HEAD")) {
         mst_https_add_header(request, "Allow", "GET, HEAD");
@@ -75,8 +93,10 @@ static void handle(void *ctx, struct mst_https_request *request)
         mst_web_page(MST_STR_NONE, &out);
         mst_https_answer(request, 200, "text/html; charset=utf-8", mst_buf_span(&out));
     } else if (mst_str_is(path, "/state")) {
-        mst_web_source_poll(&ui->source, mst_https_query(request, "version"), &out);
-        mst_https_answer(request, 200, "application/json", mst_buf_span(&out));
+        send_state(ui, request);
+    } else if (mst_str_is(path, "/accounts") && ui->source.state->accounts.n) {
+        mst_https_answer(request, 200, "application/json",
+                         mst_buf_span(&ui->source.state->accounts));
     } else if (mst_str_is(path, "/explain")) {
         explain(ui, request);
     } else {
@@ -126,12 +146,17 @@ static int serve(struct ui *ui, int port)
     evsignal_add(interrupt, NULL);
     evsignal_add(terminate, NULL);
     MST_AUTO(mst_buf) url = { 0 };
-    mst_buf_printf(&url, "http://127.0.0.1:%d/?token=%.*s\n", mst_https_port(server),
-                   MST_ARG(mst_buf_span(&ui->token)));
-    mst_print_error("Open this address in a browser; Ctrl-C stops the server.\n");
+    mst_buf_printf(&url, "http://127.0.0.1:%d/", mst_https_port(server));
+    if (!ui->source.shared)
+        mst_buf_printf(&url, "?token=%.*s", MST_ARG(mst_buf_span(&ui->token)));
+    mst_buf_char(&url, '\n');
+    if (!ui->source.shared)
+        mst_print_error("Open this address in a browser; Ctrl-C stops the server.\n");
     const int code = mst_print(&url);
+    ui->explainer = mst_web_explainer_new(&ui->source);
     if (!code)
         event_base_dispatch(loop);
+    mst_web_explainer_free(ui->explainer);
     event_free(interrupt);
     event_free(terminate);
     mst_https_free(server);
@@ -147,6 +172,13 @@ static int run(const struct mst_args *args)
         return MST_EXIT_BAD_INPUT;
     if (refresh_ns < MST_NS_PER_S || refresh_ns > REFRESH_S_MAX * MST_NS_PER_S)
         return mst_usage_error(args->command, "flag --refresh: must be between 1s and 24h");
+    if (mst_args_has(args, "shared") && mst_args_has(args, "filename"))
+        return mst_usage_error(args->command,
+                               "--shared redacts only a cluster, so it cannot be combined with -f");
+    if (mst_args_has(args, "shared") && mst_args_has(args, "extenders"))
+        return mst_usage_error(args->command,
+                               "--shared would show the answers of extenders to everyone, so it "
+                               "cannot be combined with --extenders");
     int code = mst_web_source_init(&ui.source, args, refresh_ns);
     mst_status_line_end();
     if (!code)
@@ -165,6 +197,9 @@ static const struct mst_flag flags[] = {
     { .name = "refresh",
       .arg = "DURATION",
       .help = "shortest pause between two updates of the page (default 5s)" },
+    { .name = "shared",
+      .help = "for a pod that many people reach: need no token, and show only what\n"
+              "a snapshot keeps" },
 };
 
 const struct mst_command mst_command_ui = {

@@ -6,6 +6,7 @@
 
 #include <event2/event.h>
 
+#include "accounts/accounts_format.h"
 #include "api/installation.h"
 #include "api/kinds.h"
 #include "api/queue_objects.h"
@@ -167,6 +168,7 @@ enum {
     HISTORY = 16,
     PUBLISHING = 32,
     CONFINED = 64,
+    ACCOUNTS = 128,
 };
 
 #define KUEUE                                                                                      \
@@ -186,6 +188,7 @@ static const struct extra {
     { SETTINGS, 0, CONFIG_MAP(MST_INSTALLATION_NAME) },
     { SETTINGS, 0, CONFIG_MAP(MST_QUEUES_NAME) },
     { SETTINGS, 0, CONFIG_MAP(MST_QUEUE_USAGE_NAME) },
+    { ACCOUNTS, 0, CONFIG_MAP(MST_ACCOUNTS_NAME) },
     { DIAGNOSIS, 0, CONFIG_MAP(MST_AUTOSCALER_STATUS_NAME) },
     { DIAGNOSIS, 0, "coordination.k8s.io", { "v1" }, "leases", NAMED(MST_LEASE_NAME) },
     { DIAGNOSIS, 0, KUEUE, "clusterqueues", NULL },
@@ -280,6 +283,7 @@ static unsigned purposes_of(const struct mst_live *live, const struct mst_args *
     purposes |= live->shows_holds ? HOLDS : 0U;
     purposes |= live->diagnoses ? DIAGNOSIS : 0U;
     purposes |= live->wants_history ? HISTORY : 0U;
+    purposes |= live->shows_accounts ? ACCOUNTS : 0U;
     purposes |= live->publishes ? PUBLISHING : 0U;
     return purposes | (adds_objects(args) ? ADDITIONS : 0U);
 }

@@ -39,13 +39,14 @@
 struct mst_live {
     bool read;                                /* a cluster was */
     const struct mst_workload_kind *workload; /* set before reading to list this kind too */
-    bool diagnoses;     /* likewise: Events, finished pods and all else that the diagnosis reads */
-    bool shows_holds;   /* Failed pods are read, because one may carry a restart hold. */
-    bool wants_history; /* All finished pods are read. */
-    bool watches;       /* likewise: connections that fall silent are probed and closed */
-    bool publishes;     /* likewise: the Events ExpectedStart are read */
-    bool may_confine;   /* likewise: the command can answer from one namespace, without nodes */
-    bool confined;      /* The cluster may not be listed, so that is what was read. */
+    bool diagnoses;      /* likewise: Events, finished pods and all else that the diagnosis reads */
+    bool shows_holds;    /* Failed pods are read, because one may carry a restart hold. */
+    bool wants_history;  /* All finished pods are read. */
+    bool shows_accounts; /* The ConfigMaps with the name of the scheduler's accounts are read. */
+    bool watches;        /* likewise: connections that fall silent are probed and closed */
+    bool publishes;      /* likewise: the Events ExpectedStart are read */
+    bool may_confine;    /* likewise: the command can answer from one namespace, without nodes */
+    bool confined;       /* The cluster may not be listed, so that is what was read. */
     /* If set, only these kinds of one namespace are read. If that fails, it becomes NULL. */
     bool (*needs)(const struct mst_kind_info *info);
     int64_t read_s; /* the server's time when `snapshot` was read */

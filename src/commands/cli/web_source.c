@@ -5,19 +5,23 @@
 
 #include <event2/event.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 
+#include "cli/liveness.h"
 #include "client/clock.h"
 #include "daemon/mailbox.h"
 
 /*
  * The pause lasts at least this many times as long as a load, to spare this machine and, without
  * watches, the API server. The faster of the last two loads counts: one that waited for a restart
- * says nothing about size.
+ * says nothing about size. Nor does the wait for a probe, which is left out.
  */
 enum { PAUSE_FACTOR = 5 };
 /* A cluster's forecast is kept so many times as long as its load took. */
 enum { FORECAST_FACTOR = 10 };
+/* The page calls its data stale when an update is later than this, whatever the reason. */
+static constexpr int64_t LATE_NS = 30 * MST_NS_PER_S;
 
 /* ---- loading ---- */
 
@@ -26,12 +30,13 @@ static void prepare_load(struct mst_web_source *s)
     s->load_began_ns = mst_mono_now();
     s->next = mst_calloc(1, sizeof(*s->next));
     s->next->args = s->args;
+    s->next->shared = s->shared;
     mst_buf_str(&s->next->notes, mst_buf_span(&s->unwatched));
     if (!s->live.client)
         return;
     s->next->snapshot = s->live.snapshot;
     s->next->read_s = mst_client_server_time(s->live.client);
-    s->next->server = s->live.connection.server;
+    s->next->server = s->shared ? MST_STR_NONE : s->live.connection.server;
     if (s->load_began_ns < s->forecast_due_ns)
         s->next->forecast = s->forecast;
 }
@@ -43,6 +48,7 @@ static void take_state(struct mst_web_source *s, struct mst_web_state *state, in
         mst_vec_push(&s->retired, s->state);
     s->state = state;
     s->version++;
+    s->loaded_hash = s->files_hash;
     s->loaded_ns = s->load_began_ns;
     if (state->forecast)
         return;
@@ -144,8 +150,20 @@ static void watch_listed(struct mst_web_source *s)
 static void report_loss(struct mst_web_source *s, struct mst_str why)
 {
     s->problem.n = 0;
-    mst_buf_printf(&s->problem, "Lost the connection to the cluster: %.*s", MST_ARG(why));
+    mst_buf_printf(&s->problem, "Lost the connection to the cluster: %.*s",
+                   MST_ARG(s->shared ? MST_STR("the log of muster ui says why.") : why));
+    if (s->shared && !mst_str_eq(why, mst_buf_span(&s->logged)))
+        mst_print_error("muster ui: lost the connection to the cluster: %.*s\n", MST_ARG(why));
+    mst_buf_set(&s->logged, why);
     s->due_ns = mst_mono_now() + s->refresh_ns;
+}
+
+static void log_notes(const struct mst_web_source *s)
+{
+    uint32_t count;
+    const struct mst_str *notes = mst_snapshot_notes(s->live.snapshot, &count);
+    for (uint32_t i = 0; i < count; i++)
+        mst_print_error("muster: warning: %.*s\n", MST_ARG(notes[i]));
 }
 
 static void on_listed(void *ctx, const struct mst_err *err)
@@ -153,6 +171,9 @@ static void on_listed(void *ctx, const struct mst_err *err)
     struct mst_web_source *s = ctx;
     s->listing = false;
     if (!err) {
+        s->logged.n = 0;
+        if (s->shared)
+            log_notes(s);
         watch_listed(s);
         load(s);
         return;
@@ -170,6 +191,7 @@ static void on_probed(void *ctx, const struct mst_reply *reply)
     }
     if (!mst_mirror_is_current(s->mirror)) /* The next refresh lists the cluster. */
         return;
+    s->began_ns = mst_mono_now();
     mst_snapshot_free(s->live.snapshot);
     s->live.snapshot = mst_mirror_snapshot(s->mirror);
     load(s);
@@ -232,8 +254,19 @@ static void refresh_cluster(struct mst_web_source *s)
     mst_live_list(&s->live, s->args, on_listed, s);
 }
 
+/* No probe reaches a pod's loopback, so a shared view that hangs has to end itself. */
+static void end_if_hanging(const struct mst_web_source *s)
+{
+    if (!s->shared || !s->next ||
+        mst_mono_now() - s->load_began_ns < MST_ROUND_MAX_S * MST_NS_PER_S)
+        return;
+    mst_print_error("muster ui: the present update does not end\n");
+    _Exit(MST_EXIT_FAILED);
+}
+
 static void refresh(struct mst_web_source *s)
 {
+    end_if_hanging(s);
     if (!s->files_hash || s->listing || s->working || mst_mono_now() < s->due_ns)
         return;
     s->began_ns = mst_mono_now();
@@ -251,12 +284,15 @@ static void refresh(struct mst_web_source *s)
 
 int mst_web_source_init(struct mst_web_source *s, const struct mst_args *args, int64_t refresh_ns)
 {
+    /* A page that outlasts a restart knows only versions below those of the new process. */
     *s = (struct mst_web_source){ .args = args,
+                                  .shared = mst_args_has(args, "shared"),
+                                  .version = mst_wall_now() / MST_NS_PER_MS,
                                   .refresh_ns = refresh_ns,
                                   .files_hash = hash_files(args),
                                   .began_ns = mst_mono_now() };
     if (mst_setup_reads_cluster(args, true)) {
-        s->live.diagnoses = s->live.watches = true;
+        s->live.diagnoses = s->live.watches = s->live.shows_accounts = true;
         const int code = mst_live_read(&s->live, args, NULL);
         if (code)
             return code;
@@ -293,37 +329,72 @@ void mst_web_source_done(struct mst_web_source *s)
     mst_live_done(&s->live);
     mst_buf_done(&s->unwatched);
     mst_buf_done(&s->problem);
+    mst_buf_done(&s->logged);
 }
 
 /* ---- queries ---- */
 
-void mst_web_source_poll(struct mst_web_source *s, struct mst_str known, struct mst_buf *out)
+#define FORECAST_KEY ",\"forecast\":"
+
+/* Leaves the object open. */
+static void write_freshness(const struct mst_web_source *s, struct mst_buf *out)
 {
     struct mst_json_writer w = { .out = out };
     MST_AUTO(mst_buf) version = { 0 };
+    const int64_t now_ns = mst_mono_now(), age_ns = now_ns - s->loaded_ns;
+    mst_buf_printf(&version, "%lld", (long long)s->version);
+    mst_jw_object_begin(&w);
+    mst_jw_put_str(&w, "version", mst_buf_span(&version));
+    mst_jw_put_int(&w, "age", age_ns / MST_NS_PER_MS);
+    mst_jw_put_bool(&w, "stale", s->files_hash && age_ns > s->refresh_ns + LATE_NS);
+    mst_jw_put_int(&w, "listing", s->listing ? (now_ns - s->began_ns) / MST_NS_PER_MS : 0);
+    mst_jw_put_str(&w, "problem", mst_buf_span(&s->problem));
+}
+
+static void write_compressed(struct mst_str head, const struct mst_web_state *state,
+                             const struct mst_web_state *forecast, struct mst_buf *out)
+{
+    MST_AUTO(mst_deflated) first = mst_deflate(head);
+    MST_AUTO(mst_deflated) key = mst_deflate(forecast ? MST_STR(FORECAST_KEY) : MST_STR(""));
+    MST_AUTO(mst_deflated) last = mst_deflate(MST_STR("}"));
+    const struct mst_deflated none = { 0 };
+    const struct mst_deflated *const parts[] = { &first, &state->deflated, &key,
+                                                 forecast ? &forecast->deflated : &none, &last };
+    mst_gzip_join(parts, MST_COUNT(parts), out);
+}
+
+bool mst_web_source_poll(struct mst_web_source *s, struct mst_str known, bool may_compress,
+                         struct mst_buf *out)
+{
+    MST_AUTO(mst_buf) head = { 0 };
     int64_t seen = 0;
     if (!mst_str_int64(known, &seen) || seen > s->version)
         seen = 0;
     refresh(s);
-    mst_buf_printf(&version, "%lld", (long long)s->version);
-    mst_jw_object_begin(&w);
-    mst_jw_put_str(&w, "version", mst_buf_span(&version));
-    mst_jw_put_int(&w, "age", (mst_mono_now() - s->loaded_ns) / MST_NS_PER_MS);
-    mst_jw_put_int(&w, "listing", s->listing ? (mst_mono_now() - s->began_ns) / MST_NS_PER_MS : 0);
-    mst_jw_put_str(&w, "problem", mst_buf_span(&s->problem));
-    if (seen < s->version) {
-        mst_jw_key(&w, "model");
-        mst_jw_raw(&w, mst_buf_span(&s->state->model));
+    write_freshness(s, &head);
+    if (seen == s->version) {
+        mst_buf_printf(out, "%.*s}", MST_ARG(mst_buf_span(&head)));
+        return false;
     }
-    if (seen < s->forecast_version && s->forecast != s->state) {
-        mst_jw_key(&w, "forecast");
-        mst_jw_raw(&w, mst_buf_span(&s->forecast->model));
+    const bool lacks_forecast = seen < s->forecast_version && s->forecast != s->state;
+    mst_buf_text(&head, ",\"model\":");
+    if (may_compress) {
+        write_compressed(mst_buf_span(&head), s->state, lacks_forecast ? s->forecast : NULL, out);
+        return true;
     }
-    mst_jw_object_end(&w);
+    mst_buf_str(out, mst_buf_span(&head));
+    mst_buf_str(out, mst_buf_span(&s->state->model));
+    if (lacks_forecast) {
+        mst_buf_text(out, FORECAST_KEY);
+        mst_buf_str(out, mst_buf_span(&s->forecast->model));
+    }
+    mst_buf_char(out, '}');
+    return false;
 }
 
-bool mst_web_source_explain(struct mst_web_source *s, struct mst_web_question question,
-                            struct mst_buf *out)
+uint64_t mst_web_source_stamp(const struct mst_web_source *s, struct mst_web_question question)
 {
-    return mst_web_state_explain(s->state, s->forecast, question, out);
+    const uint64_t of_row = mst_web_state_stamp(s->state, question);
+    /* An edit of the files can change what no row shows. */
+    return of_row ? mst_hash_mix(of_row, s->loaded_hash) : (uint64_t)s->version;
 }

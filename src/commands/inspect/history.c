@@ -3,12 +3,15 @@
  */
 #include "inspect/history.h"
 
+#include "api/kinds.h"
+#include "api/unmodelled.h"
 #include "cluster/members.h"
 #include "cluster/split.h"
 #include "config/queue_args.h"
 #include "effects/job_log.h"
 #include "inspect/job_list.h"
 #include "inspect/top.h"
+#include "manifest/job_names.h"
 #include "share/users.h"
 
 /* ---- nodes ---- */
@@ -245,6 +248,58 @@ void mst_history_sample(struct mst_history *h, const struct mst_run *run, int64_
     mst_top_done(&top);
 }
 
+/* ---- evictions ---- */
+
+struct mst_str mst_history_job_name(const struct mst_run *run, mst_kind kind, struct mst_str ns,
+                                    struct mst_str name, struct mst_arena *arena)
+{
+    const struct mst_str job = mst_job_of(run->server.scenario, kind, ns, name);
+    const char *prefix = kind == MST_KIND_POD         ? "pod"
+                         : kind == MST_KIND_POD_GROUP ? "podgroup"
+                                                      : "compositepodgroup";
+    return job.n ? job : mst_arena_printf(arena, "%s/%.*s", prefix, MST_ARG(name));
+}
+
+/* An effect has its preemptor as "Kind ns/name". */
+static void name_preemptor(struct mst_history *h, const struct mst_run *run, struct mst_str text,
+                           struct mst_history_eviction *out)
+{
+    const char *blank = mst_str_find(text, " "), *slash = mst_str_find(text, "/");
+    mst_assert(blank && slash > blank);
+    const mst_kind kind = mst_kind_named((struct mst_str){ text.p, (size_t)(blank - text.p) });
+    const struct mst_str name = { slash + 1, (size_t)(text.p + text.n - slash - 1) };
+    out->for_ns =
+        mst_arena_str(&h->arena, (struct mst_str){ blank + 1, (size_t)(slash - blank - 1) });
+    out->for_job = mst_history_job_name(run, kind, out->for_ns, name, &h->arena);
+}
+
+void mst_history_add_effect(struct mst_history *h, struct mst_run *run,
+                            const struct mst_effect *effect, int64_t at_ms)
+{
+    enum { TOGETHER_MS = 10000 };
+    if (effect->kind != MST_EFFECT_EVENT || effect->object_kind != MST_KIND_POD ||
+        !mst_word_in(effect->reason, "Preempted Moved GangReleased"))
+        return;
+    const struct mst_served *victim =
+        mst_apiserver_find(&run->server, MST_KIND_POD, effect->ns, effect->name);
+    const size_t index = victim ? (size_t)(victim - run->server.served.v) : SIZE_MAX;
+    if (index >= h->job_of_served.n || !h->job_of_served.v[index])
+        return;
+    struct mst_history_job *job = &h->jobs.v[h->job_of_served.v[index] - 1];
+    struct mst_history_eviction eviction = { .at_ms = at_ms, .pods = 1 };
+    if (effect->preemptor.n && mst_str_is(effect->reason, "Preempted"))
+        name_preemptor(h, run, effect->preemptor, &eviction);
+    else
+        eviction.why = mst_arena_str(&h->arena, effect->note);
+    struct mst_history_eviction *last =
+        job->evictions.n ? &job->evictions.v[job->evictions.n - 1] : NULL;
+    if (last && at_ms - last->at_ms < TOGETHER_MS && mst_str_eq(last->for_ns, eviction.for_ns) &&
+        mst_str_eq(last->for_job, eviction.for_job))
+        last->pods++;
+    else
+        mst_vec_push(&job->evictions, eviction);
+}
+
 void mst_history_done(struct mst_history *h)
 {
     for (uint32_t i = 0; i < h->resources.n; i++) {
@@ -256,6 +311,7 @@ void mst_history_done(struct mst_history *h)
     }
     MST_EACH_ITEM (job, h->jobs) {
         mst_vec_done(&job->phases);
+        mst_vec_done(&job->evictions);
         mst_vec_done(&job->requests);
         mst_vec_done(&job->rows);
     }

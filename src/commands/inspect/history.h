@@ -40,6 +40,14 @@ struct mst_history_request {
     int64_t amount;
 };
 
+/* The pods of a job that left for one reason at about one time. */
+struct mst_history_eviction {
+    int64_t at_ms;
+    uint32_t pods;
+    struct mst_str for_ns, for_job; /* absent for a move or a release */
+    struct mst_str why;             /* only then */
+};
+
 /* A job as in job_list.h. Services and daemons are among them. */
 struct mst_history_job {
     struct mst_str ns, job, user, team;
@@ -50,6 +58,7 @@ struct mst_history_job {
     int64_t cards;
     MST_VEC(struct mst_history_request) requests;
     MST_VEC(struct mst_history_phase) phases;
+    MST_VEC(struct mst_history_eviction) evictions;
     uint32_t bound_max;
     struct mst_extent extent; /* It is of the last phase with `bound_max` bound pods. */
     MST_VEC(uint32_t) rows;   /* of its members in the last sample */
@@ -77,6 +86,12 @@ struct mst_history {
 
 /* Records what changed since the last call. O(nodes x resources + pods + jobs). */
 void mst_history_sample(struct mst_history *history, const struct mst_run *run, int64_t at_ms);
+/* Takes every effect of the run, and keeps the evictions among them. */
+void mst_history_add_effect(struct mst_history *history, struct mst_run *run,
+                            const struct mst_effect *effect, int64_t at_ms);
+/* Returns the job of a pod or group, as the rows of job_list.h name it. */
+struct mst_str mst_history_job_name(const struct mst_run *run, mst_kind kind, struct mst_str ns,
+                                    struct mst_str name, struct mst_arena *arena);
 /* Returns NULL for a job that no sample has seen with a pod. */
 const struct mst_history_job *mst_history_job(const struct mst_history *history, struct mst_str ns,
                                               struct mst_str job);

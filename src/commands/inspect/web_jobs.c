@@ -10,6 +10,7 @@
 #include "inspect/top.h"
 #include "inspect/web_explain.h"
 #include "inspect/web_json.h"
+#include "view/job_words.h"
 
 enum { EXPLANATIONS_MAX = 200 }; /* in a report; each tries its remedies */
 
@@ -23,6 +24,7 @@ struct writing {
     struct past *pasts;   /* by job of the history; NULL unless it is a simulation */
     const int64_t *waits; /* likewise; see mst_report_waits */
     uint32_t explanations;
+    uint64_t nodes_stamp;
 };
 
 /* What a simulation's pods tell about one job. */
@@ -181,6 +183,28 @@ static void phases_json(const struct writing *p, const struct mst_history_job *j
     mst_jw_array_end(w);
 }
 
+static void evictions_json(struct writing *p, const struct mst_history_job *job)
+{
+    struct mst_json_writer *w = p->w;
+    mst_jw_put_array(w, "evictions");
+    MST_EACH_ITEM (eviction, job->evictions) {
+        mst_jw_object_begin(w);
+        mst_jw_put_int(w, "at", eviction->at_ms);
+        mst_jw_put_int(w, "pods", eviction->pods);
+        mst_jw_put_nonempty(w, "why",
+                            mst_job_words(p->diagnosis->scenario, job->ns, eviction->why,
+                                          &p->arena));
+        if (eviction->for_job.n) {
+            mst_jw_put_object(w, "by");
+            mst_jw_put_str(w, "namespace", eviction->for_ns);
+            mst_jw_put_str(w, "job", eviction->for_job);
+            mst_jw_object_end(w);
+        }
+        mst_jw_object_end(w);
+    }
+    mst_jw_array_end(w);
+}
+
 static void history_json(struct writing *p, const struct mst_history_job *job)
 {
     struct mst_json_writer *w = p->w;
@@ -198,6 +222,8 @@ static void history_json(struct writing *p, const struct mst_history_job *job)
     past_json(past, w);
     mst_extent_json(&job->extent, p->cluster->syms, w);
     phases_json(p, job);
+    if (job->evictions.n)
+        evictions_json(p, job);
 }
 
 /* ---- jobs ---- */
@@ -249,6 +275,47 @@ static void hold_json(const struct writing *p, const struct mst_hold *hold)
     mst_web_hold_json(p->diagnosis, hold, p->w);
 }
 
+/* A guessed start drifts with every forecast, so only its four highest bits count. */
+static int64_t rough_start_s(const struct writing *p, const struct mst_job_row *row)
+{
+    if (!row->prospect.start_s)
+        return -1;
+    const uint64_t wait_s = (uint64_t)MST_MAX(row->prospect.start_s - p->list->now_s, (int64_t)0);
+    const int dropped = MST_MAX(60 - __builtin_clzll(wait_s | 1), 0);
+    return (int64_t)(wait_s >> dropped << dropped);
+}
+
+/* Other nodes can change any job's remedies, and its row need not show that. */
+static uint64_t nodes_stamp(const struct writing *p)
+{
+    const struct mst_nodes *nodes = &p->cluster->nodes;
+    uint64_t stamp = nodes->count;
+    for (uint32_t row = 0; row < nodes->count; row++)
+        stamp = mst_hash_mix(stamp, 2 * nodes->taint_sets.v[nodes->taint_set[row]].n +
+                                        nodes->unschedulable[row]);
+    MST_EACH_ITEM (resource, p->model->history->resources)
+        MST_EACH_ITEM (point, resource->total.points)
+            stamp += (uint64_t)point->capacity;
+    return stamp;
+}
+
+/* While the stamp stays, so does the job's explanation. */
+static void add_stamp(struct writing *p, const struct mst_job_row *row,
+                      struct mst_web_subject subject)
+{
+    const struct mst_web_question q = mst_web_question_of(p->diagnosis, subject);
+    const struct mst_hold *hold = mst_job_row_hold(p->list, row);
+    const struct mst_str texts[] = { row->prospect.cause, row->sentence,
+                                     hold ? hold->cause : MST_STR_NONE };
+    const int64_t facts[] = { row->state,          row->running,         row->waiting,
+                              row->asked_cards,    row->priority,        row->waits_since_s,
+                              row->prospect.place, rough_start_s(p, row) };
+    uint64_t stamp = mst_hash_mix(p->nodes_stamp, mst_hash(facts, sizeof(facts)));
+    for (size_t i = 0; i < MST_COUNT(texts); i++)
+        stamp = mst_hash_mix(stamp, texts[i].n ? mst_hash(texts[i].p, texts[i].n) : 0);
+    mst_map_set(p->model->ret_stamps, mst_web_id(q.kind, q.ns, q.name, &p->arena), stamp | 1);
+}
+
 static void row_json(struct writing *p, const struct mst_job_row *row)
 {
     const struct mst_history_job *job = mst_history_job(p->model->history, row->ns, row->job);
@@ -257,14 +324,19 @@ static void row_json(struct writing *p, const struct mst_job_row *row)
     mst_jw_put_str(p->w, "namespace", row->ns);
     mst_jw_put_str(p->w, "job", row->job);
     mst_jw_put_nonempty(p->w, "sentence", row->sentence);
+    if (row->prospect.start_s && row->prospect.basis != MST_BASIS_NONE)
+        mst_jw_put_text(p->w, "basisText", mst_prospect_basis_text(row->prospect.basis));
     hold_json(p, mst_job_row_hold(p->list, row));
     groups_json(p, row);
     if (job)
         history_json(p, job);
     if (!job || !p->pasts)
         present_json(p, row);
-    if (mst_web_subject_of(p->list, row, &subject))
+    if (mst_web_subject_of(p->list, row, &subject)) {
         subject_json(p, subject);
+        if (p->model->ret_stamps)
+            add_stamp(p, row, subject);
+    }
     mst_jw_object_end(p->w);
 }
 
@@ -308,6 +380,7 @@ void mst_web_jobs_json(const struct mst_web_model *model, struct mst_diagnosis *
                          .w = w };
     /* These come first, since an attempt may evict pods. */
     mst_job_list_init(p.list, diagnosis);
+    p.nodes_stamp = nodes_stamp(&p);
     namespaces_json(&p);
     if (model->mode == MST_WEB_SIMULATION)
         collect_pasts(&p);

@@ -101,6 +101,7 @@ static void marks_json(const struct mst_idle_node *node, struct mst_str notes,
     const char *mark = node->held          ? "held"
                        : node->reserved    ? "reserved"
                        : node->maintenance ? "closing"
+                       : node->taint.n     ? "tainted"
                                            : "";
     mst_jw_put_nonempty(w, "fault", node->fault);
     mst_jw_put_nonempty(w, "kept", mst_str_of(mark));
@@ -120,6 +121,33 @@ static void capacity_json(const struct mst_idle *idle, struct mst_json_writer *w
     mst_web_put_cards(w, "gpus", (int64_t)((__int128)milli * MST_CARD / MST_GPU));
 }
 
+/* Returns a reservation of each row of the nodes, or NULL. */
+static const struct mst_holding **reservations_by_row(const struct mst_nodes *rows,
+                                                      mst_holdings held, struct mst_arena *arena)
+{
+    const struct mst_holding **by_row = MST_NEW_N(arena, const struct mst_holding *, rows->count);
+    MST_EACH_ITEM (h, held) {
+        if (h->kind != MST_HOLDING_RESERVATION)
+            continue;
+        MST_EACH_ITEM (node, h->nodes) {
+            const uint32_t row = mst_nodes_row(rows, mst_sym_find(rows->syms, node->name));
+            by_row[row] = by_row[row] ? by_row[row] : h;
+        }
+    }
+    return by_row;
+}
+
+static void reserver_json(const struct mst_web_model *m, const struct mst_holding *h,
+                          struct mst_arena *arena, struct mst_json_writer *w)
+{
+    mst_jw_put_object(w, "reservedFor");
+    mst_jw_put_str(w, "namespace", h->ns);
+    mst_jw_put_str(w, "job",
+                   mst_history_job_name(m->run, mst_entity_api_kind(h->holder.kind), h->ns, h->name,
+                                        arena));
+    mst_jw_object_end(w);
+}
+
 static void nodes_json(const struct mst_web_model *m, struct mst_json_writer *w)
 {
     struct mst_apiserver *server = &m->run->server;
@@ -129,11 +157,10 @@ static void nodes_json(const struct mst_web_model *m, struct mst_json_writer *w)
     const struct mst_node **nodes = MST_NEW_N(&arena, const struct mst_node *, h->nodes.n);
     const struct mst_nodes *rows = &mst_engine_cluster(m->run->engine)->nodes;
     const struct mst_idle idle = mst_idle_of(m->run->engine, m->now_s * MST_NS_PER_S, &arena);
-    const struct mst_str *notes =
-        mst_idle_notes(server->scenario, rows, &idle,
-                       mst_holdings_shown(mst_engine_cluster(m->run->engine),
-                                          mst_holdings_of(m->run->engine, &arena)),
-                       &arena);
+    const mst_holdings held = mst_holdings_shown(mst_engine_cluster(m->run->engine),
+                                                 mst_holdings_of(m->run->engine, &arena));
+    const struct mst_str *notes = mst_idle_notes(server->scenario, rows, &idle, held, &arena);
+    const struct mst_holding **reservations = reservations_by_row(rows, held, &arena);
     capacity_json(&idle, w);
     mst_jw_put_array(w, "nodes");
     for (uint32_t i = 0; i < h->nodes.n; i++) {
@@ -148,6 +175,8 @@ static void nodes_json(const struct mst_web_model *m, struct mst_json_writer *w)
         const uint32_t row = mst_nodes_row(rows, h->nodes.v[i]);
         if (row != MST_ROW_NONE)
             marks_json(&idle.nodes[row], notes[row], w);
+        if (row != MST_ROW_NONE && reservations[row] && idle.nodes[row].reserved)
+            reserver_json(m, reservations[row], &arena, w);
         mst_jw_object_end(w);
     }
     mst_jw_array_end(w);
@@ -260,6 +289,8 @@ void mst_web_model_json(const struct mst_web_model *m, struct mst_buf *out)
     mst_jw_put_str(&w, "later", mst_buf_span(&later));
     mst_jw_put_bool(&w, "lacksForecast", m->earlier != NULL);
     mst_jw_put_str(&w, "notes", mst_buf_span(&notes));
+    if (m->accounts.n)
+        mst_jw_put_int(&w, "accounts", (uint32_t)mst_hash(m->accounts.p, m->accounts.n));
     mst_jw_put_int(&w, "now", m->now_s * 1000);
     mst_jw_put_int(&w, "end", m->history->at_ms);
     if (m->mode == MST_WEB_SIMULATION)

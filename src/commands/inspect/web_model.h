@@ -25,12 +25,14 @@ struct mst_web_model {
     struct mst_str files;              /* their names, each followed by a NUL */
     struct mst_str server;             /* absent: no cluster */
     struct mst_str notes;              /* lines */
+    struct mst_str accounts;           /* The page fetches them whenever their hash changes. */
     int64_t now_s;                     /* what ages count to */
     /* If set, the model has no forecast, and takes that of these jobs. They are only read. */
     const struct mst_job_list *earlier;
     /* Each may be NULL. The caller frees the list before the diagnosis. */
     struct mst_job_list *ret_jobs;
     struct mst_map *ret_carried; /* gets the mst_web_id of what waits as in `earlier` */
+    struct mst_map *ret_stamps; /* from the mst_web_id of each row's subject to a hash of the row */
 };
 
 /* Attempts the diagnosis, unless that was done. */

@@ -3,6 +3,7 @@
  */
 #include "manifest/workloads.h"
 
+#include "accounts/accounts_format.h"
 #include "adapters/inference.h"
 #include "api/unmodelled.h"
 #include "codec/doc.h"
@@ -296,8 +297,10 @@ bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
                                               mst_manifest_is_stored(doc->source) });
         taken = mst_str_contains(doc->api_version, "."); /* the warning corrects a misspelt kind */
     } else if (is_irrelevant(doc)) {
-        if (!mst_str_is(doc->kind, "ConfigMap") ||
-            !mst_installation_read(api, doc->source, &scenario->admission.installation))
+        const bool is_map = mst_str_is(doc->kind, "ConfigMap");
+        const bool is_for_view = is_map && mst_str_is(name, MST_ACCOUNTS_NAME);
+        if (!is_for_view &&
+            !(is_map && mst_installation_read(api, doc->source, &scenario->admission.installation)))
             count_ignored(scenario, doc->kind);
     } else {
         taken = false;

@@ -23,6 +23,8 @@ struct mst_extender_client;
 mst_rc mst_extender_client_new(const struct mst_config *config, struct mst_extender_client **out,
                                struct mst_err *err) MST_WARN_UNUSED;
 void mst_extender_client_free(struct mst_extender_client *client);
+/* After a fork: leaves the open connections to the parent, so that calls make new ones. */
+void mst_extender_client_disown(struct mst_extender_client *client);
 
 /*
  * Sends one call.

@@ -1,0 +1,97 @@
+// The view that many people share, and its addresses. ui.test.js imports these tests, so that all share one browser.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { cluster, count, gang, inSight, job, manifest, node, open, pick, see, serve, storedAfter, texts } from "./support.js";
+
+const ODD = "<img src=x onerror=alert(1)>\u001b[2J";
+
+function stored(...objects) {
+  return storedAfter("-f", manifest(...objects), "--until", "1m");
+}
+
+test("a shared address survives a restart and the loss of its fragment, and Back follows the selection", async (t) => {
+  const { flags } = await cluster(t, stored(node("a"), job("old", 1, 8), job("train", 1, 8, { namespace: "vision" })));
+  const first = await serve(t, ...flags, "--shared");
+  const page = await open(t, first.url);
+  await pick(page, "job/train");
+  assert.equal(page.url(), `${first.url}?job=job/vision/train`);
+  await page.click(".in-the-way button");
+  await see(page, "#detail h2", "job/old");
+  await page.goBack();
+  await see(page, "#detail h2", "job/train");
+
+  await first.stop();
+  await see(page, "#problem", "port-forward");
+  await serve(t, ...flags, "--shared", "--port", new URL(first.url).port);
+  await page.locator("#problem").waitFor({ state: "hidden" });
+  for (const url of [page.url(), `${first.url}#job=job/vision/train`]) await see(await open(t, url), "#detail h3", "What would help");
+});
+
+test("the shared view has the accounts, and its names stay text", async (t) => {
+  const accounts = JSON.parse(readFileSync("tests/golden/stored/0.12.0-accounts.json"));
+  const data = { ...accounts.data, "2026-07": JSON.stringify({ [ODD]: { [ODD]: [7200, 2, 0, 1], ann: [21600, 1, 0, 0] }, b: { cem: [28800, 1, 0, 0] } }) };
+  const [group, pod] = gang("odd", 1, { annotations: { "volcano.sh/task-spec": ODD, "metaflow/user": ODD } });
+  pod.status = { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message: ODD }] };
+  const { flags } = await cluster(t, node("a"), group, pod,
+    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "muster-accounts", namespace: "kube-system" }, data });
+  const page = await open(t, (await serve(t, ...flags, "--shared")).url);
+  await see(page, "#account-rows", "ann");
+  const rows = () => page.locator("#account-rows tr").evaluateAll((all) => all.map(({ cells }) => [...cells].map((cell) => cell.textContent).join(" ")));
+  assert.deepEqual((await rows()).sort(), [`${ODD} 2 12.5% 2 1`, `${ODD} 8 50% 3 1`, "ann 6 37.5% 1 0", "b 8 50% 1 0", "cem 8 50% 1 0"]);
+  await page.locator("#rows button").click();
+  await see(page, "#detail .cause", ODD);
+  assert.deepEqual(await texts(page, "#annotations dd"), [ODD, ODD]);
+  assert.equal(await count(page, "script, img"), 2);
+  await page.fill("#search", "cem");
+  await page.selectOption("#month", "2026-06");
+  assert.deepEqual((await rows()).map((row) => row.split(" ").slice(0, 2).join(" ")), ["b 47.8", "cem 47.8"]);
+});
+
+test("a slow explanation is called slow, and the page goes on", async (t) => {
+  const objects = [node("a"), gang("train", 2)];
+  const page = await open(t, (await serve(t, "-f", manifest(...objects))).url);
+  const { promise: released, resolve: release } = Promise.withResolvers();
+  let asked = 0;
+  await page.route(/explain/, async (route) => {
+    if (!asked++) return route.fulfill({ status: 202, body: "It waits for others." });
+    await released;
+    return route.continue();
+  });
+  await pick(page, "train");
+  await see(page, "#detail", "It waits for others.");
+  await see(page, "#detail", "This explanation is slow");
+  await see(page, "#detail .known-cause", "1 of 2 required pods fit");
+  manifest(...objects, gang("next", 2));
+  await see(page, "#rows", "next");
+  assert.equal(asked, 2);
+  release();
+  await see(page, "#detail h3", "What would help");
+});
+
+test("the page says when its data is overdue, and when a proxy wants a login", async (t) => {
+  const page = await open(t, (await serve(t, "-f", manifest(node("a")))).url);
+  await page.route(/state/, async (route) => route.fulfill({ json: { ...await (await route.fetch()).json(), stale: true } }));
+  await see(page, "#freshness.bad", "Stale");
+  for (const [answer, text] of [[{ status: 403, body: "<html>" }, "login has expired"], [{ status: 502, body: "<html>" }, "proxy answers 502"],
+    [{ status: 302, headers: { Location: "/login" } }, "login has expired"]]) {
+    await page.unrouteAll({ behavior: "wait" });
+    await page.route(/state/, (route) => route.fulfill(answer));
+    await see(page, "#problem", text);
+  }
+});
+
+test("a reload keeps the search and the namespace, and a selected job has a row wherever it stands", async (t) => {
+  const jobs = Array.from({ length: 230 }, (_, i) => gang(`j${1000 + i}`, 1, { namespace: "vision" }));
+  const page = await open(t, (await serve(t, "-f", manifest(...jobs, gang("j1229", 1)), "--nodes", "231:nvidia.com/gpu=8")).url);
+  await page.selectOption("#namespace", "vision");
+  await page.fill("#search", "j1229");
+  await pick(page, "j1229");
+  await page.reload();
+  await see(page, "#count", "Showing 1 of 1");
+  assert.deepEqual([await page.inputValue("#search"), await page.inputValue("#namespace")], ["j1229", "vision"]);
+  await page.fill("#search", "");
+  await page.reload();
+  await see(page, "#count", "Showing 201 of 230");
+  assert.equal(await inSight(page, "#rows .selected"), 1);
+});

@@ -1,0 +1,39 @@
+// The scheduler's accounts: the GPU hours of each team and user, by month.
+
+/**
+ * @typedef {{month: string, team: string, user: string, jobs: number, gpuHours: number, evictions: number}} Total
+ * @typedef {{totals: Total[], notes: string[]}} Accounts `muster history -o json` by month, team and user
+ */
+
+/** @param {Total[]} totals @param {"jobs" | "gpuHours" | "evictions"} key */
+function sumOf(totals, key) {
+  return totals.reduce((sum, total) => sum + total[key], 0);
+}
+
+/** @param {Node} name @param {Total[]} own @param {number} whole the month's GPU hours */
+function accountRow(name, own, whole) {
+  const hours = sumOf(own, "gpuHours");
+  return numberRow(name, [formatNumber(hours), whole ? `${formatNumber((100 * hours) / whole)}%` : NOTHING,
+    formatNumber(sumOf(own, "jobs")), formatNumber(sumOf(own, "evictions"))]);
+}
+
+/** The search leaves the teams and users that it names, if it names any. @param {Accounts | undefined} accounts */
+function renderAccounts(accounts) {
+  byId("accounts").hidden = !accounts?.totals.length;
+  if (!accounts?.totals.length) return;
+  const months = [...new Set(accounts.totals.map(({ month }) => month))].reverse();
+  setOptions("month", months, months[0]);
+  const totals = accounts.totals.filter(({ month }) => month === control("month").value);
+  const words = searchWords();
+  const named = new Set(totals.filter(({ team, user }) => words.some((word) => [team, user].some((name) => name?.toLowerCase() === word))));
+  const whole = sumOf(totals, "gpuHours");
+  setKnownNames("account", totals.map(({ user }) => user ?? ""));
+  const teams = [...groupBy(totals, ({ team }) => team)].sort(([, a], [, b]) => sumOf(b, "gpuHours") - sumOf(a, "gpuHours"));
+  update(byId("account-rows"), teams.flatMap(([team, own]) => {
+    const users = own.filter((total) => !named.size || named.has(total));
+    if (!users.length) return [];
+    return [accountRow(el("b", "", team), own, whole),
+      ...users.map((total) => accountRow(el("div", "child", shortened(total.user ?? NOTHING, "account")), [total], whole))];
+  }));
+  update(byId("accounts-notes"), [new Text(accounts.notes.join(" "))]);
+}
