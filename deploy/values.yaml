@@ -8,7 +8,8 @@ enabled: true
 # replace-kube-scheduler   also default-scheduler; competes for kube-scheduler's Lease, so it is
 #                          not for managed control planes
 # replace-volcano          also volcano; scale volcano-scheduler to zero first. Its Queues apply,
-#                          unless queues.source is None or the cluster lacks their CRD
+#                          unless queues.source is None or the cluster lacks their CRD. By default,
+#                          scheduling.evictions then lacks Priority and Restart
 mode: second-scheduler
 # More values of schedulerName to serve, such as scheduler-plugins-scheduler.
 extraSchedulerNames: []
@@ -107,6 +108,7 @@ queues:
   # The pod label that names the user. Default: scheduling.muster/user.
   userLabel: ""
   # A node label such as nvidia.com/gpu.product, for amounts per pool (docs/teams.md).
+  # Default: kai.scheduler/node-pool for KAI, else none.
   poolLabel: ""
   # Queues do not apply to the pods of these namespaces, such as that of a GPU driver.
   exemptNamespaces: []

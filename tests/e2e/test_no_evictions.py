@@ -68,7 +68,7 @@ def no_evictions_settings(env) -> None:
     gangs = gang_args(releaseBrokenAfter="Never", trustRuntimes=True)["pluginConfig"]
     assert published(objects, "pluginConfig") == [victims, *gangs]
     assert published(objects, "plugins") == plugins
-    assert published(objects, "schedulerConfig") == {"podMaxBackoffSeconds": 20}
+    assert published(objects, "schedulerConfig") == {"podMaxBackoffSeconds": 20, "extenders": 1}
     data = objects["ConfigMap/muster-installation"]["data"]
     assert data["featureGates"] == "WorkloadWithJob=false" and "hidden" not in json.dumps(data), data
     assert rendered(env, {"profile": "upstream"})["ConfigMap/muster-installation"]["data"]["profile"] == "upstream"
