@@ -38,8 +38,7 @@ mutations:
 {{- if and .Values.adoptNamespaces (include "muster.enabled" .) }}
   {{- if eq .Values.mode "replace-kube-scheduler" }}
     {{- fail "adoptNamespaces: with mode=replace-kube-scheduler, muster schedules these pods already" }}
-  {{- else if semverCompare "<1.36.0-0" .Capabilities.KubeVersion.Version }}
-    {{- fail (printf "adoptNamespaces needs Kubernetes v1.36 or later, not %s; for helm template, pass --kube-version" .Capabilities.KubeVersion.Version) }}
   {{- end }}
+  {{- include "muster.needMutatingPolicies" (list . "adoptNamespaces") }}
   {{- include "muster.admissionPolicy" (list . "muster-adopt" (include "muster.adoption" .)) }}
 {{- end }}
