@@ -38,6 +38,11 @@ adoptNamespaces: false
 # other than a CronJob, or the label scheduling.muster/adopt: "false".
 # muster's own evictions need no such setting: apart from time limits, they use no retry.
 surviveEvictions: false
+# Writes the login of whoever submits a workload into the user's label of its pods (docs/teams.md).
+# This is another MutatingAdmissionPolicy; templates/users.yaml lists the kinds. It covers adopted
+# namespaces, those with the label scheduling.muster/queue, and those that queues.list names.
+# If the queue default lists "*", it covers all but kube-system, muster's own and the exempt ones.
+nameUsers: false
 
 image:
   # Required unless a release has set it. docs/install.md shows how to build and push the image.
