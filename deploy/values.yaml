@@ -143,7 +143,8 @@ podAnnotations: {}
 # Labels for every object and pod, and for the pods alone. No selector gets them.
 commonLabels: {}
 podLabels: {}
-# Added to the pods of the scheduler and the forecast, as in a pod's spec.
+# Added to the pods of the scheduler, the forecast and the view, as in a pod's spec.
+# The role muster-viewer can read the view's pod, so take any password from a Secret.
 extraEnv: []
   # - {name: NO_PROXY, value: .svc}
 extraVolumes: []
@@ -157,7 +158,9 @@ networkPolicy:
   enabled: false
   # The peers that may reach the scheduler's port. Default: with monitoring, the namespace of its account.
   metricsFrom: []
-  # Egress rules. They must allow the API server, and any proxy or extender.
+  # The peers that may reach view.proxy, such as your ingress controller. Default: all.
+  viewFrom: []
+  # Egress rules. They must allow the API server, and any proxy, extender or login provider.
   # Default: the ports 53, 443 and 6443 of any address.
   egress: []
 # Replaces the pods' securityContext. Default: runAsNonRoot, the seccomp profile RuntimeDefault,
@@ -174,16 +177,42 @@ flowSchema: true
 priorityQuota: true
 
 # A pod that writes each waiting job's place and expected start as an Event, for `kubectl describe`
-# and for users who may read only their namespace. It also stores the answers that make `muster jobs`
-# quick, so enable it from 100 nodes. It can write only Events and the ConfigMaps muster-answers-*.
+# and the ConfigMap muster-jobs into each namespace that has jobs. It also stores the answers that make
+# `muster jobs` quick, so enable it from 100 nodes. It can write only Events and the ConfigMaps
+# muster-answers-* and muster-jobs.
 forecast:
   enabled: false
+  # Whether it writes muster-jobs, which tells a tenant its team's totals and the free GPUs.
+  # With false, it deletes them.
+  configMaps: true
   # The pause between two forecasts. Each lists the whole cluster once.
   # `muster jobs` uses the answers for 10 minutes.
   interval: 3m
   resources:
     requests: {cpu: 50m, memory: 128Mi}
     limits: {memory: 4Gi}
+
+# The pod muster-view-0, which shows all jobs, users and accounts in a browser (docs/shared-view.md).
+# The role muster-viewer may forward its port 8080. Nothing else reaches that port, except a proxy.
+view:
+  enabled: false
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 4Gi}
+  # A container that makes people log in. It must pass requests to http://127.0.0.1:8080, with that
+  # address as their Host header. It takes image, command, args, env, envFrom, volumeMounts (of
+  # extraVolumes), resources, securityContext and probes, and the port on which it listens (default 4180).
+  proxy: {}
+  # A proxy always gets the Service muster-view. Without a proxy, the chart refuses these two values.
+  service: {}
+    # type: ClusterIP
+    # port: 80
+    # annotations: {}
+  ingress: {}
+    # host: muster.example.com
+    # className: traefik
+    # tlsSecret: muster-view-tls
+    # annotations: {}
 
 # Service, ServiceMonitor, alerts and Grafana dashboard. Needs the Prometheus operator.
 monitoring:

@@ -55,4 +55,7 @@
 {{- if (.Values.forecast | default dict).enabled }}
   {{- include "muster.forecast" (list . $deployment) }}
 {{- end }}
+{{- if (.Values.view | default dict).enabled }}
+  {{- include "muster.view" (list . $deployment) }}
+{{- end }}
 {{- end }}
