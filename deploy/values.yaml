@@ -33,10 +33,11 @@ dedicatedNodes: {}
 adoptNamespaces: false
 # In those namespaces, a new Job with several pods and fewer retries ignores drained pods, and
 # replaces them within ten minutes. Its pod on a dead node is then replaced only when that Node is
-# deleted; see docs/install.md. A Job stays unchanged if it has a podFailurePolicy of its own,
+# deleted; see docs/install.md. A Job stays unchanged if it has no completions, a podFailurePolicy,
 # backoffLimitPerIndex (even 0, with which one drain fails it), restartPolicy: OnFailure, an owner
 # other than a CronJob, or the label scheduling.muster/adopt: "false".
-# muster's own evictions need no such setting: apart from time limits, they use no retry.
+# muster's own evictions need no such setting: with few exceptions, they use no retry
+# (docs/preemption.md).
 surviveEvictions: false
 # Writes the login of whoever submits a workload into the user's label of its pods (docs/teams.md).
 # This is another MutatingAdmissionPolicy; templates/users.yaml lists the kinds. It covers adopted

@@ -14,6 +14,9 @@ matchConditions:
 # The rule keeps a pod on a dead node from being replaced, so only the Jobs that need it get it.
 - name: one-eviction-would-fail-it
   expression: object.spec.parallelism > 1 && object.spec.parallelism > object.spec.backoffLimit
+# Otherwise the Job would complete without a drained pod, and without a failure, once a peer has succeeded.
+- name: replaces-every-pod
+  expression: has(object.spec.completions)
 # An operator reacts to the failure of its Job.
 - name: belongs-to-no-operator
   expression: object.metadata.?ownerReferences.orValue([]).all(o, o.kind == "CronJob")

@@ -173,6 +173,13 @@ class Warnings(Case):
         found, jobs, explained = self.warnings(run, 2000)
         self.assertEqual((found, "for good" in jobs, "for good" in explained), ([], False, False))
 
+    def test_one_that_replaces_late_is_warned_before_its_first_success(self):
+        ignoring = with_rules(workers("a/j"), {"action": "Ignore"} | DISRUPTED)
+        for o in workers("a/j", podReplacementPolicy="Failed"), ignoring:
+            (found,), jobs, _ = self.warnings(Run(staggered(), o), 2000)
+            self.assertIn("it completes without an evicted one", found["message"])
+            self.assertIn("for good", jobs)
+
     def test_only_a_filler_that_preempts_is_warned_of_its_time_limit(self):
         for policy, warned in ("Never", False), ("PreemptLowerPriority", True):
             run = Run(nodes(2), filling(preemptionPolicy=policy), teams=FILLER_TEAMS)

@@ -8,7 +8,8 @@ def job(metadata: dict | None = None, restart: str = "Never", **spec: object) ->
     metadata = {"name": "train", **(metadata or {})}
     metadata["annotations"] = {"scheduling.muster/gang": "true", **metadata.get("annotations", {})}
     return {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": {
-        "parallelism": 8, **spec, "template": {"spec": {"restartPolicy": restart, "containers": [container]}}}}
+        "parallelism": 8, "completions": 8, **spec,
+        "template": {"spec": {"restartPolicy": restart, "containers": [container]}}}}
 
 
 def owned_by(api_version: str, kind: str) -> dict:
@@ -26,6 +27,7 @@ CHANGED = {
 UNCHANGED = {
     "as many retries as pods": job(parallelism=6),
     "a single pod": job(parallelism=1, backoffLimit=0),
+    "no completions": job(completions=None),
     "retries per index": job(**PER_INDEX),
     "restarts in place": job(restart="OnFailure"),
     "an operator's Job": job(owned_by("example.com/v1", "Pipeline")),

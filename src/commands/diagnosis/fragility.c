@@ -218,6 +218,12 @@ struct mst_fragility mst_fragility_of(const struct mst_diagnosis *d, uint32_t wo
             risk = after_restarts(&job, risk_of_limits(&job));
         if (risk.why)
             return name_occasion(risk, loss.kind, counting, arena);
+        /* Its replacement comes only after the grace period, and no failure would show the loss. */
+        if (job.set->work_queue && job.set->await_removal && job.set->parallelism > 1)
+            found = (struct mst_fragility){ "it has no completions and replaces a pod only after "
+                                            "its end, so once a pod succeeds, it completes "
+                                            "without an evicted one",
+                                            .last = true };
     }
     return found;
 }

@@ -334,6 +334,14 @@ static void count_terminating(struct mst_reconciler *r, struct mst_pod_place *pl
         mst_reconciler_enqueue(r, place->state->workload);
 }
 
+/* Such a Job completes while the pod still terminates, and then counts it no more. */
+static bool completes_without(const struct mst_workload_state *w, const struct mst_set_state *state)
+{
+    return state->set->work_queue && state->set->await_removal &&
+           (state->counts[MST_SLOT_DONE] || mst_progress_successes(w->status.plan)) &&
+           !state->counts[MST_SLOT_PENDING] && !state->counts[MST_SLOT_RUNNING];
+}
+
 static void lose(struct mst_reconciler *r, struct mst_pod_place place, const struct mst_pod *pod,
                  mst_slot_state from, int64_t now_ns)
 {
@@ -348,6 +356,8 @@ static void lose(struct mst_reconciler *r, struct mst_pod_place place, const str
     if (from != MST_SLOT_TERMINATING)
         restart_sets(workload, set);
     if (!set->job || slot->state != MST_SLOT_FREE)
+        return;
+    if (from == MST_SLOT_TERMINATING && completes_without(workload, place.state))
         return;
     if (mst_is_untracked_victim(pod)) /* Only tracked pods pass an index's counts on. */
         slot->failures = slot->ignored = 0;
