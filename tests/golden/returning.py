@@ -187,6 +187,11 @@ class OpenEnded(Case):
             next(o for o in objects if o["kind"] == "Job")["status"] = {"succeeded": succeeded}
             self.assertEqual(untracked(Run(objects, urgent(60))), [not succeeded])
 
+    def test_a_job_that_replaces_late_completes_before_it_could_count(self):
+        run = Run(staggered(), workers(podReplacementPolicy="Failed"), urgent())
+        self.assertEqual((untracked(run), run.starts["j"]), ([False], [0, 1800]))
+        self.assertNotIn("failed", run.at(3 * HOUR))
+
     def test_before_that_it_returns(self):
         run = Run(nodes(2), workers(), urgent(600, run=60))
         self.assertEqual((untracked(run), run.starts["j"]), ([True], [0, 690]))
@@ -263,8 +268,8 @@ class Tasks(Case):
 
     def test_a_new_task_passes_one_that_waits(self):
         o = with_spec(tasks(2, run=HOUR + 300), completions=3)
-        run = Run(nodes(2), o, urgent(on="n0", run=60))
-        self.check(run, [[0], [0, HOUR + 1260], [HOUR + 300]])
+        run = Run(nodes(2), node("m", at=60), o, urgent(on="n0"))
+        self.check(run, [[0], [0, HOUR + 1200], [HOUR + 300]])
 
     def test_a_task_awaits_no_other_index(self):
         o = with_spec(tasks(2, grace=3000), podReplacementPolicy="Failed")
@@ -295,12 +300,36 @@ class Tasks(Case):
         text = json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})
         for command in ["jobs"], ["explain", "job/j"], ["explain", "pod/" + new["metadata"]["name"]]:
             self.assertIn(cause, ask(text, *command))
+        self.assertIn("0 blockers", ask(text, "doctor"))
 
     def test_a_predecessor_on_a_dead_node_is_awaited_until_it_is_overdue(self):
         dead = node("n0")
         dead["metadata"]["annotations"]["simulate.muster/unreachable-at"] = f"{HOUR + 10}s"
         run = Run(dead, node("n1"), node("m", at=60), tasks(2, grace=30), urgent(on="n0"))
         self.check(run, [[0], [0, HOUR + 330]])
+
+    def test_its_long_grace_period_does_not_count_there(self):
+        dead = node("n0")
+        dead["metadata"]["annotations"]["simulate.muster/unreachable-at"] = f"{HOUR + 100}s"
+        for o in tasks(2, grace=7200), plain(size=2, gang=False, grace=7200):
+            run = Run(dead, node("m", at=60), with_spec(o, parallelism=1), urgent(on="n0"))
+            self.assertEqual(run.starts["j"][:2], [0, HOUR + 450])
+
+    def test_no_later_job_takes_its_room_meanwhile(self):
+        for joins, arrives in (60, HOUR + 10), (HOUR + 5, 1800):
+            young = pod("young", at=arrives, run=8 * HOUR)
+            run = Run(nodes(2), node("m", at=joins), tasks(2), young, urgent(on="n0", run=8 * HOUR))
+            self.expect(run, {"j": [HOUR]}, j=[0, HOUR + 1200], young=[9 * HOUR + 1200])
+
+    def test_whoever_could_evict_it_takes_that_room_at_once(self):
+        run = Run(nodes(2), node("m", at=60), tasks(2), urgent(on="n0"), pod("next", at=HOUR + 60, rank="high", on="m"))
+        self.expect(run, {"j": [HOUR]}, next=[HOUR + 60], j=[0, BACK + 1170])
+
+    def test_it_leaves_a_node_that_goes_or_closes(self):
+        closed = node("m", at=HOUR + 60) | {"spec": {"unschedulable": True}}
+        for change in [node("m", at=60, delete=HOUR + 60)], [node("m", at=60), closed]:
+            run = Run(nodes(2), change, node("k", at=HOUR + 30), tasks(2), urgent(on="n0"))
+            self.assertEqual((run.starts["j"], run.nodes["j"]), ([0, HOUR + 1200], ["k"]))
 
     def test_a_new_leader_waits_in_whatever_order_it_lists_the_pods(self):
         objects = whole_dump(Run(nodes(2), node("m", at=60), tasks(2), urgent(on="n0")), HOUR + 300)
@@ -352,7 +381,8 @@ class Predecessors(Case):
         run = Run(node("n0"), [node(f"m{i}", at=HOUR + 60) for i in range(2)], o, urgent(on="n0", run=5 * HOUR))
         self.assertEqual(run.starts["j"][:2], [0, HOUR + 60])
         lines = run.at(2 * HOUR, "--feature-gates", "WorkloadWithJob=false", "-o", "effects").splitlines()
-        self.assertEqual([e["at"] for e in map(json.loads, lines) if e.get("node", "")[:1] == "m"], ["3660.000s"] * 2)
+        starts = [e["at"] for e in map(json.loads, lines) if e.get("node", "")[:1] == "m"]
+        self.assertEqual(starts, ["3660.000s", "5400.000s"])  # The victim's own replacement has the other node.
 
     def test_a_task_does_not_wait_while_others_run(self):
         run = Run(nodes(2), node("m", at=60), plain(size=2, gang=False, grace=1200), urgent(on="n0"))

@@ -2,17 +2,22 @@
  * returns_policy.c - keeps the records of Jobs, and tells the queue when a replacement's wait for
  * its predecessors begins or ends.
  *
- * PreEnqueue holds such a pod (cluster/returning.h). No queueing hint covers that wait, which also
- * ends when a pod becomes overdue. A new leader may even learn of the old pods last.
+ * PreEnqueue or PreBind holds such a pod (cluster/returning.h). No queueing hint covers that wait,
+ * which also ends when a pod is overdue or its node is dead.
+ * A new leader may even learn of the old pods last.
  */
+#include "cluster/eligible.h"
 #include "cluster/returning.h"
 #include "cluster/tree.h"
 #include "context/context.h"
 #include "effects/job_log.h"
+#include "effects/pre_bind.h"
 #include "queue/queue_backlog.h"
 
 struct mst_returns {
     struct mst_job_records records;
+    struct mst_map unready_s; /* from a node's row to when it ceased to be ready */
+    int64_t due_ns;           /* No victim on such a node is abandoned earlier. */
 };
 
 static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
@@ -20,6 +25,9 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
 {
     (void)added;
     mst_job_records_pod_set(&engine->cluster, row, &pod->u.pod);
+    const struct mst_pod_row *p = &engine->cluster.pods.v[row];
+    if (p->deleting && p->node != MST_ROW_NONE && engine->cluster.nodes.unready[p->node])
+        engine->returns->due_ns = 0;
 }
 
 static void pod_removed(struct mst_engine *engine, uint32_t row)
@@ -37,32 +45,103 @@ static void other_object(struct mst_engine *engine, const struct mst_object *obj
     mst_job_records_object(&engine->cluster, object, exists);
 }
 
-/* PreEnqueue holds a group for any one member, so one that waits alone leaves the entity. */
-static void review(struct mst_engine *engine, uint32_t pod)
+/* ---- dead nodes ---- */
+
+/* A task that awaits its predecessor there must look for another node. */
+static void review_placed(struct mst_engine *engine, uint32_t node)
 {
-    if (mst_queue_store_of(engine->queue, pod, NULL) == MST_STORE_NONE)
-        return;
-    const mst_predecessors awaited = mst_predecessors_of(&engine->cluster, pod);
-    mst_queue_bench(engine->queue, pod,
-                    awaited == MST_AWAITS_OWN_INDEX ? MST_SAYS_AWAITS_PREDECESSORS : NULL,
-                    engine->now_ns);
-    bool gated;
-    (void)mst_queue_store_of(engine->queue, pod, &gated);
-    if (gated != (awaited != MST_AWAITS_NONE))
-        mst_queue_ask_again(engine->queue, pod, engine->now_ns);
+    const struct mst_cluster *c = &engine->cluster;
+    for (uint32_t row = c->nodes.first_pod[node]; row != MST_ROW_NONE;
+         row = c->pods.v[row].node_next) {
+        const struct mst_job_pod *pod = mst_job_pod_of(c, row);
+        if (pod && pod->role == MST_JOB_POD_PENDING && pod->job->counts[MST_JOB_POD_LEAVING])
+            mst_group_log_add(&engine->returns->records.changed, row);
+    }
+}
+
+static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_node *node, bool)
+{
+    struct mst_returns *s = engine->returns;
+    const bool known = mst_map_has(&s->unready_s, MST_KEY(row));
+    if (!engine->cluster.nodes.unready[row]) {
+        mst_map_delete(&s->unready_s, MST_KEY(row));
+    } else if (!known) {
+        const struct mst_time since =
+            mst_condition_find(&node->conditions, "Ready")->last_transition;
+        const int64_t now_s = engine->now_ns / MST_NS_PER_S;
+        mst_map_set(&s->unready_s, MST_KEY(row),
+                    (uint64_t)(since.set ? MST_MIN(since.unix_s, now_s) : now_s));
+        s->due_ns = 0;
+    }
+    if (mst_node_is_withdrawn(&engine->cluster.nodes, row))
+        review_placed(engine, row);
+}
+
+static void node_removed(struct mst_engine *engine, uint32_t row)
+{
+    mst_map_delete(&engine->returns->unready_s, MST_KEY(row));
+    review_placed(engine, row);
+}
+
+/* A victim on a dead node saves nothing, so it gets only the usual grace period. */
+static void abandon_victims(struct mst_engine *engine, uint32_t node, int64_t unready_s)
+{
+    struct mst_cluster *c = &engine->cluster;
+    for (uint32_t row = c->nodes.first_pod[node]; row != MST_ROW_NONE;
+         row = c->pods.v[row].node_next) {
+        struct mst_job_pod *pod = mst_job_pod_of(c, row);
+        if (!pod || pod->role != MST_JOB_POD_LEAVING)
+            continue;
+        const struct mst_runtime *r = &c->pods.v[row].runtime;
+        const int64_t due_ns = mst_overdue_from(MST_MAX(unready_s, r->deleted_s - r->long_grace_s));
+        pod->abandoned = due_ns <= engine->now_ns;
+        if (pod->abandoned)
+            mst_job_records_recount(c, row);
+        else
+            engine->returns->due_ns = MST_MIN(engine->returns->due_ns, due_ns);
+    }
+}
+
+static void review_nodes(struct mst_engine *engine)
+{
+    const struct mst_map_entry *e;
+    engine->returns->due_ns = INT64_MAX;
+    for (uint32_t at = 0; mst_map_next(&engine->returns->unready_s, &at, &e);) {
+        uint32_t node;
+        memcpy(&node, e->key, sizeof(node));
+        abandon_victims(engine, node, (int64_t)e->value);
+    }
+}
+
+/* ---- the policy ---- */
+
+static void wake(struct mst_engine *engine, uint32_t pod)
+{
+    const uint32_t first = engine->out->list.n;
+    mst_pre_bind_wake(engine, pod);
+    for (uint32_t i = first; i < engine->out->list.n; i++)
+        engine->out->list.v[i].late = true;
 }
 
 static void poll(struct mst_engine *engine)
 {
+    if (engine->returns->due_ns <= engine->now_ns)
+        review_nodes(engine);
     struct mst_group_log *changed = &engine->returns->records.changed;
-    MST_EACH_ITEM (pod, changed->rows)
-        review(engine, *pod);
+    MST_EACH_ITEM (pod, changed->rows) {
+        bool gated;
+        if (mst_queue_store_of(engine->queue, *pod, &gated) == MST_STORE_NONE)
+            wake(engine, *pod);
+        else if (gated != mst_awaits_predecessors(&engine->cluster, *pod))
+            mst_queue_ask_again(engine->queue, *pod, engine->now_ns);
+    }
     mst_group_log_clear(changed);
 }
 
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
-    return engine->returns->records.changed.rows.n ? now_ns : INT64_MAX;
+    const struct mst_returns *s = engine->returns;
+    return s->records.changed.rows.n ? now_ns : MST_MAX(s->due_ns, now_ns);
 }
 
 static void check(struct mst_engine *engine)
@@ -84,6 +163,7 @@ static bool init(struct mst_engine *engine)
     engine->returns = mst_calloc(1, sizeof(*engine->returns));
     engine->returns->records.has_accelerator = has_accelerator;
     engine->returns->records.ctx = engine;
+    engine->returns->due_ns = INT64_MAX;
     engine->cluster.job_records = &engine->returns->records;
     return true;
 }
@@ -92,6 +172,7 @@ static void done(struct mst_engine *engine)
 {
     engine->cluster.job_records = NULL;
     mst_job_records_done(&engine->returns->records);
+    mst_map_done(&engine->returns->unready_s);
     mst_free(engine->returns);
 }
 
@@ -102,6 +183,8 @@ const struct mst_policy mst_returns_policy = {
     .pod_set = pod_set,
     .pod_removed = pod_removed,
     .pod_finished = pod_finished,
+    .node_set = node_set,
+    .node_removed = node_removed,
     .other_object = other_object,
     .poll = poll,
     .check = check,

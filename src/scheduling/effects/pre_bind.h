@@ -1,5 +1,5 @@
 /*
- * pre_bind.h - assumed pods that wait for API writes before they are bound.
+ * pre_bind.h - assumed pods that wait for API writes or a predecessor before they are bound.
  *
  * Invariants: a pod waits until every plugin that reserved something for it is done. Members of a
  *             gang also wait at a barrier for each other's plugins that hold the group. Each

@@ -256,13 +256,16 @@ static void log_successors(struct mst_job_records *all, const struct mst_job_pod
 
 /* ---- pods ---- */
 
-static mst_job_pod_role role_of(const struct mst_pod_row *p)
+static mst_job_pod_role role_of(const struct mst_cluster *cluster, uint32_t row)
 {
+    const struct mst_pod_row *p = &cluster->pods.v[row];
     if (!p->deleting && !p->assigned)
         return MST_JOB_POD_PENDING;
     if (!p->deleting)
         return p->evictions ? MST_JOB_POD_OTHER : MST_JOB_POD_RUNNING;
-    return p->assigned && !p->overdue && mst_str_is(p->disruption.status, "True") &&
+    if (p->overdue || mst_job_pod_of(cluster, row)->abandoned)
+        return MST_JOB_POD_OTHER;
+    return p->assigned && mst_str_is(p->disruption.status, "True") &&
                    mst_reason_returns(p->disruption.reason)
                ? MST_JOB_POD_LEAVING
                : MST_JOB_POD_OTHER;
@@ -304,7 +307,7 @@ static void set_role(struct mst_job_records *all, uint32_t row, mst_job_pod_role
 void mst_job_records_recount(struct mst_cluster *cluster, uint32_t row)
 {
     if (mst_job_pod_of(cluster, row))
-        set_role(cluster->job_records, row, role_of(&cluster->pods.v[row]));
+        set_role(cluster->job_records, row, role_of(cluster, row));
 }
 
 void mst_job_records_pod_remove(struct mst_cluster *cluster, uint32_t row)
@@ -392,7 +395,7 @@ void mst_job_records_check(const struct mst_cluster *cluster)
         mst_assert(r->exists || r->pods.n || r->members);
         MST_EACH_ITEM (row, r->pods) {
             mst_assert(cluster->pods.v[*row].live && all->pods.v[*row].job == r);
-            counts[role_of(&cluster->pods.v[*row])]++;
+            counts[role_of(cluster, *row)]++;
             check_index(all, *row);
         }
         for (uint32_t role = 0; role < MST_JOB_POD_ROLES; role++) {

@@ -69,12 +69,13 @@ struct mst_job_pod {
     uint8_t role;
     bool tracked; /* The pod has the finalizer MST_JOB_FINALIZER. */
     bool launcher_retries;
+    bool abandoned; /* It terminates on a node that has not answered for minutes. */
 };
 
 struct mst_job_records {
     struct mst_map by_key;
     MST_VEC(struct mst_job_pod) pods; /* by row */
-    struct mst_group_log changed;     /* mst_awaits_predecessors may have changed for these pods. */
+    struct mst_group_log changed;     /* These pods may have begun or ceased to await others. */
     bool needs_successes;             /* An open-ended Job has run several pods. */
     bool (*has_accelerator)(const void *ctx, uint32_t pod);
     const void *ctx;
@@ -102,7 +103,7 @@ void mst_job_records_pod_remove(struct mst_cluster *cluster, uint32_t row);
 void mst_job_records_success(struct mst_cluster *cluster, mst_sym ns, uint64_t job);
 /* The same if the pod, which may have no row, shows such a success. */
 void mst_job_records_pod_finished(struct mst_cluster *cluster, const struct mst_pod *pod);
-/* The pod's `evictions` or `overdue` has changed. */
+/* The pod's `evictions`, `overdue` or `abandoned` has changed. */
 void mst_job_records_recount(struct mst_cluster *cluster, uint32_t row);
 /* Asserts the invariants. O(pods). */
 void mst_job_records_check(const struct mst_cluster *cluster);

@@ -77,27 +77,25 @@ bool mst_pod_returns_alone(const struct mst_cluster *c, uint32_t pod)
            !mst_rule_acts(c->rules, MST_RULE_frail_job_spared, pod);
 }
 
-static bool index_is_leaving(const struct mst_job_records *all, const struct mst_job_pod *p)
-{
-    for (uint32_t at = mst_job_first_of_index(p); at != MST_ROW_NONE;
-         at = all->pods.v[at].same_index)
-        if (all->pods.v[at].role == MST_JOB_POD_LEAVING)
-            return true;
-    return false;
-}
-
-mst_predecessors mst_predecessors_of(const struct mst_cluster *c, uint32_t pod)
+bool mst_awaits_predecessors(const struct mst_cluster *c, uint32_t pod)
 {
     const struct mst_job_pod *p = mst_job_pod_of(c, pod);
-    if (!p || p->role != MST_JOB_POD_PENDING || !p->job->counts[MST_JOB_POD_LEAVING])
-        return MST_AWAITS_NONE;
+    if (!p || p->role != MST_JOB_POD_PENDING || !mst_job_awaits(p->job, true))
+        return false;
     const bool in_gang = c->pods.v[pod].group != MST_ROW_NONE && !mst_pod_is_task(c, pod);
-    const bool has_index = p->index != MST_JOB_NO_INDEX;
-    if ((in_gang || !has_index) && mst_job_awaits(p->job, in_gang) &&
-        mst_rule_acts(c->rules, MST_RULE_predecessors_awaited, pod))
-        return MST_AWAITS_ALL;
-    if (has_index && index_is_leaving(c->job_records, p) &&
-        mst_rule_acts(c->rules, MST_RULE_own_index_awaited, pod))
-        return MST_AWAITS_OWN_INDEX;
-    return MST_AWAITS_NONE;
+    return (in_gang || p->index == MST_JOB_NO_INDEX) && mst_job_awaits(p->job, in_gang) &&
+           mst_rule_acts(c->rules, MST_RULE_predecessors_awaited, pod);
+}
+
+bool mst_awaits_own_index(const struct mst_cluster *c, uint32_t pod)
+{
+    const struct mst_job_pod *p = mst_job_pod_of(c, pod);
+    if (!p || p->role != MST_JOB_POD_PENDING || p->index == MST_JOB_NO_INDEX ||
+        !p->job->counts[MST_JOB_POD_LEAVING])
+        return false;
+    const struct mst_job_pod *pods = c->job_records->pods.v;
+    for (uint32_t at = mst_job_first_of_index(p); at != MST_ROW_NONE; at = pods[at].same_index)
+        if (pods[at].role == MST_JOB_POD_LEAVING)
+            return mst_rule_acts(c->rules, MST_RULE_own_index_awaited, pod);
+    return false;
 }

@@ -54,13 +54,12 @@ static inline bool mst_job_awaits(const struct mst_job_record *job, bool in_gang
            (in_gang || job->counts[MST_JOB_POD_PENDING] <= leaving);
 }
 
-/* Which old pods one pending pod waits for. */
-typedef enum { MST_AWAITS_NONE, MST_AWAITS_ALL, MST_AWAITS_OWN_INDEX } mst_predecessors;
-mst_predecessors mst_predecessors_of(const struct mst_cluster *cluster, uint32_t pod);
-
-static inline bool mst_awaits_predecessors(const struct mst_cluster *cluster, uint32_t pod)
-{
-    return mst_predecessors_of(cluster, pod) != MST_AWAITS_NONE;
-}
+/* The same for one pending pod, which PreEnqueue then holds. */
+bool mst_awaits_predecessors(const struct mst_cluster *cluster, uint32_t pod);
+/*
+ * Returns whether a pending task must wait for the evicted pod with its index. Only its binding
+ * waits, so it keeps its turn and its room, and holds up no other member of its group.
+ */
+bool mst_awaits_own_index(const struct mst_cluster *cluster, uint32_t pod);
 
 #endif
