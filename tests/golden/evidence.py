@@ -1,11 +1,8 @@
 """Pods that do not start, and what suppliers and owners report: in a dump, a cluster and its snapshots."""
 import json
 import re
-import sys
-import tempfile
 import unittest
 import urllib.request
-from pathlib import Path
 
 from dumps import (
     GPU, MUSTER, at, bound, cluster, crashes, daemon, event, muster, node, pod, present, running, spec,

@@ -84,7 +84,8 @@ class Commands(ExtenderCase):
     def test_the_installed_extenders_are_named(self) -> None:
         for config, warns in ({"extenders": 1}, True), ({"podMaxBackoffSeconds": 20}, False):
             data = {"schedulerNames": "muster", "schedulerConfig": json.dumps(config)}
-            Path("dump").write_text(dump([*NODES, pod(), make("ConfigMap", "kube-system/muster-installation", data=data)]))
+            installed = make("ConfigMap", "kube-system/muster-installation", data=data)
+            Path("dump").write_text(dump([*NODES, pod(), installed]))
             self.assertEqual("add --config FILE --extenders" in run("explain", "-A", "-f", "dump").stderr, warns)
 
     def test_flags_that_contradict_each_other(self) -> None:
