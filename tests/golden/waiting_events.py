@@ -3,8 +3,9 @@
 import json
 from itertools import pairwise
 
-from builders import make
+from builders import make, muster
 from dra_forms import claimed, published
+from guide_pages import inputs
 from timeline import HOUR, Case, Run, job, job_set, main, members, node, nodes, pod, service, team
 
 GPUS = "not enough free nvidia.com/gpu"
@@ -227,6 +228,42 @@ class Sweeps(Case):
         tainted = node("m0", at=600) | {"spec": {"taints": [{"key": "new", "effect": "NoSchedule"}]}}
         (_, first), (at, second) = self.events_of_last_task(tainted, until=1800)
         assert "taint" not in first and "taint" in second and 600 <= at < 700
+
+
+class Pools(Case):
+    """The nodes h0 and h1 are one pool, and a0 and a1 another."""
+
+    CLUSTER = tuple(node(name) for name in ("h0", "h1", "a0", "a1"))
+    FORBIDDEN = "some nodes are in a pool that its queue does not let it use"
+
+    def cause(self, waiting, running=4, **fields):
+        old = [job(f"t/old{i}", run=HOUR) for i in range(running)]
+        late = pod("late", at=500)  # The run ends once nothing can change.
+        run = Run(*self.CLUSTER, old, waiting, late, teams=[team("t", **fields)], pools=True, until=600)
+        return notices(run, "Job", "t/new")[0][1].partition(": ")[2]
+
+    def test_a_job_that_may_use_every_pool_hears_of_none(self):
+        both = {"guarantee": {"nvidia.com/gpu@H": 8, "nvidia.com/gpu@A": 8}}
+        self.assertEqual(self.cause(job("t/new", at=60, gpus=16), **both),
+                         f"no node could take it even when empty, {GPUS}")
+        for size in 1, 2:
+            self.assertEqual(self.cause(job("t/new", size, at=60), **both), GPUS)
+
+    def test_a_pool_is_named_if_the_job_may_not_use_it(self):
+        self.assertEqual(self.cause(job("t/new", at=60), 2, pools=["H"]), f"{GPUS}, {self.FORBIDDEN}")
+        self.assertIn(self.FORBIDDEN, self.cause(job("t/new", at=60), 0, pools=["typo"]))
+
+    def test_but_not_if_its_nodes_are_too_small_too(self):
+        self.assertNotIn("pool", self.cause(job("t/new", at=60, gpus=16), 0, pools=["H"]))
+
+
+class DedicatedNodes(Case):
+    def test_the_other_nodes_are_named_in_plain_words(self):
+        own = job("new", at=60, schedulerName="muster")
+        old = job("old", run=HOUR, schedulerName="muster")
+        flags = inputs("dedicatedNodes: {model: H}", node("h0"), node("a0"), old, own)
+        self.assertIn(f"{GPUS}, some nodes are not among those that its scheduler may use",
+                      muster("simulate", *flags, "-o", "effects", "--max-attempts", "99"))
 
 
 if __name__ == "__main__":

@@ -8,6 +8,7 @@
 #include "backlog/backlog_internal.h"
 
 #define TAINTED "node(s) had untolerated taint(s)"
+#define OTHER_POOL "node(s) were in another pool"
 #define UNALLOCATED "cannot allocate all claims"
 
 /* A node with such a reason can take the job later, which one with a taint, say, cannot. */
@@ -38,6 +39,9 @@ static void print_reason(struct mst_str reason, struct mst_buf *out)
         { "Insufficient ", "not enough free " },
         { TAINTED, "some nodes have a taint that it does not tolerate" },
         { "node(s) were unschedulable", "some nodes are cordoned" },
+        { OTHER_POOL, "some nodes are in a pool that its queue does not let it use" },
+        { "node(s) didn't match scheduler-enforced node affinity",
+          "some nodes are not among those that its scheduler may use" },
         { "node(s) ", "some nodes " },
         { UNALLOCATED, MST_SAYS_LACKS_DEVICES },
         { "", "" },
@@ -121,12 +125,34 @@ static void print_exclusion(struct mst_reason_tally nodes, struct mst_buf *out)
         print_reason(nodes.reason, out);
 }
 
+/* Returns whether a pool could hold the pod, and the need has none of its nodes. */
+static bool lacks_a_pool(struct mst_suitability *s, uint32_t pod, const struct mst_need *need)
+{
+    const struct mst_cluster *c = &s->engine->cluster;
+    MST_AUTO(mst_map) open = { 0 };
+    if (!need || !need->pools)
+        return false;
+    for (uint32_t row = 0; row < MST_MIN(c->nodes.count, 64 * need->eligible_words); row++) {
+        const mst_sym pool = mst_nodes_label_of(&c->nodes, row, c->pool_key);
+        if (mst_need_allows(need, row))
+            (void)mst_map_set(&open, MST_KEY(pool), 0);
+    }
+    MST_EACH_ITEM (pool, mst_node_reasons_of(s, pod)->pools)
+        if (!mst_map_has(&open, MST_KEY(*pool)))
+            return true;
+    return false;
+}
+
 void mst_reasons_print_exclusions(const char *list, struct mst_suitability *s, uint32_t pod,
-                                  struct mst_buf *out)
+                                  const struct mst_need *need, struct mst_buf *out)
 {
     for (const char *at = list; at;) {
         const struct reason r = next_reason(&at);
         if (is_lack_of_room(r.text))
+            continue;
+        /* The list is of one pool's trial, so this reason also covers the job's other pools. */
+        const bool is_alone = r.nodes >= s->engine->cluster.nodes.count;
+        if (mst_str_is(r.text, OTHER_POOL) && !is_alone && !lacks_a_pool(s, pod, need))
             continue;
         const struct mst_reason_tally nodes = tally_of(mst_node_reasons_of(s, pod), r.text);
         if (nodes.useful || !nodes.useless)

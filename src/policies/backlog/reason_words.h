@@ -8,6 +8,7 @@
 #define MST_BACKLOG_REASON_WORDS_H
 
 #include "backlog/suitability.h"
+#include "placement/need.h"
 
 #define MST_SAYS_LACKS_DEVICES "not enough free devices for its claims"
 
@@ -20,9 +21,9 @@ bool mst_reasons_lack_matters(const char *list, const struct mst_node_reasons *n
 void mst_reasons_print_lack(const struct mst_cluster *c, const char *list, struct mst_buf *out);
 /* Prints that nodes are reserved or held for other jobs. */
 void mst_reasons_print_holds(const char *list, struct mst_buf *out);
-/* Prints the other reasons, except those of nodes that could never hold the pod. */
+/* Prints the other reasons, except of nodes that could never hold the pod. `need` may be NULL. */
 void mst_reasons_print_exclusions(const char *list, struct mst_suitability *s, uint32_t pod,
-                                  struct mst_buf *out);
+                                  const struct mst_need *need, struct mst_buf *out);
 
 /* Prints the cause and its reasons as a clause that ends in a semicolon. */
 void mst_misfit_print(struct mst_suitability *s, struct mst_misfit misfit, struct mst_buf *out);

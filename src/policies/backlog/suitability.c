@@ -286,6 +286,22 @@ static void measure_nodes(struct surveying *x)
                              : mst_sym_str(c->syms, c->nodes.resource_name[mildest]);
 }
 
+static void list_pools(struct surveying *x)
+{
+    const struct mst_cluster *c = x->pod.fw->view.cluster;
+    MST_AUTO(mst_map) seen = { 0 };
+    MST_VEC(mst_sym) pools = { 0 };
+    for (uint32_t row = 0; row < c->nodes.count; row++) {
+        const struct mst_node_scratch *node = &x->pod.s->rows[row];
+        const mst_sym pool = mst_nodes_label_of(&c->nodes, row, c->pool_key);
+        if (node->lack == LACKS_NOTHING && !node->obstacles && mst_map_set(&seen, MST_KEY(pool), 0))
+            mst_vec_push(&pools, pool);
+    }
+    x->out->pools.v = mst_copy_bytes(&x->pod.s->arena, pools.v, pools.n * sizeof(*pools.v));
+    x->out->pools.n = pools.n;
+    mst_vec_done(&pools);
+}
+
 /* A lack of CPU or memory is worth reporting on any node that has the pod's accelerators. */
 static bool is_useful(const struct surveying *x, uint32_t row, const struct mst_plugin *refuser)
 {
@@ -375,6 +391,8 @@ const struct mst_node_reasons *mst_node_reasons_of(struct mst_suitability *s, ui
         return x.out;
     asking_init(&x.pod, s, pod);
     measure_nodes(&x);
+    if (c->pool_key != MST_SYM_NONE)
+        list_pools(&x);
     run_filters(&x.pod);
     for (uint32_t row = 0; row < c->nodes.count; row++)
         if (s->verdict[row])

@@ -40,6 +40,7 @@ struct mst_reason_tally {
 struct mst_node_reasons {
     MST_LIST(struct mst_reason_tally) tallies; /* only of the filters that read one node */
     uint32_t without_devices; /* Those filters pass so many nodes that have too few devices. */
+    mst_sym_list pools;       /* With node pools, these have a node that could hold the pod. */
     struct mst_str lacked;    /* If every node is too small: a resource, or "devices". */
 };
 /* O(nodes) for each class. */
