@@ -369,4 +369,30 @@ class Files(unittest.TestCase):
             self.assertEqual(rows(text, "gpuHours result"), ["8 Completed"], text)
 
 
+class EvictedJob(unittest.TestCase):
+    """The Job started at 0, and all of its four pods wait."""
+
+    def objects(self, created):
+        train = job("train", 0, 0, 0, 4)
+        train["status"]["conditions"] = []
+        pods = [pod(f"train-{i}", created, 0, None, owner="Job/train") | {"status": {"phase": "Pending"}}
+                for i in range(4)]
+        return json.dumps({"apiVersion": "v1", "kind": "List", "items": [train, *pods]})
+
+    def test_it_is_listed_with_dashes_for_what_is_unknown(self):
+        done = history(self.objects(2 * H))
+        self.assertEqual(done.stdout.splitlines()[1].split(),
+                         ["a", "job/train", "a", "a", "32", *"-----", "Unfinished"])
+        self.assertIn("it waits, and its earlier pods seem to be deleted, as by an eviction", done.stderr)
+        self.assertNotIn("not started", done.stderr)
+        self.assertEqual(rows(self.objects(2 * H), "job", "--since", stamp(3 * H)), [])
+
+    def test_a_job_that_has_never_run_is_not(self):
+        self.assertEqual(rows(self.objects(1), "job"), [])
+
+    def test_a_replay_has_no_use_for_it(self):
+        done = muster(self.objects(2 * H), "simulate", "--trace", "-", "--nodes", "4:cpu=8,nvidia.com/gpu=8")
+        self.assertEqual(done.returncode, 2, done)
+
+
 timeline.main()

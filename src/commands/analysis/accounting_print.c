@@ -37,6 +37,7 @@ static void put_job(const struct printer *p, const struct mst_accounted_job *row
     const struct mst_trace_job *job = row->job;
     const mst_sheet_type moment = mst_trace_has_dates(trace) ? MST_SHEET_DATE : MST_SHEET_NUMBER;
     const bool without_pods = p->table && trace->format < MST_TRACE_OBJECTS;
+    const bool seen = !row->record->ran_unseen;
     const bool ended = row->record->result != MST_TRACE_UNFINISHED;
     const struct mst_sheet_cell cells[] = {
         { "NAMESPACE", "namespace", .text = row->ns,
@@ -48,13 +49,14 @@ static void put_job(const struct printer *p, const struct mst_accounted_job *row
         { "GPUS", "gpus", MST_SHEET_NUMBER, .number = row->record->gpus },
         { "SUBMIT", "submit", moment, .number = (double)(trace->origin_ms + job->submit_ms) / 1000,
           .hidden = p->narrow },
-        { "START", "start", moment, .number = (double)row->start_ms / 1000 },
+        { "START", "start", moment, .number = if_known(seen, (double)row->start_ms / 1000) },
         { "END", "end", moment, .number = if_known(ended, (double)row->end_ms / 1000),
           .hidden = p->narrow },
         { "WAIT", "waitSeconds", MST_SHEET_SECONDS,
           .number = if_known(job->waited_ms >= 0, (double)job->waited_ms / 1000) },
-        { "RUN", "runSeconds", MST_SHEET_SECONDS, .number = row->use.run_s },
-        { "GPU-HOURS", "gpuHours", MST_SHEET_HOURS, .number = row->use.gpu_seconds / 3600 },
+        { "RUN", "runSeconds", MST_SHEET_SECONDS, .number = if_known(seen, row->use.run_s) },
+        { "GPU-HOURS", "gpuHours", MST_SHEET_HOURS,
+          .number = if_known(seen, row->use.gpu_seconds / 3600) },
         { "EVICTIONS", "evictions", MST_SHEET_NUMBER,
           .number = evictions_or_unknown(row->use.evictions, row->shows_evictions) },
         { "RESULT", "result", .text = mst_str_of(mst_trace_result_name(row->record->result)) },

@@ -40,7 +40,8 @@ struct job {
     int64_t later_waits_s;                                 /* of the attempts after the first */
     const struct mst_workload_part *members, *members_end; /* only of an application */
     bool still_runs;
-    bool completed; /* Deleted pods were added. */
+    bool completed;  /* Deleted pods were added. */
+    bool ran_unseen; /* as in mst_trace_record */
 };
 
 struct workload {
@@ -186,7 +187,10 @@ static void add_remarks(const struct workload *w, const struct times *t)
         { job->completed, "some pods were deleted, and count like those that remain" },
         { suspended && !w->has_admission,
           "suspended, and without a Workload of Kueue any earlier run counts as waiting" },
-        { lacks_pods, "earlier pods seem to be deleted, so their waits and GPU hours are missing" },
+        { job->ran_unseen, "it waits, and its earlier pods seem to be deleted, as by an eviction, "
+                           "so its GPU hours are missing" },
+        { lacks_pods && !job->ran_unseen,
+          "earlier pods seem to be deleted, so their waits and GPU hours are missing" },
     };
     for (size_t i = 0; i < MST_COUNT(remarks); i++)
         if (remarks[i].applies)
@@ -251,6 +255,7 @@ static void complete_record(const struct workload *w, int64_t past_s)
         mst_vec_push(&trace->stints, w->stints.v[i]);
     record->stint_count = trace->stints.n - record->first_stint;
     record->result = result_of(w);
+    record->ran_unseen = job->ran_unseen;
     record->is_application = w->has_executors;
     if (record->is_application) {
         mst_sort(&trace->stints.v[record->first_stint], record->stint_count,
@@ -285,7 +290,8 @@ static void finish_job(struct workload *w)
         size->ns,
         queue,
         MST_SCRATCH(all, "%lld", (long long)(t.submit_s ? t.submit_s : job->first.started_s)),
-        t.submit_s ? MST_SCRATCH(all, "%lld", (long long)t.wait_s) : MST_STR_NONE,
+        t.submit_s && !job->ran_unseen ? MST_SCRATCH(all, "%lld", (long long)t.wait_s)
+                                       : MST_STR_NONE,
         MST_SCRATCH(all, "%.3f", job->work / weight_of(size) + (double)t.past_s),
         MST_SCRATCH(all, "%u", size->pods),
         MST_SCRATCH(all, "%.3f", size->partition.n && !r->accounting ? ceil(gpus) : gpus),
@@ -604,6 +610,42 @@ static void add_applications(struct workload *w, const struct mst_workload_part 
     add_application(w, first, end);
 }
 
+/* ---- jobs that wait after an eviction ---- */
+
+/* An eviction deletes a job's pods. Its only sign is that all pods came long after the start. */
+static bool waits_again(const struct workload *w, const struct mst_workload_part *first,
+                        const struct mst_workload_part *end)
+{
+    if (!w->all->rows->accounting || !w->began_s || !w->unfinished || w->owner->ended_s)
+        return false;
+    for (const struct mst_workload_part *m = first; m < end; m++) {
+        const bool is_young = m->part->created_s > w->began_s + CREATION_MAX_S;
+        if (m->part->kind == MST_PART_PODS && (m->part->started_s || !is_young))
+            return false;
+    }
+    return true;
+}
+
+/* The job's stint has no work, and only says in which period the job may have run. */
+static void add_unseen_run(struct workload *w, const struct mst_workload_part *first,
+                           const struct mst_workload_part *end)
+{
+    struct mst_part sum = *w->unfinished;
+    for (const struct mst_workload_part *m = first; m < end; m++)
+        if (m->part != w->unfinished && m->part->kind == MST_PART_PODS &&
+            has_gpus(m->part) == has_gpus(&sum))
+            add_size(&sum, m->part);
+    add_stint(w, w->began_s, (double)(sum.created_s - w->began_s), 0);
+    sum.created_s = sum.started_s = w->began_s;
+    w->job = (struct job){ .attempts = 1,
+                           .first = sum,
+                           .largest = sum,
+                           .last = { .sum = sum, .stint_count = 1 },
+                           .still_runs = true,
+                           .ran_unseen = true };
+    finish_job(w);
+}
+
 void mst_parts_add_jobs(struct mst_parts *all, const struct mst_workload_part *first,
                         const struct mst_workload_part *end)
 {
@@ -611,7 +653,9 @@ void mst_parts_add_jobs(struct mst_parts *all, const struct mst_workload_part *f
     survey(&w, first, end);
     w.has_tasks =
         !w.has_executors && w.best->kind == MST_PART_PODS && mst_parts_are_tasks(all, first, end);
-    if (w.has_executors)
+    if (waits_again(&w, first, end))
+        add_unseen_run(&w, first, end);
+    else if (w.has_executors)
         add_applications(&w, first, end);
     else if (w.has_tasks)
         add_tasks(&w, first, end);

@@ -69,6 +69,7 @@ struct mst_trace_record {
     uint32_t first_stint, stint_count;
     mst_trace_result result;
     bool lacks_run_time;     /* The job still runs, and its row has only a start. */
+    bool ran_unseen;         /* The job waits again, and no pod shows when or how long it ran. */
     bool is_application;     /* The size varies, and the stints are in the order of their starts. */
     struct mst_str pod;      /* of a job that is one independent pod of its workload; else absent */
     struct mst_str *members; /* an application's pods, as "pod/NAME" */
