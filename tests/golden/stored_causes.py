@@ -150,8 +150,8 @@ class PastUsage(unittest.TestCase):
 
     RULE = "later jobs of blue go first because of past usage: lately red has used 25 % of the cluster, and blue 0 %"
 
-    def answer(self, *jobs, teams=None, half_life="168h"):
-        usage = {"time": int((NOW - datetime(1970, 1, 1)).total_seconds()), "queues": {"red": [1 << 38, 0]}}
+    def answer(self, *jobs, teams=None, half_life="168h", used=1 << 38):
+        usage = {"time": int((NOW - datetime(1970, 1, 1)).total_seconds()), "queues": {"red": [used, 0]}}
         teams = teams or [team("red"), team("blue"), team("green")]
         c = Cluster(nodes(1), queues(*teams, half_life=half_life, **{"usage.json": json.dumps(usage)}),
                     job("red/early", 2 * HOUR, deadline=HOUR), *jobs)
@@ -166,6 +166,10 @@ class PastUsage(unittest.TestCase):
     def test_a_later_job_will_start_first(self):
         running = job("green/a", 3 * HOUR, on=[0], deadline=4 * HOUR)
         self.assertIn(self.RULE, self.answer(running, job("blue/late", MINUTE, deadline=HOUR)))
+
+    def test_equal_percentages_are_not_given_as_the_reason(self):
+        self.assertIn("lately red has used a little more of the cluster than blue (usageHalfLife)",
+                      self.answer(self.late(), used=1 << 32))
 
     def test_departments_are_compared(self):
         teams = [team("red"), {"name": "lab"}, team("blue", parent="lab")]
