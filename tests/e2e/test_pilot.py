@@ -31,6 +31,8 @@ class Reader:
         path = [str(self.folder / "bin"), env.binaries, os.path.dirname(helm_program(env.binaries)), os.environ["PATH"]]
         self.variables = os.environ | {"PATH": os.pathsep.join(path), "KUBECONFIG": env.plane.kubeconfig}
         self.blocks = [(language, text) for _, language, text in walk.blocks(PAGE) if language != "console"]
+        self.last_step = next(block for block in self.blocks if "/^dedicatedNodes:/d" in block[1])
+        self.blocks.remove(self.last_step)  # A test goes either there or back.
 
     def take(self, language):
         found, text = self.blocks.pop(0)
@@ -242,3 +244,28 @@ def pilot(env):
         await_sweep(env, env.ns, ALL_GPUS - 16, 16 + BACKLOG)
         assert not sweeps.failures(env, env.ns, "outsider") and not reader.blocks
         assert not audit.forbidden(env.plane.audit()[env.audit_start:])
+
+
+@test("the pilot's last step gives all nodes to the pods that were adopted before it, and to new ones")
+def pilot_last_step(env):
+    if env.stand_in:
+        raise Skip("kube-scheduler has no list of evictions")
+    with site(env) as reader:
+        (reader.folder / "values.yaml").write_text(reader.take("yaml").replace("REGISTRY", "example.com")
+                                                   + "replicas: 0\n")
+        del reader.blocks[:2]  # the checks and the dry run
+        reader.type()
+        reader.type()
+        reader.type(codes=(1,))
+        reader.roll_out()
+        reader.type()
+        procs.until("the policy is in force", 60, lambda: is_adopted(env))
+        sweeps.submit(env, "vision", "sweep", 8 * len(HANDED) + BACKLOG)
+        await_sweep(env, "vision", 8 * len(HANDED), BACKLOG)
+
+        reader.blocks = [("sh", reader.last_step[1].replace("NODE...", "pilot-4"))]
+        reader.type()
+        reader.roll_out()
+        await_sweep(env, "vision", 8 * len(HANDED) + BACKLOG, 0)
+        sweeps.resize(env, "vision", "sweep", ALL_GPUS)
+        await_sweep(env, "vision", ALL_GPUS, 0)
