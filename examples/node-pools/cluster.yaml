@@ -2,7 +2,7 @@ apiVersion: v1
 kind: Node
 metadata:
   name: h100-0
-  labels: {nvidia.com/gpu.product: H100}
+  labels: {nvidia.com/gpu.product: NVIDIA-H100-80GB-HBM3}
 status:
   allocatable: {nvidia.com/gpu: 8, pods: 110}
 ---
@@ -10,7 +10,7 @@ apiVersion: v1
 kind: Node
 metadata:
   name: h100-1
-  labels: {nvidia.com/gpu.product: H100}
+  labels: {nvidia.com/gpu.product: NVIDIA-H100-80GB-HBM3}
 status:
   allocatable: {nvidia.com/gpu: 8, pods: 110}
 ---
@@ -18,7 +18,7 @@ apiVersion: v1
 kind: Node
 metadata:
   name: t4-0
-  labels: {nvidia.com/gpu.product: T4}
+  labels: {nvidia.com/gpu.product: Tesla-T4}
 status:
   allocatable: {nvidia.com/gpu: 8, pods: 110}
 ---

@@ -1,4 +1,4 @@
 - name: vision
   namespaces: [vision]
-  pools: [H100, T4]
-  limit: {nvidia.com/gpu@H100: 8}
+  pools: [NVIDIA-H100-80GB-HBM3, Tesla-T4]
+  limit: {nvidia.com/gpu@NVIDIA-H100-80GB-HBM3: 8}

@@ -1,6 +1,8 @@
 /*
  * cmd_config.c - muster config: what is wrong with a configuration, and what one comes to.
  */
+#include "codec/doc.h"
+#include "config/chart_values.h"
 #include <stdio.h>
 
 #include "cli/check_queues.h"
@@ -113,6 +115,13 @@ static void diags_json(const struct job *job, struct mst_buf *out)
     mst_buf_char(out, '\n');
 }
 
+static bool names_parts_of_a_cluster(struct job *job)
+{
+    const struct mst_value *values = mst_chart_values(mst_buf_span(&job->text), &job->arena);
+    const struct mst_value *list = mst_value_at(values, "queues.list");
+    return list && list->n;
+}
+
 static int check(struct job *job, const char *output)
 {
     read_all(job);
@@ -127,6 +136,10 @@ static int check(struct job *job, const char *output)
             mst_buf_printf(&job->out, "%s: valid\n", job->path);
     }
     const int code = mst_print(&job->out);
+    if (!errors && strcmp(output, "json") != 0 && names_parts_of_a_cluster(job))
+        mst_print_error("To compare the queues' namespaces and pools with your cluster, run: "
+                        "muster preflight --config %s\n",
+                        job->path);
     return code ? code : errors ? MST_EXIT_BAD_INPUT : MST_EXIT_OK;
 }
 

@@ -145,7 +145,7 @@ static bool has_accelerators(const struct mst_diagnosis *d, const struct mst_pod
     return pod->spec.claims.n > 0;
 }
 
-/* A list covers the faults of gangs, and the crashes that muster_stuck_accelerators counts. */
+/* Beside failed devices, a list covers gangs and what muster_stuck_accelerators counts. */
 static bool is_fault_reported(struct mst_diagnosis *d, uint32_t index,
                               struct mst_gang_listing *gangs, struct mst_arena *arena)
 {
@@ -172,7 +172,10 @@ void mst_find_unstarted(struct mst_diagnosis *d)
         const bool stalls = mst_pod_unstarted(d->scenario, pod, &arena).level;
         const bool observed = has_started(d, pod) || pod->u.pod.status.container_statuses.n;
         const uint32_t level = stalls || observed ? level_of(d, pod, &arena) : MST_STALL_NONE;
-        if (!stalls && (level < MST_STALL_FAILED || !is_fault_reported(d, i, &gangs, &arena)))
+        const bool is_listed =
+            stalls || level == LEVEL_DEVICE ||
+            (level >= MST_STALL_FAILED && is_fault_reported(d, i, &gangs, &arena));
+        if (!is_listed)
             continue;
         struct mst_hold *hold = mst_hold_for_unstarted(d, i);
         /* The worst pod comes first, since the others may only wait for it. */

@@ -63,7 +63,7 @@ static void quote(const struct walk *w, struct mst_str kind, struct mst_str name
         if (!r || (r->said == MST_SAID_WARNING && r->at_s && r->at_s < w->since_s))
             continue;
         const char *message = mst_evidence_quote(MST_STR_NONE, r->message, w->arena).p;
-        if (!mst_str_contains(w->e->cause, message) &&
+        if (!mst_str_contains(w->e->cause, message) && !mst_str_contains(w->e->notes, message) &&
             !mst_str_contains(w->e->situation.evicted, message) &&
             !mst_str_contains(w->e->situation.reported, message))
             mst_add_evidence(w->e, mst_report_text(r, w->arena), w->arena);

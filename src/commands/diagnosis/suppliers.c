@@ -76,14 +76,21 @@ int64_t mst_amount_in(mst_resources list, mst_sym name)
     return -1;
 }
 
+static bool is_class(const struct search *s, mst_sym device)
+{
+    const mst_sym_list classes = mst_devices_classes(s->d->cluster->devices, s->arena);
+    MST_EACH_ITEM (class_name, classes)
+        if (*class_name == device)
+            return true;
+    return false;
+}
+
 /* Counts the devices of a resource or DeviceClass on a row. Without a row, 0 means none. */
 static int64_t offered(const struct search *s, mst_sym device, uint32_t row)
 {
     const struct mst_nodes *nodes = &s->d->cluster->nodes;
-    const mst_sym_list classes = mst_devices_classes(s->d->cluster->devices, s->arena);
-    for (uint32_t i = 0; i < classes.n; i++)
-        if (classes.v[i] == device)
-            return mst_devices_usage(s->d->cluster->devices, device, row).total;
+    if (is_class(s, device))
+        return mst_devices_published(s->d->cluster->devices, device, row);
     const uint32_t r = mst_nodes_resource_find(nodes, device);
     if (r == MST_RES_NONE)
         return 0;
@@ -232,6 +239,23 @@ static void blame(const struct search *s, const struct suspect *x, mst_sym devic
                              mst_pod_stall(s->d->scenario, x->pod, s->arena).command.p);
 }
 
+/* A driver that has been removed leaves its DeviceClass, but no pod to blame. */
+static bool miss_driver(const struct search *s, mst_sym class_name)
+{
+    struct mst_explanation *e = s->e;
+    if (!is_class(s, class_name) || offered(s, class_name, MST_ROW_NONE))
+        return false;
+    const char *name = SYM_STR(s->d, class_name).p;
+    APPEND(s->arena, e->cause, "; no node publishes any device of the class %s", name);
+    if (!e->situation.advice.n && !e->fixes.n)
+        e->situation.advice = mst_arena_printf(
+            s->arena,
+            "have the DRA driver for %s installed or repaired, or nodes with such devices added; "
+            "to see what drivers publish: kubectl get resourceslices",
+            name);
+    return true;
+}
+
 /* Returns whether a supplier was blamed. A guess yields to other advice, as an autoscaler's. */
 static bool follow(const struct search *s, mst_sym device, int64_t count)
 {
@@ -262,7 +286,10 @@ static bool follow_claim(const struct search *s, const struct mst_pod_claim *ent
     const struct mst_value *spec = claim ? mst_value_at(claim->object.source, "spec") : NULL;
     for (uint32_t i = 0; spec && i < spec->span; i++) {
         const struct mst_str klass = mst_value_text(spec + i, "deviceClassName");
-        if (klass.n && follow(s, mst_sym_of(s->d->syms, klass), 1))
+        if (!klass.n)
+            continue;
+        const mst_sym class_name = mst_sym_of(s->d->syms, klass);
+        if (follow(s, class_name, 1) || miss_driver(s, class_name))
             return true;
     }
     return false;

@@ -25,6 +25,7 @@ struct subject {
     bool in_use;  /* pods name it, even if they are not its members now */
     bool in_line; /* The summary counts it among the jobs that wait their turn, without a trial. */
     const struct subject *shown_as; /* the first of equal pods, for the others; or NULL */
+    bool speaks_for_job;            /* `events` includes those of its job's other pods or groups. */
     uint32_t events;
     uint32_t event_finding; /* the index of the finding about the events + 1; 0: none */
     const struct mst_failure_event *event; /* the newest */
@@ -149,6 +150,8 @@ void mst_doctor_check_loops(struct doctor *d);
 void mst_doctor_check_overdue(struct doctor *d);
 /* doctor_summary.c; the first notes that the newest finding is about a job that waits its turn. */
 void mst_doctor_note_turn(struct doctor *d, struct mst_ref entity);
+/* Returns the job as in "job/NAMESPACE/NAME", or an absent span if the entity has none. */
+struct mst_str mst_doctor_job_of(struct doctor *d, struct mst_ref entity);
 /* Sets `in_line` if the summary will have one row for those jobs. After the attempt. */
 void mst_doctor_find_line(struct doctor *d);
 /* Notes that the finding about the subject's Events says no more than a row for many jobs. */

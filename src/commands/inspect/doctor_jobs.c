@@ -2,6 +2,7 @@
  * doctor_jobs.c - doctor's checks of workloads, and of jobs that are blocked before placement.
  */
 #include "adapters/inference.h"
+#include "adapters/undeclared.h"
 #include "codec/doc.h"
 #include "engine/adapt.h"
 #include "forecast/start_text.h"
@@ -32,6 +33,8 @@ static void check_undeclared(struct doctor *d, const struct mst_plan *plan, stru
     const bool joins = mst_inference_joins_jobs(&in);
     if (in.declined || (pods < 2 && !joins) || !mst_engine_adapters(d->run->engine) ||
         has_group(plan))
+        return;
+    if (!in.wanted && mst_workload_is_array(plan->owner)) /* Its pods do not all run together. */
         return;
     const struct mst_adapter_settings *settings = mst_engine_adapter_settings(
         d->run->engine,

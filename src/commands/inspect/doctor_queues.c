@@ -6,8 +6,8 @@
 #include "dra/cards.h"
 #include "effects/job_log.h"
 #include "inspect/doctor_internal.h"
+#include "inspect/queue_names.h"
 #include "manifest/queue_maps.h"
-#include "remedy/nearest.h"
 #include "share/ledger.h"
 #include "share/report.h"
 
@@ -91,25 +91,6 @@ static bool has_all_namespaces(const struct doctor *d)
     return false;
 }
 
-static void report_namespace(struct doctor *d, mst_sym queue, struct mst_str ns,
-                             const struct mst_map *existing)
-{
-    struct mst_nearest nearest = { .given = ns };
-    const struct mst_map_entry *e;
-    for (uint32_t at = 0; mst_map_next(existing, &at, &e);)
-        (void)mst_nearest_consider(&nearest, (struct mst_str){ e->key, e->key_n });
-    const struct mst_str remedy =
-        nearest.best.n
-            ? TEXT(d, "did you mean %.*s? Correct the queue's namespaces", MST_ARG(nearest.best))
-            : MST_STR("correct the queue's namespaces, or create that namespace");
-    mst_findings_add(d->out,
-                     (struct mst_finding){
-                         MST_FINDING_WARNING, "queue-namespace",
-                         TEXT(d, "queue %s", text_of(d, queue)),
-                         TEXT(d, "it lists the namespace %.*s, which does not exist", MST_ARG(ns)),
-                         remedy });
-}
-
 static void check_namespaces(struct doctor *d, const struct mst_team_tree *tree)
 {
     MST_AUTO(mst_map) existing = { 0 };
@@ -118,15 +99,63 @@ static void check_namespaces(struct doctor *d, const struct mst_team_tree *tree)
     MST_EACH_ITEM (doc, d->run->server.scenario->docs)
         if (doc->object.kind == MST_KIND_NAMESPACE)
             mst_map_set(&existing, doc->object.u.meta.name, 0);
-    for (uint32_t t = MST_TEAM_ROOT + 1; t < tree->teams.n; t++) {
-        const struct mst_team *team = &tree->teams.v[t];
-        const bool inherited = team->namespaces.v == tree->teams.v[team->parent].namespaces.v;
-        if (inherited)
-            continue;
-        MST_EACH_ITEM (ns, team->namespaces)
-            if (!mst_map_has(&existing, mst_sym_str(tree->syms, *ns)))
-                report_namespace(d, team->name, mst_sym_str(tree->syms, *ns), &existing);
+    mst_check_queue_namespaces(tree, &existing, d->out);
+}
+
+/* The pods of one queue that name no user, in the first namespace that has any. */
+struct nameless {
+    mst_sym ns;
+    uint32_t pods;
+    bool in_others; /* Further namespaces have some. */
+};
+
+static bool is_capped_by_user(const struct mst_ledger *l, uint32_t pod, uint32_t leaf)
+{
+    for (uint32_t r = 0; r < l->counters.n; r++) {
+        const struct mst_balance *b = &l->accounts[leaf].of[r];
+        if (b->user_limit < b->limit && mst_ledger_amounts(l, pod)[r] > 0)
+            return true;
     }
+    return false;
+}
+
+static void report_nameless(struct doctor *d, const struct mst_ledger *l, mst_sym queue,
+                            struct nameless found)
+{
+    const struct mst_str message =
+        TEXT(d,
+             "its userLimit caps the whole namespace %s as one user, because %u of its pods name%s "
+             "none%s",
+             text_of(d, found.ns), found.pods, found.pods == 1 ? "s" : "",
+             found.in_others ? "; the same goes for other namespaces" : "");
+    const struct mst_str remedy = TEXT(d,
+                                       "unless the namespace is one person's, set the chart's "
+                                       "value nameUsers: true, or give the pods the label %.*s",
+                                       MST_ARG(mst_user_label(&l->args)));
+    mst_findings_add(d->out, (struct mst_finding){ MST_FINDING_WARNING, "queue-users",
+                                                   TEXT(d, "queue %s", text_of(d, queue)), message,
+                                                   remedy });
+}
+
+static void check_users(struct doctor *d, const struct mst_ledger *l)
+{
+    struct nameless *of_team = MST_NEW_N(&d->out->arena, struct nameless, l->tree->teams.n);
+    for (uint32_t pod = 0; pod < d->cluster->pods.n; pod++) {
+        const struct mst_pod_row *p = &d->cluster->pods.v[pod];
+        const struct mst_pod_charge charge = mst_ledger_charge(l, pod);
+        const bool counts = charge.state > MST_CHARGE_EXEMPT && charge.leaf != MST_TEAM_NONE;
+        if (!counts || p->user != p->ns || p->placeholder ||
+            !is_capped_by_user(l, pod, charge.leaf))
+            continue;
+        struct nameless *found = &of_team[charge.leaf];
+        if (!found->pods)
+            found->ns = p->ns;
+        found->pods += found->ns == p->ns;
+        found->in_others |= found->ns != p->ns;
+    }
+    for (uint32_t team = 0; team < l->tree->teams.n; team++)
+        if (of_team[team].pods)
+            report_nameless(d, l, l->tree->teams.v[team].name, of_team[team]);
 }
 
 static void check_ignored(struct doctor *d, const struct mst_team_tree *tree)
@@ -153,5 +182,6 @@ void mst_doctor_check_amounts(struct doctor *d)
         return;
     check_namespaces(d, l->tree);
     check_ignored(d, l->tree);
+    check_users(d, l);
     check_bypasses(d, l);
 }

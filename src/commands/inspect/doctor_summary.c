@@ -12,14 +12,20 @@ static bool summarises(const struct doctor *d)
     return !d->options->lists_all && !d->options->name.p && !d->options->all_remedies;
 }
 
-static struct mst_str job_key(struct doctor *d, struct mst_ref entity)
+struct mst_str mst_doctor_job_of(struct doctor *d, struct mst_ref entity)
 {
     const struct mst_entity_meta meta = mst_ref_meta(d->cluster, entity);
     const struct mst_str ns = mst_sym_str(d->cluster->syms, meta.ns);
     const struct mst_str job =
         mst_job_of_entity(d->run->server.scenario, entity.kind, ns, meta.name);
-    const struct mst_str name = job.n ? job : meta.name;
-    return TEXT(d, "%.*s/%.*s", MST_ARG(ns), MST_ARG(name));
+    return job.n ? mst_job_qualified(job, ns, &d->out->arena) : MST_STR_NONE;
+}
+
+static struct mst_str job_key(struct doctor *d, struct mst_ref entity)
+{
+    const struct mst_entity_meta meta = mst_ref_meta(d->cluster, entity);
+    const struct mst_str job = mst_doctor_job_of(d, entity);
+    return job.n ? job : TEXT(d, "%s/%.*s", text_of(d, meta.ns), MST_ARG(meta.name));
 }
 
 void mst_doctor_note_turn(struct doctor *d, struct mst_ref entity)

@@ -73,7 +73,7 @@ struct mst_limit_facts {
     struct mst_team_tree *tree;
     const struct mst_value *args, *profiles; /* the argument `queues`, and its configuration's */
     struct mst_installation planned;         /* by the chart's values */
-    struct mst_map namespace_queues;         /* namespace -> the symbol of its label */
+    struct mst_map namespace_queues;         /* namespace -> its label, or MST_SYM_NONE */
     struct mst_map owners;                   /* workload -> the symbol of its controller */
     struct mst_map kept;
     MST_VEC(struct mst_device_pod) pods;

@@ -205,7 +205,7 @@ static void inspect_queues(struct session *s)
 static void inspect_limits(struct session *s)
 {
     static const char *const lists[][2] = {
-        { "/api/v1/namespaces?limit=500&labelSelector=" MST_LABEL_QUEUE, "Namespace" },
+        { "/api/v1/namespaces?limit=500", "Namespace" },
         { "/apis/batch/v1/cronjobs?limit=100", "CronJob" },
         { "/apis/apps/v1/deployments?limit=100", "Deployment" },
         { "/apis/apps/v1/statefulsets?limit=100", "StatefulSet" },

@@ -1,12 +1,14 @@
 /*
- * preflight_queues.c - team queues that are invalid, or that muster's configuration leaves off.
+ * preflight_queues.c - team queues that are invalid, name what the cluster lacks, or are left off.
  *
- * The latter get a warning if muster takes the place of the scheduler that enforces them.
+ * The last get a warning if muster takes the place of the scheduler that enforces them.
  */
 #include "api/queue_objects.h"
 #include "config/queue_args.h"
+#include "inspect/queue_names.h"
 #include "inspect/volcano.h"
 #include "preflight/preflight.h"
+#include "share/coverage.h"
 #include "teams/document.h"
 
 static void report_first_error(struct mst_preflight *p, const struct mst_diags *diags)
@@ -80,8 +82,28 @@ void mst_preflight_inspect_queue(struct mst_preflight *p, const struct mst_docum
     mst_vec_push(&p->queues, queue);
 }
 
+/* A mistyped namespace or pool is valid, but voids a guarantee or a limit. */
+static void check_names(struct mst_preflight *p)
+{
+    const struct mst_limit_facts *f = &p->limits;
+    const struct mst_str source = mst_value_text(f->args, "source");
+    if (!f->tree || (source.n && !mst_str_is(source, "ConfigMap")))
+        return;
+    if (mst_map_has(&f->namespace_queues, MST_STR("kube-system"))) /* Files may have only some. */
+        mst_check_queue_namespaces(f->tree, &f->namespace_queues, &p->findings);
+    const struct mst_str label = mst_value_text(f->args, "poolLabel");
+    if (!label.n)
+        return;
+    const struct mst_share_gap empty =
+        mst_find_empty_pools(&p->cluster.nodes, f->tree, label, &p->findings.arena);
+    if (empty.message.n)
+        MST_PREFLIGHT_ADD(p, WARNING, "queues", MST_STR("team queues"), empty.message,
+                          empty.remedy);
+}
+
 void mst_preflight_check_queues(struct mst_preflight *p)
 {
+    check_names(p);
     for (uint32_t i = 0; i < p->queues.n; i++) {
         const struct mst_defined_queue *q = &p->queues.v[i];
         const char *source = mst_team_source_name(q->source);

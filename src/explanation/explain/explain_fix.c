@@ -162,6 +162,9 @@ void mst_explain_unremedied(struct mst_explanation *e)
                             "check that its scheduler runs, and read its log");
     else if (mst_str_is(e->short_cause, MST_CAUSE_CONTROL_PLANE))
         s->advice = MST_STR("add a worker node, or remove or tolerate that taint (not verified)");
+    else if (mst_str_is(e->short_cause, MST_CAUSE_OTHER_POOLS))
+        s->advice = MST_STR("have an administrator add one of those values, in full, to the "
+                            "queue's pools (not verified)");
     else if (mst_str_is(e->short_cause, MST_CAUSE_BAD_SELECTOR))
         s->advice = MST_STR("correct that selector, and recreate the claim (not verified)");
     else if (mst_str_is(e->short_cause, BY_EXTENDER))

@@ -70,6 +70,15 @@ static uint8_t size_block(const struct mst_advisor *a, const struct mst_amount *
     return usable > 0 ? MST_BLOCK_SIZE : MST_BLOCK_FINAL;
 }
 
+bool mst_holds_if_empty(const struct mst_advisor *a, uint32_t pod, const struct mst_usage *usage,
+                        uint32_t row)
+{
+    MST_EACH_ITEM (want, usage->amounts)
+        if (size_block(a, want, row))
+            return false;
+    return mst_room_by_claims_if_empty(a->cluster, pod, row) > 0;
+}
+
 /* Quotes the filter that rejects the node. */
 static void quote_filter(struct mst_advisor *a, const struct mst_eval *eval, uint32_t row,
                          struct mst_shortfall *s)

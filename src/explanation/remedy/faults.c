@@ -249,6 +249,42 @@ void mst_remedy_repair(struct mst_advisor *a, const struct mst_draft *base,
         mst_advisor_offer(a, &d);
 }
 
+/* Lists the nodes without the key that are large enough for the pod, those with room first. */
+static mst_row_list rows_without(struct mst_advisor *a, uint32_t pod, mst_sym key)
+{
+    const struct mst_usage *usage = mst_cluster_usage(a->cluster, a->cluster->pods.v[pod].usage);
+    mst_row_list rows = mst_advisor_rows(a, a->node_count);
+    mst_row_list busy = mst_advisor_rows(a, a->node_count);
+    for (uint32_t row = 0; row < a->node_count; row++) {
+        if (mst_nodes_label_of(a->nodes, row, key) != MST_SYM_NONE ||
+            !mst_holds_if_empty(a, pod, usage, row))
+            continue;
+        mst_row_list *list = mst_room_now(a->cluster, pod, usage, row) ? &rows : &busy;
+        list->v[list->n++] = row;
+    }
+    MST_EACH_ITEM (row, busy)
+        rows.v[rows.n++] = *row;
+    return rows;
+}
+
+/* After a pilot, its waiting pods still select the label that marked muster's nodes. */
+bool mst_dedicated_labels(struct mst_advisor *a, struct mst_draft *out)
+{
+    *out = (struct mst_draft){ 0 };
+    if (!a->templates.n)
+        return false;
+    const struct mst_template *t = a->templates.v;
+    mst_draft_load(a, NULL);
+    MST_EACH_ITEM (want, mst_advisor_class(a, t->pod)->node_selector) {
+        if (!mst_template_source(a, t, want->key).outlived)
+            continue;
+        const mst_row_list rows = rows_without(a, t->pod, want->key);
+        if (rows.n)
+            MST_ADD_EDIT(out, MST_FIX_LABEL, .key = want->key, .value = want->value, .nodes = rows);
+    }
+    return out->n > 0;
+}
+
 /* ---- restarts ---- */
 
 void mst_remedy_restart(struct mst_advisor *a, const struct mst_draft *base,

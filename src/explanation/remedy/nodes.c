@@ -24,7 +24,7 @@ static int64_t capacity(const struct mst_advisor *a, const struct mst_shortfall 
                                  s->usage.amounts.v[i].amount);
     for (uint32_t i = 0; i < classes.n; i++) {
         const int64_t wanted = mst_devices_of_pod(c->devices, classes.v[i], s->member->pod);
-        const int64_t total = wanted ? mst_devices_usage(c->devices, classes.v[i], row).total : 0;
+        const int64_t total = wanted ? mst_devices_published(c->devices, classes.v[i], row) : 0;
         pods = wanted ? MST_MIN(pods, total / wanted) : pods;
     }
     MST_EACH_ITEM (port, s->usage.ports)

@@ -71,6 +71,18 @@ bool mst_advisor_owns(struct mst_advisor *a, uint32_t pod)
 
 /* ---- values that admission adds ---- */
 
+/* Adoption gives a pod a selector and a toleration for each label of the dedicated nodes. */
+static bool is_by_adoption(const struct mst_advisor *a, const struct mst_pod *pod, mst_sym key)
+{
+    const mst_sym value = mst_labels_get(pod->spec.node_selector, key);
+    if (value == MST_SYM_NONE || !mst_is_adopted(a->syms, pod->meta.labels))
+        return false;
+    MST_EACH_ITEM (toleration, pod->spec.tolerations)
+        if (toleration->key == key && toleration->value == value)
+            return true;
+    return false;
+}
+
 struct mst_source mst_template_source(struct mst_advisor *a, const struct mst_template *t,
                                       mst_sym key)
 {
@@ -89,7 +101,13 @@ struct mst_source mst_template_source(struct mst_advisor *a, const struct mst_te
             out.runtime_class = strcmp(x->kind, "RuntimeClass") == 0 ? x->name : out.runtime_class;
         }
     mst_vec_done(&all);
-    if (!*out.text && e->stored)
+    if (*out.text || !e->stored)
+        return out;
+    out.outlived = is_by_adoption(a, &e->object->u.pod, key) &&
+                   mst_labels_get(e->admission->installation.nodes, key) == MST_SYM_NONE;
+    if (out.outlived)
+        out.other = "the pod's adoption, when muster still had dedicated nodes";
+    else
         out.other = a->catalog->selector_source(a->catalog->ctx, e, key, &a->arena);
     if (out.other)
         out.text = MST_PHRASE(a, "; that selector comes from %s", out.other);

@@ -40,12 +40,12 @@ static uint32_t next_to_stop(const int64_t *held, uint32_t count, int64_t amount
     return best;
 }
 
-static void propose_stop(struct mst_advisor *a, struct excess x, bool only_own)
+/* The remedy says how much it frees of the column `named`, which may be MST_RES_NONE. */
+static void propose_stop(struct mst_advisor *a, struct excess x, bool only_own, uint32_t named)
 {
     const mst_sym user = a->cluster->pods.v[a->pending.v[0]].user;
     const struct mst_cluster *c = a->cluster;
     const mst_charged_pods *charged = &x.ledger->accounts[x.leaf].pods;
-    const struct mst_team_counter *counter = &x.ledger->counters.v[x.counter];
     int64_t *held = MST_NEW_N(&a->arena, int64_t, c->pods.n + 1); /* by job */
     struct mst_edit e = { MST_FIX_FREE, .pods = mst_advisor_rows(a, c->pods.n) };
     MST_EACH_ITEM (pod, *charged)
@@ -62,9 +62,28 @@ static void propose_stop(struct mst_advisor *a, struct excess x, bool only_own)
             if (mst_pod_is_placed(&c->pods.v[pod]) && mst_advisor_ending(a, pod).job == job)
                 e.pods.v[e.pods.n++] = pod;
     }
-    const uint32_t resource = mst_nodes_resource_find(a->nodes, counter->resource);
     if (e.pods.n)
-        propose(a, mst_free_edit(a, resource, e.pods));
+        propose(a, mst_free_edit(a, named, e.pods));
+}
+
+static uint32_t column_of(const struct mst_advisor *a, struct excess x)
+{
+    return mst_nodes_resource_find(a->nodes, x.ledger->counters.v[x.counter].resource);
+}
+
+/* Any of the user's own jobs may be in the way. The remedy names what the nodes lack, if any. */
+static void propose_own_stops(struct mst_advisor *a, const struct mst_ledger *l,
+                              struct mst_ledger_job job)
+{
+    struct mst_shortfall s;
+    mst_draft_diagnose(a, &(struct mst_draft){ 0 }, &s);
+    const uint32_t lacked = s.member && !s.everywhere ? s.resource : (uint32_t)MST_RES_NONE;
+    mst_draft_load(a, NULL);
+    for (uint32_t r = 0; r < l->counters.n; r++) {
+        const bool has_user_limit = l->accounts[job.leaf].of[r].user_limit != MST_TEAM_UNLIMITED;
+        if (job.next[r] && (l->counters.v[r].shared || has_user_limit))
+            propose_stop(a, (struct excess){ l, job.leaf, r, job.next[r] }, true, lacked);
+    }
 }
 
 /* Drops pods of the largest role, and leaves at least one. Without a ledger, it counts pods. */
@@ -100,8 +119,8 @@ static void propose_within(struct mst_advisor *a, struct excess x, bool started)
 {
     if (x.amount <= 0)
         return;
-    propose_stop(a, x, true);
-    propose_stop(a, x, false);
+    propose_stop(a, x, true, column_of(a, x));
+    propose_stop(a, x, false, column_of(a, x));
     if (!started)
         propose_shrink(a, x);
 }
@@ -166,7 +185,7 @@ static void propose_for_team(struct mst_advisor *a, const struct mst_ledger *l)
         if (a->catalog->proposing.user_capped && own->user_limit != MST_TEAM_UNLIMITED) {
             struct excess x = { l, job.leaf, r, job.next[r] - own->user_limit };
             x.amount += usage_of_user(a, x);
-            propose_stop(a, x, true);
+            propose_stop(a, x, true, column_of(a, x));
         }
         int64_t room = MST_TEAM_UNLIMITED;
         for (uint32_t t = job.leaf; t != MST_TEAM_ROOT; t = l->tree->teams.v[t].parent)
@@ -175,9 +194,8 @@ static void propose_for_team(struct mst_advisor *a, const struct mst_ledger *l)
         const int64_t guaranteed = own->guarantee - own->usage;
         if (own->guarantee && guaranteed < room)
             propose_within(a, (struct excess){ l, job.leaf, r, job.next[r] - guaranteed }, started);
-        if (l->counters.v[r].shared || own->user_limit != MST_TEAM_UNLIMITED)
-            propose_stop(a, (struct excess){ l, job.leaf, r, job.next[r] }, true);
     }
+    propose_own_stops(a, l, job);
     const struct mst_pod_row *p = &a->cluster->pods.v[a->pending.v[0]];
     const bool may_help = a->catalog->proposing.user_capped ||
                           (a->catalog->proposing.thorough && !l->args.ignores_users);

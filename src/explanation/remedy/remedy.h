@@ -176,6 +176,7 @@ typedef enum {
 #define MST_FIELD_CLASS "priorityClassName"
 
 /* These are short causes for which there is advice, but no remedy to try. */
+#define MST_CAUSE_OTHER_POOLS "no suitable node in its queue's pools"
 #define MST_CAUSE_CONTROL_PLANE "the control plane's taint"
 #define MST_CAUSE_BAD_SELECTOR "a device selector fails"
 

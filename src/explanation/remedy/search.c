@@ -248,6 +248,8 @@ static void advise_on_all_bases(struct mst_advisor *a, bool remedies)
         (void)mst_remedy_required(a, true, &base);
         advise(a, &base, false, true);
     }
+    if (remedies && a->steps > 0 && mst_dedicated_labels(a, &base))
+        advise(a, &base, false, true);
     mst_remedy_reshape(a);
 }
 

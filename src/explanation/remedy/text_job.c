@@ -269,6 +269,8 @@ static bool selector_fields(struct mst_writing *w)
         if (class.n)
             note = MST_PHRASE(w->a, " (use a RuntimeClass other than %.*s, or have it changed)",
                               MST_ARG(class));
+        else if (source.outlived)
+            note = " (new pods lack it, so resubmit the job)";
         else if (source.other)
             note =
                 MST_PHRASE(w->a, " (have that changed in %s, then resubmit the job)", source.other);

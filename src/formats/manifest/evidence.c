@@ -10,6 +10,10 @@
 #include "controllers/plan.h"
 
 /* The reasons of the Event that a scheduler puts on each pod that it evicts. */
+/* A working kubelet sends these Warnings about its settings (kubernetes v1.37 pkg/kubelet). */
+#define KUBELET_NOTICES                                                                            \
+    "CgroupV1 InvalidDiskCapacity PossibleMemoryBackedVolumesOnDisk CheckLimitsForResolvConf "     \
+    "MissingClusterDNS"
 #define VICTIM_REASONS "Preempted Moved GangReleased"
 
 enum { QUOTE_BYTES_MAX = 1024 };
@@ -93,6 +97,8 @@ struct mst_failure_event *mst_evidence_add_event(struct mst_evidence *evidence,
                                    .failed = !mst_str_is(mst_value_text(event, "type"), "Normal") };
     if (!may_report(event, subject))
         return NULL;
+    if (mst_str_is(e.kind, "Node") && mst_word_in(e.reason, KUBELET_NOTICES))
+        return NULL; /* The newest Warning is quoted, so this one could hide the telling one. */
     if (mst_str_is(e.reason, "InspectFailed")) /* An invalid image's name may be a credential. */
         e.message = MST_STR_NONE;
     for (size_t i = 0; i < MST_COUNT(times); i++)

@@ -4,6 +4,7 @@
 #include "adapters/undeclared.h"
 
 #include "adapters/owners_internal.h"
+#include "adapters/ranks.h"
 
 /* It leaves the key in a->key. */
 static struct mst_undeclared *find(struct mst_adapters *a, mst_kind kind, mst_sym ns,
@@ -29,12 +30,24 @@ static int64_t minimum_of(const struct mst_value *job, const struct mst_inferenc
                : 0;
 }
 
+bool mst_workload_is_array(const struct mst_value *manifest)
+{
+    const struct mst_value *roles = mst_value_at(manifest, "spec.replicatedJobs");
+    if (!roles || roles->type != MST_ARRAY || !roles->n)
+        return mst_job_has_waves(manifest);
+    MST_EACH_ELEMENT (role, roles)
+        if (!mst_job_has_waves(mst_value_at(role, "template")))
+            return false;
+    return true;
+}
+
 void mst_undeclared_set(struct mst_adapters *a, const struct mst_object *object,
                         const struct mst_inference *in)
 {
     const struct mst_meta *meta = &object->u.meta;
     const struct mst_str outer = meta->owners.n ? meta->owners.v->kind : MST_STR("");
-    const bool open = in && !in->declined && !in->obstacle.n && !mst_str_is(outer, "RayService");
+    const bool open = in && !in->declined && !in->obstacle.n && !mst_str_is(outer, "RayService") &&
+                      (in->wanted || !mst_workload_is_array(object->source));
     const bool foreign = open && mst_scheduler_groups_pods(in->scheduler);
     const int64_t own = open ? minimum_of(object->source, in) : 0;
     const int64_t min = foreign && !own ? mst_inference_largest(in) : own;

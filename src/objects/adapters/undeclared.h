@@ -5,7 +5,8 @@
  * and SkyPilot's clusters, once per job and run of the scheduler. It skips a job that already has
  * the pods that its gang would need.
  *
- * Owns: a record for each such workload object. A service or a job that has declined has none.
+ * Owns: a record for each such workload object. Services, arrays and jobs that have declined
+ *       have none.
  */
 #ifndef MST_ADAPTERS_UNDECLARED_H
 #define MST_ADAPTERS_UNDECLARED_H
@@ -21,6 +22,8 @@ struct mst_undeclared {
     bool checked, reported; /* These belong to the caller, and are false for a new object. */
 };
 
+/* Returns whether a Job, or each role of a JobSet, has more completions than pods at once. */
+bool mst_workload_is_array(const struct mst_value *manifest);
 /* `in` is NULL if the object has been deleted. */
 void mst_undeclared_set(struct mst_adapters *a, const struct mst_object *object,
                         const struct mst_inference *in);

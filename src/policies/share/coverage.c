@@ -2,7 +2,10 @@
  * coverage.c - where the amounts that the queues name and the cluster's accelerators miss each
  * other.
  */
+#include "share/coverage.h"
+
 #include "api/device_names.h"
+#include "base/sort.h"
 #include "dra/gpus.h"
 #include "dra/report.h"
 #include "packing/accelerators.h"
@@ -87,6 +90,72 @@ struct mst_str mst_share_overpromise_text(struct mst_engine *engine, uint32_t co
                             mst_share_amount_text(name, provided, arena).p);
 }
 
+struct mst_str mst_quoted_pools(const struct mst_syms *syms, mst_sym_list pools,
+                                struct mst_arena *arena)
+{
+    constexpr uint32_t shown_max = 8;
+    MST_AUTO(mst_buf) text = { 0 };
+    for (uint32_t i = 0; i < MST_MIN(pools.n, shown_max); i++)
+        mst_buf_printf(&text, "%s\"%.*s\"", i ? ", " : "", MST_ARG(mst_sym_str(syms, pools.v[i])));
+    if (pools.n > shown_max)
+        mst_buf_printf(&text, " and %u more", pools.n - shown_max);
+    return mst_arena_printf(arena, "%.*s", MST_ARG(text));
+}
+
+/* Nodes without the label are rare, so their pool is missed only by a queue that has no other. */
+static bool is_missed(const struct mst_team_tree *tree, mst_sym pool)
+{
+    if (pool != MST_SYM_EMPTY)
+        return true;
+    MST_EACH_ITEM (team, tree->teams)
+        if (team->leaf && !team->implicit && team->pools.n == 1 && team->pools.v[0] == pool)
+            return true;
+    return false;
+}
+
+struct mst_share_gap mst_find_empty_pools(const struct mst_nodes *nodes,
+                                          const struct mst_team_tree *tree, struct mst_str label,
+                                          struct mst_arena *arena)
+{
+    MST_AUTO(mst_map) seen = { 0 };
+    const mst_sym key = mst_sym_find(nodes->syms, label);
+    mst_sym_list present = { MST_NEW_N(arena, mst_sym, nodes->count), 0 };
+    mst_sym_list absent = { MST_NEW_N(arena, mst_sym, tree->pools.n), 0 };
+    for (uint32_t row = 0; row < nodes->count; row++) {
+        const mst_sym pool = MST_MAX(mst_nodes_label_of(nodes, row, key), (mst_sym)MST_SYM_EMPTY);
+        if (mst_map_set(&seen, MST_KEY(pool), 0) && pool != MST_SYM_EMPTY)
+            present.v[present.n++] = pool;
+    }
+    MST_EACH_ITEM (pool, tree->pools)
+        if (!mst_map_has(&seen, MST_KEY(*pool)) && is_missed(tree, *pool))
+            absent.v[absent.n++] = *pool;
+    if (!absent.n || !nodes->count)
+        return (struct mst_share_gap){ 0 };
+    mst_sort(present.v, present.n, sizeof(*present.v), mst_sym_compare, nodes->syms);
+    const struct mst_str named =
+        mst_arena_printf(arena, "the queues name the pool%s %s", mst_plural(absent.n),
+                         mst_quoted_pools(nodes->syms, absent, arena).p);
+    if (!present.n)
+        return (struct mst_share_gap){
+            mst_arena_printf(arena, "%s, but no node has the label %.*s", named.p, MST_ARG(label)),
+            MST_STR("unless such nodes are yet to come, label the nodes or correct poolLabel"),
+        };
+    return (struct mst_share_gap){
+        mst_arena_printf(arena, "%s, but the nodes' label %.*s has only the value%s %s", named.p,
+                         MST_ARG(label), mst_plural(present.n),
+                         mst_quoted_pools(nodes->syms, present, arena).p),
+        MST_STR("unless such nodes are yet to come, name each pool by its label's whole value"),
+    };
+}
+
+static bool is_of_empty_pool(const struct mst_share *s, uint32_t counter)
+{
+    const struct mst_syms *syms = s->engine->syms;
+    const struct mst_str pool =
+        mst_amount_pool(mst_sym_str(syms, s->ledger.counters.v[counter].name));
+    return pool.n && !(s->pools.present & mst_pool_named(s, mst_sym_find(syms, pool)));
+}
+
 mst_share_gaps mst_share_find_gaps(struct mst_engine *engine, struct mst_arena *arena)
 {
     const struct mst_cluster *c = &engine->cluster;
@@ -97,7 +166,11 @@ mst_share_gaps mst_share_find_gaps(struct mst_engine *engine, struct mst_arena *
     const struct mst_accelerators found = mst_accelerators_find(c, (mst_sym_list){ 0 });
     const mst_sym_list classes = mst_devices_classes(c->devices, arena);
     mst_share_gaps gaps = { .v = MST_NEW_N(arena, struct mst_share_gap,
-                                           l->counters.n + found.n + classes.n + 1) };
+                                           l->counters.n + found.n + classes.n + 2) };
+    const struct mst_share_gap empty =
+        mst_find_empty_pools(&c->nodes, l->tree, l->args.pool_label, arena);
+    if (empty.message.n)
+        add(&gaps, empty.message, empty.remedy);
     add_partitions(s, &gaps, arena);
     for (uint32_t r = 0; r < l->counters.n; r++) {
         const struct mst_str overpromise = mst_share_overpromise_text(engine, r, arena);
@@ -105,7 +178,8 @@ mst_share_gaps mst_share_find_gaps(struct mst_engine *engine, struct mst_arena *
             add(&gaps, overpromise,
                 MST_STR("unless more nodes are to come, lower the guarantees, or a team can wait "
                         "within its own"));
-        else if (!s->supplies[r].nodes && !s->supplies[r].devices && has_amount(s, r))
+        else if (!s->supplies[r].nodes && !s->supplies[r].devices && has_amount(s, r) &&
+                 !is_of_empty_pool(s, r))
             add(&gaps,
                 mst_arena_printf(arena, "the queues name %s, which no schedulable node provides",
                                  mst_sym_str(c->syms, l->counters.v[r].name).p),

@@ -23,17 +23,75 @@ mst_sym_list mst_devices_classes(const struct mst_devices *d, struct mst_arena *
     return names;
 }
 
+/* A device that takes counters, and so may overlap others. */
+struct partition {
+    struct mst_node_pool *pool;
+    const struct mst_offer *offer;
+    int64_t share;
+    uint32_t position;
+    bool taken;
+};
+typedef MST_VEC(struct partition) partitions;
+
 struct tally {
     const struct mst_class_row *klass;
-    bool overlaps;        /* a partition without counters left is used */
+    bool overlaps;        /* Partitions count only as far as they can be allocated together. */
     struct mst_map *seen; /* devices of multi-node pools; NULL: there is one node */
     struct mst_device_usage usage;
 };
+
+static int smallest_first(const void *a, const void *b, void *)
+{
+    const struct partition *x = a, *y = b;
+    return x->share != y->share ? mst_order(x->share, y->share)
+                                : mst_order(x->position, y->position);
+}
+
+/* Returns how many the counters cover together, and leaves those as they were. */
+static int64_t count_together(partitions *all, bool only_free)
+{
+    int64_t count = 0;
+    MST_EACH_ITEM (p, *all) {
+        p->taken = !(only_free && p->offer->account->charges.n) &&
+                   mst_counters_cover(p->pool, p->offer->device);
+        if (p->taken)
+            (void)mst_counters_add(p->pool, p->offer->device, -1);
+        count += p->taken;
+    }
+    MST_EACH_ITEM (p, *all)
+        if (p->taken)
+            (void)mst_counters_add(p->pool, p->offer->device, +1);
+    return count;
+}
+
+/* With +1, the node's counters are as if nothing were allocated. -1 undoes that. */
+static void refund(const struct mst_node_devices *node, int sign)
+{
+    const struct mst_offer *offer;
+    for (struct mst_cursor at = { 0 }; (offer = mst_offer_next(node, &at));)
+        if (offer->account->charges.n)
+            (void)mst_counters_add(&node->pools.v[at.pool], offer->device, sign);
+}
+
+static void tally_partitions(const struct mst_node_devices *node, partitions *all, struct tally *t)
+{
+    int64_t allocated = 0;
+    MST_EACH_ITEM (p, *all)
+        allocated += p->offer->account->charges.n > 0;
+    mst_sort(all->v, all->n, sizeof(*all->v), smallest_first, NULL);
+    const int64_t free = count_together(all, true);
+    refund(node, +1);
+    const int64_t total = MST_MAX(count_together(all, false), allocated + free);
+    refund(node, -1);
+    t->usage.total += total;
+    t->usage.used += total - free;
+}
 
 static void tally_node(struct mst_devices *d, uint32_t row, struct tally *t)
 {
     const struct mst_node_devices *node = mst_node_devices(d, row);
     const struct mst_offer *offer;
+    partitions overlapping = { 0 };
     for (struct mst_cursor at = { 0 }; (offer = mst_offer_next(node, &at));) {
         struct mst_node_pool *pool = &node->pools.v[at.pool];
         if (!mst_offer_reaches(d, offer, row) || !mst_class_includes(d, t->klass, offer))
@@ -41,17 +99,26 @@ static void tally_node(struct mst_devices *d, uint32_t row, struct tally *t)
         if (t->seen && pool->pool->node == MST_SYM_NONE &&
             !mst_map_set(t->seen, MST_KEY(offer->account->id), 0))
             continue;
+        if (t->overlaps && offer->device->consumes.n) {
+            const struct partition p = { pool, offer, mst_counters_share(pool, offer->device),
+                                         .position = overlapping.n };
+            mst_vec_push(&overlapping, p);
+            continue;
+        }
         t->usage.total++;
-        t->usage.used +=
-            offer->account->charges.n || (t->overlaps && !mst_counters_cover(pool, offer->device));
+        t->usage.used += offer->account->charges.n > 0;
     }
+    if (overlapping.n)
+        tally_partitions(node, &overlapping, t);
+    mst_vec_done(&overlapping);
 }
 
-struct mst_device_usage mst_devices_usage(struct mst_devices *d, mst_sym class_name, uint32_t row)
+static struct mst_device_usage tally_class(struct mst_devices *d, mst_sym class_name, uint32_t row,
+                                           bool overlaps)
 {
     MST_AUTO(mst_map) seen = { 0 };
     struct tally t = { .klass = mst_map_get_ptr(&d->classes, MST_KEY(class_name)),
-                       .overlaps = true,
+                       .overlaps = overlaps,
                        .seen = &seen };
     mst_assert(t.klass);
     if (row != MST_ROW_NONE)
@@ -59,6 +126,16 @@ struct mst_device_usage mst_devices_usage(struct mst_devices *d, mst_sym class_n
     for (uint32_t i = 0; row == MST_ROW_NONE && i < d->cluster->nodes.count; i++)
         tally_node(d, i, &t);
     return t.usage; /* NOLINT(clang-analyzer-core.StackAddressEscape): `usage` has no pointer. */
+}
+
+struct mst_device_usage mst_devices_usage(struct mst_devices *d, mst_sym class_name, uint32_t row)
+{
+    return tally_class(d, class_name, row, true);
+}
+
+int64_t mst_devices_published(struct mst_devices *d, mst_sym class_name, uint32_t row)
+{
+    return tally_class(d, class_name, row, false).total;
 }
 
 struct mst_device_usage mst_devices_resource_usage(struct mst_devices *d, mst_sym resource,
