@@ -24,7 +24,23 @@ empty, because a right to create cannot be limited to names.
   subjects: [{kind: ServiceAccount, name: muster-forecast, namespace: {{ quote .Release.Namespace }}}]
 {{- end }}
 
-{{/* Apart from those answers, the account of the forecast may read, and write Events. */}}
+{{/*
+The right to write the ConfigMaps muster-jobs. Server-side apply names what it creates, so resourceNames bounds that too.
+The pod makes this role their owner, and so they are deleted with it.
+*/}}
+{{- define "muster.forecastJobs" }}
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: ClusterRole
+  metadata: {name: muster-jobs}
+  rules: [{apiGroups: [""], resources: [configmaps], resourceNames: [muster-jobs], verbs: [list, create, patch, delete]}]
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: ClusterRoleBinding
+  metadata: {name: muster-jobs}
+  roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: muster-jobs}
+  subjects: [{kind: ServiceAccount, name: muster-forecast, namespace: {{ quote .Release.Namespace }}}]
+{{- end }}
+
+{{/* Apart from those ConfigMaps, the account of the forecast may read, and write Events. */}}
 {{- define "muster.forecastAccess" }}
 - apiVersion: v1
   kind: ServiceAccount
@@ -32,7 +48,9 @@ empty, because a right to create cannot be limited to names.
 - apiVersion: rbac.authorization.k8s.io/v1
   kind: ClusterRole
   metadata: {name: muster-forecast}
-  rules: [{apiGroups: [""], resources: [events], verbs: [create, patch]}]
+  rules:
+  - {apiGroups: [""], resources: [events], verbs: [create, patch]}
+  - {apiGroups: [rbac.authorization.k8s.io], resources: [clusterroles], resourceNames: [muster-jobs], verbs: [get]}
 {{- range $binding, $role := dict "muster-forecast" "muster-forecast" "muster-forecast-reader" "muster-reader" }}
 - apiVersion: rbac.authorization.k8s.io/v1
   kind: ClusterRoleBinding
@@ -75,6 +93,11 @@ empty, because a right to create cannot be limited to names.
 {{- $_ = set $deployment.spec "replicas" (min 1 $root.Values.replicas) }}
 {{- range append (include "muster.forecastAccess" $root | fromYamlArray) $deployment }}
   {{- include "muster.object" (list $root . $root.Release.Namespace) }}
+{{- end }}
+{{- if ne (toString $values.configMaps) "false" }}
+  {{- range include "muster.forecastJobs" $root | fromYamlArray }}
+    {{- include "muster.object" (list $root . $root.Release.Namespace) }}
+  {{- end }}
 {{- end }}
 {{- range include "muster.forecastAnswers" $root | fromYamlArray }}
   {{- include "muster.object" (list $root . "kube-system") }}

@@ -64,7 +64,7 @@ def check_rights(env, user):
         assert not any(may(env, f"system:serviceaccount:{other}", verb, NAMES[0]) for verb in ("get", "list", "patch"))
     done = user.muster("jobs", "-o", "json")
     answer = json.loads(done.stdout)
-    assert answer["source"] == "events" and answer["items"][0]["position"] == 1 and "hidden" not in done.stdout, done
+    assert answer["source"] == "published" and answer["items"][0]["position"] == 1 and "hidden" not in done.stdout, done
     assert done.stderr.count("\n") == 1 and "you may not list" in done.stderr, done
     done = subprocess.run([env.command[0], "jobs", "-A", *user.flags[:2]], capture_output=True, text=True, check=False)
     assert done.returncode == 1 and not done.stdout and "muster-reader" in done.stderr, done

@@ -90,7 +90,8 @@ def check_commands(user, row):
     for words in ("jobs",), ("status",), ("status", "job/second"), ("forecast",), ("explain", "job", "second"):
         done = user.muster(*words, "-o", "wide")
         assert done.returncode in (0, 3) and "second" in done.stdout and "hidden" not in done.stdout, done
-        assert re.fullmatch(f"muster: you may not list .* Events of namespace {user.env.ns}\n", done.stderr), done
+        age = "" if words[0] == "status" else "muster: states are live; .* from the ConfigMap muster-jobs\n"
+        assert re.fullmatch(f"muster: you may not list .* Events of namespace {user.env.ns}\n{age}", done.stderr), done
         assert words[0] == "status" or row["expectedStart"] in done.stdout, done
     refused = user.muster("doctor")
     assert refused.returncode == 1 and "muster-reader" in refused.stderr, refused
@@ -107,7 +108,7 @@ def researcher_sees_the_queue(env):
                     lambda: user.rows().get("second", {}).get("position") == 2)
         publisher = procs.Program("forecast", forecast_command(env), env.plane.path("forecast.log")).start()
         try:
-            procs.until("the starts are published", 30, lambda: "ExpectedStart" in user.describe("second"))
+            procs.until("the starts are published", 30, lambda: "mapsWritten" in publisher.tail())
         finally:
             publisher.stop()
         rows = user.rows()
@@ -140,12 +141,13 @@ def check_broken_webhook(env):
     try:
         time.sleep(3)
         env.pod("last", cpu=str(CPU), activeDeadlineSeconds=3600)
-        assert publish_once(env, code=3) == {"waiting": 2, "written": 1, "refused": 1, "postponed": 0, "configMaps": 16}
+        assert publish_once(env, code=3).items() >= {"waiting": 2, "written": 1, "refused": 1, "postponed": 0,
+                                                     "configMaps": 16, "mapsRefused": 0}.items()
     finally:
         env.plane.kubectl("delete", "validatingwebhookconfiguration", other)
 
 
-@test("the forecast's account writes only Events and its answers: at most 200 Events in a round, and only news")
+@test("the forecast's account writes only Events and its ConfigMaps: at most 200 Events in a round, and only news")
 def researcher_events_are_bounded(env):
     count = int(os.environ.get("WAITING_JOBS", "210"))
     with behind_a_neighbour(env, 3600):
@@ -162,5 +164,6 @@ def researcher_events_are_bounded(env):
         check_broken_webhook(env)
         rights = env.plane.kubectl("auth", "can-i", "--list", "--no-headers", f"--as={ACCOUNT}").splitlines()
         writes = [line.split()[0] for line in rights if re.search(r"create|update|patch|delete|\[\*\]$", line)]
-        assert [w for w in writes if not w.startswith("selfsubject")] == ["events"], rights
+        assert [w for w in writes if not w.startswith("selfsubject")] == ["events", "configmaps"], rights
+        assert any(re.match(r"configmaps +\[\] +\[muster-jobs\] ", line) for line in rights), rights
         assert not any(line.startswith("secrets") for line in rights), rights

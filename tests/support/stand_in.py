@@ -158,6 +158,15 @@ class StandIn(http.server.ThreadingHTTPServer):
         for name in ANSWERS:
             self.put({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name, "namespace": "kube-system"}})
 
+    def add_jobs_role(self) -> None:
+        """Create the owner of the ConfigMaps muster-jobs, as the chart does."""
+        self.put({"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole",
+                  "metadata": {"name": "muster-jobs", "uid": "role"}})
+
+    def jobs_maps(self) -> dict[str, Json]:
+        return {ns: json.loads(stored.text) for (ns, name), stored in self.objects["v1", "configmaps"].items()
+                if name == "muster-jobs"}
+
     def served(self) -> dict[str, set[str]]:
         plurals = defaultdict(set, {version: set(names.split()) for version, names in BUILT_IN.items()})
         for version, plural in list(self.objects):
@@ -215,6 +224,18 @@ class StandIn(http.server.ThreadingHTTPServer):
             return refusal(410, "The provided continue parameter is too old") if expires else refusal(503, "not now")
         return None
 
+    def write_checked(self, method: str, given: Json, old: Json | None) -> Answer:
+        """Apply or delete under the preconditions. A resourceVersion does not keep an apply from creating."""
+        wanted = given.get("preconditions") or given["metadata"]
+        compared = ("uid", "resourceVersion") if old else ("uid",)
+        if any(key in wanted and wanted[key] != (old["metadata"].get(key) if old else None) for key in compared):
+            return refusal(409, "the object has been modified")
+        if old and method == "DELETE":
+            self.change(old, "DELETED")
+        else:
+            self.change((old or {}) | given)
+        return 200, b"{}"
+
     def answer(self, method: str, target: str, body: bytes) -> Answer:
         url = urlsplit(target)
         (odd, path), query = ODDITY.findall(url.path)[0], dict(parse_qsl(url.query))
@@ -234,6 +255,8 @@ class StandIn(http.server.ThreadingHTTPServer):
         if not name:
             return 200, self.page(version, plural, namespace, query, odd)
         stored = self.objects.get((version, plural), {}).get((namespace or "", name))
+        if method == "DELETE" or (plural == "configmaps" and "force" in query):
+            return self.write_checked(method, json.loads(body), json.loads(stored.text) if stored else None)
         if method == "PATCH" and (stored or plural == "events"):
             self.put((json.loads(stored.text) if stored else {}) | json.loads(body))
             return 200, b"{}"
@@ -257,7 +280,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.server.sent += len(piece)
             self.wfile.write(piece)
 
-    do_PATCH = do_GET
+    do_PATCH = do_DELETE = do_GET
 
     def date_time_string(self, timestamp: float | None = None) -> str:
         return email.utils.formatdate(self.server.now or time.time(), usegmt=True)

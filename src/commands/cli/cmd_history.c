@@ -3,6 +3,7 @@
  */
 #include "analysis/accounting_print.h"
 #include "api/names.h"
+#include "cli/jobs_map_fetch.h"
 #include "cli/live.h"
 #include "cli/stored_accounts.h"
 #include "cli/trace_input.h"
@@ -206,6 +207,34 @@ static const char *beyond_accounts(const struct mst_args *args,
     return NULL;
 }
 
+/* The ConfigMap muster-jobs has the totals of a namespace's teams, and -n says whose to read. */
+static bool is_about_teams(const struct mst_args *args, struct mst_accounting_query query)
+{
+    query.ns = NULL;
+    return query.by_team && !query.by_user && !query.users &&
+           !mst_args_has(args, "all-namespaces") && !beyond_accounts(args, &query);
+}
+
+/* Returns false if that ConfigMap has no accounts. Otherwise it sets the exit code. */
+static bool answer_tenant(const struct mst_args *args, struct mst_live *live,
+                          struct mst_accounting_query query, int *ret_code)
+{
+    MST_AUTO(mst_stored_jobs_map) own = { 0 };
+    MST_AUTO(mst_stored_accounts) stored = { .accounts.syms = mst_syms_new() };
+    if (!mst_jobs_map_fetch(live, mst_jobs_map_namespace(live, args), &own) ||
+        !mst_jobs_map_accounts(&own, &stored.accounts))
+        return false;
+    query.ns = NULL;
+    MST_AUTO(mst_accounting) accounting = mst_accounting_of_accounts(&stored.accounts, &query);
+    accounting.now_s = own.head.at_s; /* The copy's age is no sign of a silent scheduler. */
+    *ret_code = answer(args, &accounting);
+    mst_jobs_map_tell_age(live,
+                          "you may not read the accounts, so these are only the namespace's "
+                          "teams,",
+                          &own.answers);
+    return true;
+}
+
 static int answer_totals(const struct mst_args *args, struct mst_live *live,
                          struct mst_accounting_query query)
 {
@@ -214,14 +243,15 @@ static int answer_totals(const struct mst_args *args, struct mst_live *live,
     if (code)
         return code;
     const char *beyond = beyond_accounts(args, &in_utc);
-    if (beyond)
+    const bool about_teams = is_about_teams(args, in_utc);
+    if (beyond && !about_teams)
         return answer_from_history(args, live, query, beyond);
     MST_AUTO(mst_stored_accounts) stored = { 0 };
     code = mst_stored_accounts_fetch(live, args, &stored);
-    if (code)
+    if (code || (stored.forbidden && about_teams && answer_tenant(args, live, in_utc, &code)))
         return code;
-    if (stored.lack)
-        return answer_from_history(args, live, query, stored.lack);
+    if (beyond || stored.lack)
+        return answer_from_history(args, live, query, beyond ? beyond : stored.lack);
     MST_AUTO(mst_accounting) accounting = mst_accounting_of_accounts(&stored.accounts, &in_utc);
     accounting.now_s = mst_client_server_time(live->client);
     return answer(args, &accounting);
@@ -306,6 +336,7 @@ const struct mst_command mst_command_history = {
         "By default it reads the cluster's objects, for which one namespace's rights suffice.\n"
         "Deleted jobs and evicted pods are missing there; the scheduler's log has them. With team\n"
         "queues, so do its accounts, which give the totals of whole months for all namespaces.\n"
+        "If you may not read those, --by team gives your teams' from the ConfigMap muster-jobs.\n"
         "\n"
         "Exit code 0: success, also without jobs. 2: invalid input. 1: the cluster is unreachable\n"
         "or denies access.",

@@ -7,7 +7,11 @@
 
 #include "api/names.h"
 #include "cli/job_view.h"
+#include "cli/jobs_map_fetch.h"
+#include "cli/live_get.h"
+#include "cli/published_maps.h"
 #include "cli/setup.h"
+#include "inspect/namespace_queues.h"
 #include "inspect/top.h"
 #include "inspect/top_users.h"
 #include "inspect/workload_notes.h"
@@ -50,26 +54,83 @@ static int print_rows(struct mst_top *top, const struct mst_args *args)
     return print(&out, args);
 }
 
-static int show_queues(struct mst_run *run, const struct mst_args *args)
+static int print_queues(const struct mst_queues_view *view, const struct mst_args *args)
 {
     const bool wide = strcmp(mst_args_text(args, "output", "table"), "wide") == 0;
-    MST_AUTO(mst_arena) arena = { 0 };
     MST_AUTO(mst_buf) out = { 0 };
+    if (wants_table(args)) {
+        const struct mst_queues_printing how = { mst_colours_wanted(), wide,
+                                                 .only_rows = mst_args_has(args, "no-headers") };
+        mst_queues_print(view, how, &out);
+    } else {
+        mst_queues_json(view, &(struct mst_json_writer){ .out = &out, .indent = 2 });
+        mst_buf_char(&out, '\n');
+    }
+    return print(&out, args);
+}
+
+static mst_strs teams_in(struct mst_engine *engine, struct mst_str ns, struct mst_arena *arena)
+{
+    const struct mst_cluster *c = mst_engine_cluster(engine);
+    mst_strs teams = { MST_NEW_N(arena, struct mst_str, c->pods.n + 1), 0 };
+    for (uint32_t row = 0; row < c->pods.n; row++)
+        if (c->pods.v[row].live && mst_str_eq(mst_sym_str(c->syms, c->pods.v[row].ns), ns))
+            teams.v[teams.n++] = mst_share_leaf_name(engine, mst_pod_ref(row));
+    return teams;
+}
+
+static int show_queues(struct mst_run *run, const struct mst_args *args)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
     const struct mst_queues_view view =
         mst_queues_view_of(run->engine, run->options.config, &arena);
     if (!view.source)
         return mst_usage_error(args->command,
                                "there are no team queues: the ConfigMap muster-queues is missing "
                                "or cannot be listed; add --queues FILE, Volcano or KAI");
-    if (wants_table(args)) {
-        const struct mst_queues_printing how = { mst_colours_wanted(), wide,
-                                                 .only_rows = mst_args_has(args, "no-headers") };
-        mst_queues_print(&view, how, &out);
-    } else {
-        mst_queues_json(&view, &(struct mst_json_writer){ .out = &out, .indent = 2 });
-        mst_buf_char(&out, '\n');
+    if (!mst_args_has(args, "namespace") || !view.report.queues.n)
+        return print_queues(&view, args);
+    const struct mst_str ns = mst_str_of(mst_args_text(args, "namespace", ""));
+    const struct mst_queues_view own =
+        mst_namespace_queues(&view, run->engine, ns, teams_in(run->engine, ns, &arena), &arena);
+    if (!own.source)
+        return mst_usage_error(args->command, "namespace %s may use no team queue", ns.p);
+    return print_queues(&own, args);
+}
+
+/* Returns false if the cluster has to answer. Otherwise it sets the exit code. */
+static bool show_tenant_queues(struct mst_live *live, const struct mst_args *args, int *ret_code)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    MST_AUTO(mst_stored_jobs_map) own = { 0 };
+    struct mst_queues_view view;
+    if (!mst_published_may_answer(args))
+        return false;
+    *ret_code = mst_live_connect(live, args, NULL);
+    if (*ret_code)
+        return true;
+    struct mst_got got = mst_live_try_list(live, MST_STR_NONE, "nodes", &arena);
+    if (got.object)
+        got = mst_live_try_list(live, MST_STR_NONE, "pods", &arena);
+    if (got.login_failed) {
+        mst_print_error("muster top: %.*s: %.*s\n", MST_ARG(live->connection.server),
+                        MST_ARG(got.problem));
+        *ret_code = MST_EXIT_FAILED;
+        return true;
     }
-    return print(&out, args);
+    if (got.status != 403 || !mst_jobs_map_fetch(live, mst_jobs_map_namespace(live, args), &own))
+        return false;
+    if (!mst_jobs_map_queues(&own, &view)) {
+        *ret_code = mst_usage_error(args->command,
+                                    "the ConfigMap " MST_JOBS_MAP_NAME " has no team queues");
+        return true;
+    }
+    *ret_code = print_queues(&view, args);
+    mst_jobs_map_tell_age(live,
+                          "you may not read the cluster, so these are only the namespace's "
+                          "queues,",
+                          &own.answers);
+    return true;
 }
 
 static bool shows(const struct mst_args *args, const char *word)
@@ -206,8 +267,11 @@ static int show_cluster(struct mst_setup *setup, const struct mst_args *args)
 {
     struct mst_run world;
     struct mst_err err;
+    int code = MST_EXIT_OK;
+    if (shows(args, "queues") && show_tenant_queues(&setup->live, args, &code))
+        return code;
     setup->live.shows_holds = true;
-    int code = mst_setup_load(setup, args, true);
+    code = mst_setup_load(setup, args, true);
     if (code)
         return code;
     const struct mst_run_options options = {
@@ -247,9 +311,9 @@ static int check_flags(const struct mst_args *args)
     const bool queues = shows(args, "queues");
     const bool scoped = mst_args_has(args, "namespace") || mst_args_has(args, "all-namespaces");
     const bool arranged = mst_args_has(args, "by") || mst_args_has(args, "sort-by");
-    if (queues && (scoped || arranged))
+    if (queues && (mst_args_has(args, "all-namespaces") || arranged))
         return mst_usage_error(args->command,
-                               "queues are shown as one tree, without -n, -A, --by or --sort-by");
+                               "queues are shown as one tree, without -A, --by or --sort-by");
     if (shows(args, "users") && arranged)
         return mst_usage_error(args->command,
                                "users are sorted by their GPUs in use, without --by or --sort-by");
@@ -331,7 +395,8 @@ const struct mst_command mst_command_top = {
         "                   share of the cluster\n"
         "  namespaces       the same for all pods of each namespace, in a group or not\n"
         "  queues           each team queue's usage, guarantee, present share and limit, what\n"
-        "                   it borrows, and its running and pending jobs\n"
+        "                   it borrows, and its running and pending jobs; with -n, or if you\n"
+        "                   may read only your namespace, the queues of that namespace\n"
         "  jobs             the same as muster jobs\n"
         "\n"
         "Placeholders, nominations and reservations follow nodes, groups and namespaces, each\n"

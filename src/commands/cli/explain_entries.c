@@ -2,6 +2,7 @@
  * explain_entries.c - which pods, groups and holds get an entry in muster explain.
  */
 #include "cli/explain_internal.h"
+#include "cli/jobs_map_fetch.h"
 #include "cluster/tree.h"
 #include "diagnosis/risk.h"
 #include "view/explain_print.h"
@@ -226,12 +227,18 @@ int mst_explaining_from_events(struct mst_explaining *x)
         explain_ended(x);
     if (x->shown)
         return mst_explaining_finish(x);
+    MST_AUTO(mst_stored_jobs_map) own = { 0 };
+    const bool has_answers = mst_jobs_map_fetch_if_confined(&x->setup.live, x->args, &own);
+    if (has_answers) /* The other jobs bear on the target's place and risk. */
+        mst_job_list_take_published(&x->jobs, &own.answers);
     const int code = mst_job_argument_select(x->args, &x->jobs, &x->scope);
     if (code)
         return code;
     mst_job_list_filter(&x->jobs, &(struct mst_job_filter){ .scope = x->scope });
-    mst_job_list_read_events(&x->jobs);
-    mst_job_list_add_risks(&x->jobs);
+    if (!has_answers) {
+        mst_job_list_read_events(&x->jobs);
+        mst_job_list_add_risks(&x->jobs);
+    }
     hold = mst_hold_of_job(&x->diagnosis, x->scope.ns, x->scope.job);
     if (hold && !x->jobs.rows.n) /* A job that has failed has no row. */
         explain_hold(x, hold);
@@ -246,5 +253,7 @@ int mst_explaining_from_events(struct mst_explaining *x)
     }
     if (!x->shown && !x->json)
         mst_explaining_say_nothing(x);
+    if (has_answers && x->shown && !x->json)
+        mst_published_tell_age(&x->jobs, &own.answers);
     return mst_explaining_finish(x);
 }

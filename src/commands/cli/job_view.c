@@ -4,10 +4,13 @@
 #include "cli/job_view.h"
 
 #include "cli/job_argument.h"
+#include "cli/jobs_map_fetch.h"
+#include "cli/published_maps.h"
 #include "view/table.h"
 
 static int answer_with_run(struct mst_job_view *v, int (*answer)(struct mst_job_view *view))
 {
+    MST_AUTO(mst_stored_jobs_map) own = { 0 };
     mst_run_load(&v->run);
     mst_diagnosis_init(&v->diagnosis,
                        &(struct mst_diagnosis_options){
@@ -16,6 +19,10 @@ static int answer_with_run(struct mst_job_view *v, int (*answer)(struct mst_job_
                            .forecasts = true,
                            .brief_risks = v->published && !mst_args_has(v->args, "fresh") });
     v->uses_published = v->setup->live.needs != NULL;
+    if (mst_jobs_map_fetch_if_confined(&v->setup->live, v->args, &own)) {
+        v->published = &own.answers;
+        v->uses_published = true;
+    }
     if (v->uses_published)
         mst_job_list_init_with(&v->list, &v->diagnosis, v->published->user_label);
     else
@@ -28,6 +35,7 @@ static int answer_with_run(struct mst_job_view *v, int (*answer)(struct mst_job_
     mst_diagnosis_done(&v->diagnosis);
     mst_run_done(&v->run);
     v->setup->now_ns = NULL;
+    v->published = NULL;
     return code;
 }
 
@@ -53,6 +61,14 @@ int mst_job_view_answer_with(struct mst_setup *setup, const struct mst_args *arg
         code = answer_with_run(&view, answer);
     mst_extender_client_free(client);
     return code;
+}
+
+void mst_job_view_tell_age(const struct mst_job_view *view)
+{
+    const bool has_age = view->list.rows.n || !view->list.diagnosis; /* Else the lack is live. */
+    if (view->uses_published && has_age &&
+        mst_is_alternative("table|wide", mst_args_text(view->args, "output", "table")))
+        mst_published_tell_age(&view->list, view->published);
 }
 
 int mst_job_view_print(const struct mst_job_view *view)

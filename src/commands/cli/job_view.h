@@ -25,6 +25,8 @@ int mst_job_view_answer(struct mst_setup *setup, const struct mst_args *args,
 int mst_job_view_answer_with(struct mst_setup *setup, const struct mst_args *args,
                              const struct mst_published *published,
                              int (*answer)(struct mst_job_view *view));
+/* After a table: says how old the published answers are, if it has used any. */
+void mst_job_view_tell_age(const struct mst_job_view *view);
 /* Prints the list in the format of --output, and returns an exit code. */
 int mst_job_view_print(const struct mst_job_view *view);
 

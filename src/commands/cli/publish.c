@@ -65,7 +65,7 @@ static notices find_due(struct mst_job_list *list, uint32_t *ret_waiting)
     notices due = { MST_NEW_N(&list->arena, struct notice, list->rows.n + 1), 0 };
     MST_EACH_ITEM (row, list->rows) {
         const struct mst_pod *pod = first_stored_waiter(list, row);
-        if (!pod || row->blocked)
+        if (!pod || row->blocked || row->tenant_cause.n)
             continue;
         ++*ret_waiting;
         const struct mst_failure_event *event = mst_job_row_event(list, row, MST_SAID_START);
@@ -179,19 +179,16 @@ static void write_event(struct writing *w, const struct notice *notice, int64_t 
     event_base_dispatch(w->live->loop);
 }
 
-int mst_publish_starts(struct mst_live *live, struct mst_job_list *list, uint32_t config_maps)
+bool mst_publish_starts(struct mst_live *live, struct mst_job_list *list, struct mst_buf *line)
 {
     struct writing w = { .live = live };
-    MST_AUTO(mst_buf) out = { 0 };
     uint32_t waiting = 0;
     const notices due = find_due(list, &waiting);
     for (uint32_t i = 0; i < due.n && w.written + w.refused < WRITES_MAX && !w.server_fails; i++)
         if (!mst_map_has(&w.refusing, due.v[i].row->ns))
             write_event(&w, &due.v[i], list->now_s);
     mst_map_done(&w.refusing);
-    mst_time_print(list->now_s, 0, &out);
-    mst_buf_printf(&out, " waiting=%u written=%u refused=%u postponed=%u configMaps=%u\n", waiting,
-                   w.written, w.refused, due.n - w.written - w.refused, config_maps);
-    const int code = mst_print(&out);
-    return code ? code : w.refused ? MST_EXIT_PENDING : MST_EXIT_OK;
+    mst_buf_printf(line, " waiting=%u written=%u refused=%u postponed=%u", waiting, w.written,
+                   w.refused, due.n - w.written - w.refused);
+    return !w.refused;
 }

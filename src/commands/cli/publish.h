@@ -10,10 +10,7 @@
 #include "cli/live.h"
 #include "inspect/job_list.h"
 
-/*
- * After mst_job_list_forecast. Prints one line of counts, which ends with that of the ConfigMaps
- * that this round has written. Returns an exit code.
- */
-int mst_publish_starts(struct mst_live *live, struct mst_job_list *list, uint32_t config_maps);
+/* After mst_job_list_forecast. Appends its counts to a line. Returns false after a refusal. */
+bool mst_publish_starts(struct mst_live *live, struct mst_job_list *list, struct mst_buf *line);
 
 #endif

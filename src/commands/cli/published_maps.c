@@ -8,6 +8,8 @@
 #include "api/kinds.h"
 #include "api/unmodelled.h"
 #include "cli/setup.h"
+#include "codec/doc.h"
+#include "inspect/jobs_map.h"
 #include "view/output.h"
 
 #define MAP_NAME "muster-answers-%u"
@@ -46,16 +48,16 @@ static void on_stored(void *ctx, const struct mst_reply *reply)
     }
 }
 
-struct mst_map_writes mst_published_store(struct mst_live *live, struct mst_job_list *list)
+struct mst_map_writes mst_published_store(struct mst_live *live, const struct mst_publication *all)
 {
-    const struct mst_publication all = mst_publication_of(list);
+    MST_AUTO(mst_arena) arena = { 0 };
     struct storing s = { .live = live };
     for (; s.map < MST_PUBLISHED_MAPS && !s.server_fails; s.map++) {
         MST_AUTO(mst_buf) body = { 0 };
-        mst_publication_write(&all, s.map, &body);
+        mst_publication_write(all, s.map, &body);
         const struct mst_request_spec spec = {
             .method = MST_PATCH,
-            .path = mst_arena_printf(&list->arena, MAP_PATH "?fieldManager=muster-forecast", s.map),
+            .path = mst_arena_printf(&arena, MAP_PATH "?fieldManager=muster-forecast", s.map),
             .type = "application/merge-patch+json",
             .body = mst_buf_span(&body),
             .done = on_stored,
@@ -71,10 +73,10 @@ struct mst_map_writes mst_published_store(struct mst_live *live, struct mst_job_
 
 bool mst_published_may_answer(const struct mst_args *args)
 {
-    static const char *const flags[] = { "fresh", "config",     "profile",  "feature-gates",
-                                         "seed",  "pool-label", "no-expand" };
+    static const char *const flags[] = { "--fresh", "--config",     "--profile",  "--feature-gates",
+                                         "--seed",  "--pool-label", "--no-expand" };
     for (size_t i = 0; i < MST_COUNT(flags); i++)
-        if (mst_args_has(args, flags[i]))
+        if (mst_flag_of_word(args->command, flags[i]) && mst_args_has(args, flags[i] + 2))
             return false;
     return mst_setup_reads_cluster(args, true) && !mst_live_asks_what_if(args);
 }
@@ -147,6 +149,17 @@ struct mst_str mst_published_fetch_all(struct mst_live *live, const struct mst_a
     return f.login_problem;
 }
 
+struct mst_str mst_published_scheduler_ns(const struct mst_value *config_map,
+                                          struct mst_arena *arena)
+{
+    const struct mst_str answers = mst_value_text(config_map, "data.answers");
+    const struct mst_value *root;
+    struct mst_err err;
+    if (!answers.n || mst_json_parse(answers, NULL, arena, NULL, &root, &err))
+        return MST_STR_NONE;
+    return mst_value_text(root, "schedulerNamespace");
+}
+
 bool mst_published_needs(const struct mst_kind_info *info)
 {
     /* Only placement reads these, although they are in a namespace. */
@@ -164,7 +177,7 @@ bool mst_published_needs(const struct mst_kind_info *info)
 
 /* ---- telling ---- */
 
-void mst_published_tell_age(const struct mst_job_list *list)
+void mst_published_tell_age(const struct mst_job_list *list, const struct mst_published *published)
 {
     MST_AUTO(mst_buf) age = { 0 };
     MST_AUTO(mst_buf) others = { 0 };
@@ -173,18 +186,20 @@ void mst_published_tell_age(const struct mst_job_list *list)
         outdated += row->outdated;
     mst_output_age(MST_MAX(list->now_s - list->published_s, (int64_t)0), &age);
     if (!list->diagnosis) {
-        mst_print_error(
-            "muster: this list and its states are %.*s old; --fresh reads the cluster\n",
-            MST_ARG(age));
+        mst_print_error("muster: this list and its states are %.*s old%s\n", MST_ARG(age),
+                        published->sole_source ? "" : "; --fresh reads the cluster");
         return;
     }
     if (outdated == 1)
         mst_buf_text(&others, ", and leave out 1 job that is new or has changed");
     else if (outdated)
         mst_buf_printf(&others, ", and leave out %u jobs that are new or have changed", outdated);
-    mst_print_error("muster: states are live; places, starts and risks are %.*s old%.*s; --fresh "
-                    "computes them\n",
-                    MST_ARG(age), MST_ARG(mst_buf_span(&others)));
+    if (outdated && published->omits_jobs)
+        mst_buf_text(&others, ", or had no room");
+    mst_print_error("muster: states are live; places, starts and risks are %.*s old%.*s; %s\n",
+                    MST_ARG(age), MST_ARG(mst_buf_span(&others)),
+                    published->for_tenant ? "they are from the ConfigMap " MST_JOBS_MAP_NAME
+                                          : "--fresh computes them");
 }
 
 void mst_published_tell_lack(const struct mst_published *published)
@@ -210,6 +225,6 @@ void mst_published_tell_lack(const struct mst_published *published)
     if (told || !reasons[published->state])
         return;
     told = true;
-    mst_print_error("muster: this answer had to read the whole cluster, since %s\n",
-                    reasons[published->state]);
+    mst_print_error("muster: this answer %s to read the whole cluster, since %s\n",
+                    published->sole_source ? "would have" : "had", reasons[published->state]);
 }

@@ -5,53 +5,26 @@
  */
 #include "cli/stored_accounts.h"
 
-#include <event2/event.h>
-
 #include "accounts/accounts_format.h"
 #include "api/installation.h"
 #include "api/names.h"
-#include "codec/doc.h"
+#include "cli/live_get.h"
+#include "cli/published_maps.h"
 
 struct fetching {
     struct mst_live *live;
     struct mst_arena *arena;
-    int status;                     /* 0 without an answer */
-    const struct mst_value *object; /* only with the status 200 */
-    struct mst_str problem;
+    struct mst_got got;
 };
-
-static void on_fetched(void *ctx, const struct mst_reply *reply)
-{
-    struct fetching *f = ctx;
-    struct mst_err err;
-    const struct mst_str login = mst_reply_login_problem(reply, f->arena);
-    event_base_loopbreak(f->live->loop);
-    f->status = reply->net == MST_NET_OK ? reply->status : 0;
-    f->problem = login.n ? login : mst_arena_str(f->arena, reply->problem);
-    if (f->status == 200 && mst_json_parse(mst_arena_str(f->arena, reply->body), NULL, f->arena,
-                                           NULL, &f->object, &err)) {
-        f->status = 0;
-        f->problem = MST_STR("the response is no JSON; is this a Kubernetes API server?");
-    }
-}
 
 /* Returns an exit code. That the ConfigMap is missing or forbidden is no failure. */
 static int fetch(struct fetching *f, struct mst_str ns, const char *name)
 {
-    const struct mst_request_spec spec = {
-        .method = MST_GET,
-        .path =
-            mst_arena_printf(f->arena, "/api/v1/namespaces/%.*s/configmaps/%s", MST_ARG(ns), name),
-        .done = on_fetched,
-        .ctx = f,
-    };
-    f->object = NULL;
-    (void)mst_client_send(f->live->client, &spec);
-    mst_live_wait(f->live);
-    if (f->status == 200 || f->status == 403 || f->status == 404)
+    f->got = mst_live_get_config_map(f->live, ns, name, f->arena);
+    if (f->got.status == 200 || f->got.status == 403 || f->got.status == 404)
         return MST_EXIT_OK;
     mst_print_error("muster history: %.*s: get the ConfigMap %s: %.*s\n",
-                    MST_ARG(f->live->connection.server), name, MST_ARG(f->problem));
+                    MST_ARG(f->live->connection.server), name, MST_ARG(f->got.problem));
     return MST_EXIT_FAILED;
 }
 
@@ -60,9 +33,15 @@ static int find_namespace(struct fetching *f, struct mst_syms *syms, struct mst_
     MST_AUTO(mst_diags) diags = { 0 };
     const struct mst_api api = { .syms = syms, .arena = f->arena, .diags = &diags };
     struct mst_installation installation = { 0 };
-    const int code = fetch(f, MST_STR("kube-system"), MST_INSTALLATION_NAME);
-    (void)mst_installation_read(&api, f->object, &installation);
+    int code = fetch(f, MST_STR("kube-system"), MST_INSTALLATION_NAME);
+    (void)mst_installation_read(&api, f->got.object, &installation);
     *ns = mst_installation_namespace(&installation);
+    if (f->got.status != 403)
+        return code;
+    code = fetch(f, MST_STR("kube-system"), MST_FIRST_ANSWERS_NAME); /* as muster-viewer may */
+    const struct mst_str published = mst_published_scheduler_ns(f->got.object, f->arena);
+    if (published.n && mst_name_ok(MST_NAME_LABEL, published))
+        *ns = published;
     return code;
 }
 
@@ -70,10 +49,10 @@ static int find_namespace(struct fetching *f, struct mst_syms *syms, struct mst_
 static const char *take(const struct fetching *f, struct mst_str ns, struct mst_accounts *out)
 {
     struct mst_err err;
-    if (f->status == 403)
+    if (f->got.status == 403)
         return "You may not read the scheduler's accounts, which needs the role muster-reader, so "
                "this comes from the cluster's objects.";
-    if (f->object && mst_accounts_read(f->object, 0, out, &err))
+    if (f->got.object && mst_accounts_read(f->got.object, 0, out, &err))
         return mst_arena_printf(f->arena,
                                 "Warning: the ConfigMap %.*s/" MST_ACCOUNTS_NAME
                                 " %s, so this comes from the cluster's objects.",
@@ -106,7 +85,18 @@ int mst_stored_accounts_fetch(struct mst_live *live, const struct mst_args *args
     if (code)
         return code;
     out->lack = take(&f, ns, &out->accounts);
+    out->forbidden = f.got.status == 403;
     return MST_EXIT_OK;
+}
+
+bool mst_stored_accounts_get(struct mst_live *live, struct mst_str ns,
+                             struct mst_stored_accounts *out)
+{
+    const struct fetching f = { live, &out->arena,
+                                mst_live_get_config_map(live, ns, MST_ACCOUNTS_NAME, &out->arena) };
+    out->accounts.syms = mst_syms_new();
+    out->lack = take(&f, ns, &out->accounts);
+    return !out->lack;
 }
 
 void mst_stored_accounts_done(struct mst_stored_accounts *stored)

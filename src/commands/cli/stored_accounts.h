@@ -11,12 +11,16 @@
 struct mst_stored_accounts {
     struct mst_accounts accounts; /* with symbols of their own */
     const char *lack;             /* a sentence on why there are none, or NULL */
+    bool forbidden;
     struct mst_arena arena;
 };
 
 /* Connects `live`. Returns an exit code, which is MST_EXIT_OK also with a `lack`. */
 int mst_stored_accounts_fetch(struct mst_live *live, const struct mst_args *args,
                               struct mst_stored_accounts *out);
+/* For a connected `live` and the scheduler's namespace. Prints nothing, and returns success. */
+bool mst_stored_accounts_get(struct mst_live *live, struct mst_str ns,
+                             struct mst_stored_accounts *out);
 void mst_stored_accounts_done(struct mst_stored_accounts *stored);
 
 #endif

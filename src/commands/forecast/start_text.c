@@ -152,12 +152,19 @@ struct mst_str mst_deadline_text(const struct mst_start *start, struct mst_arena
 struct mst_str mst_no_start_text(struct mst_starts *starts, const struct mst_start *start,
                                  struct mst_str known, struct mst_arena *arena)
 {
-    struct mst_str cause;
-    const mst_no_start why = mst_start_why_none(starts, start, &cause);
-    const char *detail = cause.n && !mst_str_eq(cause, known)
-                             ? mst_arena_printf(arena, " (%.*s)", MST_ARG(cause)).p
-                             : "";
-    switch (why) {
+    struct mst_no_start_reason reason;
+    reason.why = mst_start_why_none(starts, start, &reason.cause);
+    if (reason.why != MST_NO_START_OBSTACLES && mst_str_eq(reason.cause, known))
+        reason.cause = MST_STR_NONE;
+    return mst_no_start_words(starts, start, reason, arena);
+}
+
+struct mst_str mst_no_start_words(const struct mst_starts *starts, const struct mst_start *start,
+                                  struct mst_no_start_reason reason, struct mst_arena *arena)
+{
+    const struct mst_str cause = reason.cause;
+    const char *detail = cause.n ? mst_arena_printf(arena, " (%.*s)", MST_ARG(cause)).p : "";
+    switch (reason.why) {
     case MST_NO_START_FITS_NOT:
         return mst_arena_printf(arena, "it would not fit even after the running jobs end%s",
                                 detail);
@@ -186,4 +193,27 @@ struct mst_str mst_no_start_text(struct mst_starts *starts, const struct mst_sta
     case MST_NO_START_HELD: break;
     }
     return mst_arena_printf(arena, "it still waits after the other jobs have ended%s", detail);
+}
+
+struct mst_str mst_tenant_occasion(const struct mst_start *start, struct mst_arena *arena)
+{
+    uint32_t strangers = 0;
+    MST_EACH_ITEM (leaver, start->after)
+        strangers += !mst_str_eq((*leaver)->ns, start->ns);
+    if (!strangers)
+        return mst_start_occasion(start, arena);
+    return mst_arena_printf(arena, "when jobs of %sother namespaces %s%s",
+                            strangers < start->after.n ? "this and " : "",
+                            room_words_of(start).several, proviso_of(start));
+}
+
+struct mst_str mst_tenant_no_start_words(const struct mst_starts *starts,
+                                         const struct mst_start *start,
+                                         struct mst_no_start_reason reason, struct mst_arena *arena)
+{
+    if (reason.why == MST_NO_START_DEADLINE)
+        return mst_deadline_text(start, arena);
+    if (reason.why == MST_NO_START_OBSTACLES)
+        reason.cause = MST_STR("the nodes that it needs are cordoned, or held by stuck jobs");
+    return mst_no_start_words(starts, start, reason, arena);
 }

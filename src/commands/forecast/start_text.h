@@ -30,5 +30,19 @@ struct mst_str mst_deadline_text(const struct mst_start *start, struct mst_arena
 /* Says why a job has no time, without repeating the short cause `known`. */
 struct mst_str mst_no_start_text(struct mst_starts *starts, const struct mst_start *start,
                                  struct mst_str known, struct mst_arena *arena);
+/* The same for what mst_start_why_none has found. */
+struct mst_no_start_reason {
+    mst_no_start why;
+    struct mst_str cause;
+};
+struct mst_str mst_no_start_words(const struct mst_starts *starts, const struct mst_start *start,
+                                  struct mst_no_start_reason reason, struct mst_arena *arena);
+
+/* These two name nothing of another namespace, and have only absolute times. */
+struct mst_str mst_tenant_occasion(const struct mst_start *start, struct mst_arena *arena);
+struct mst_str mst_tenant_no_start_words(const struct mst_starts *starts,
+                                         const struct mst_start *start,
+                                         struct mst_no_start_reason reason,
+                                         struct mst_arena *arena);
 
 #endif

@@ -48,8 +48,10 @@ struct mst_job_row {
     bool cards_unknown;               /* Then its claims have no size either. */
     struct mst_ref entity;            /* what starts next; its row may be MST_ROW_NONE */
     struct mst_prospect prospect;
-    struct mst_str sentence; /* the long form of a cause that a trial has found */
-    struct mst_str note;     /* on what occasion the job starts, or why it has no time */
+    struct mst_str sentence;    /* the long form of a cause that a trial has found */
+    struct mst_str note;        /* on what occasion the job starts, or why it has no time */
+    struct mst_str tenant_note; /* With `publishes`: the forecast's note for the job's namespace. */
+    struct mst_str tenant_cause; /* It is set if the cause may name a job of another namespace. */
     struct mst_risk risk;
     struct mst_str evicted; /* as in struct mst_situation */
 };
@@ -72,6 +74,8 @@ struct mst_job_list {
     bool from_events;    /* The prospects were read from Events, and not computed. */
     int64_t published_s; /* Published answers of this time have replaced them; 0: none have. */
     bool publishes;      /* Each namespace gets as many trials for causes as if it were alone. */
+    bool for_tenant;     /* The published answers are those of the ConfigMap muster-jobs. */
+    bool read_later;     /* The table is stored, so it has times instead of spans. */
     struct mst_arena arena;
 };
 
@@ -93,6 +97,9 @@ struct mst_str mst_job_row_name(const struct mst_run *run, const struct mst_pod 
                                 uint32_t pod_row, struct mst_arena *arena);
 /* Takes an entry of a row's `pods`. */
 const struct mst_pod *mst_job_list_pod(const struct mst_job_list *list, uint32_t index);
+/* Sets `tenant_cause` for a cause that comes from this queue of another system. */
+void mst_job_row_note_queue(struct mst_job_list *list, struct mst_job_row *row,
+                            struct mst_str queue);
 /* Returns what blocks the job apart from placement, or NULL. */
 struct mst_hold *mst_job_row_hold(const struct mst_job_list *list, const struct mst_job_row *row);
 
@@ -142,6 +149,8 @@ void mst_job_row_explain(struct mst_job_list *list, const struct mst_job_row *ro
 /* ---- job_list_print.c ---- */
 
 const char *mst_job_state_name(mst_job_state state);
+/* Returns the least certain basis of a start. */
+mst_basis mst_job_list_basis(const struct mst_job_list *list);
 /* Returns the size of the whole job, in units of MST_CARD. */
 int64_t mst_job_row_cards(const struct mst_job_row *row);
 /* Returns the name of each of the job's nodes once. */

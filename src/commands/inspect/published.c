@@ -106,7 +106,8 @@ static void put_risk(struct mst_json_writer *w, const struct mst_risk_facts *ris
     put_number(w, "evictedAt", risk->eviction.at_s);
     put_flag(w, "move", risk->eviction.moves);
     mst_jw_put_nonempty(w, "byNamespace", risk->eviction.for_ns);
-    mst_jw_put_nonempty(w, "byJob", risk->eviction.for_job);
+    if (risk->eviction.for_ns.n) /* Otherwise it is no name, but stands for one. */
+        mst_jw_put_nonempty(w, "byJob", risk->eviction.for_job);
 }
 
 static void put_row(struct mst_json_writer *w, const struct mst_published_row *row)
@@ -124,7 +125,8 @@ static void put_row(struct mst_json_writer *w, const struct mst_published_row *r
     mst_jw_put_nonempty(w, "lastEviction", row->evicted);
 }
 
-static void put_job(struct mst_json_writer *w, const struct mst_published_job *job, bool with_row)
+void mst_published_job_write(const struct mst_published_job *job, bool with_row,
+                             struct mst_json_writer *w)
 {
     const struct mst_prospect *p = &job->prospect;
     mst_jw_object_begin(w);
@@ -188,7 +190,7 @@ static bool put_namespaces(struct mst_json_writer *w, const struct mst_publicati
         }
         struct mst_buf *text = &sections.v[at].jobs;
         mst_buf_char(text, text->n ? ',' : '[');
-        put_job(&(struct mst_json_writer){ .out = text }, job, with_rows);
+        mst_published_job_write(job, with_rows, &(struct mst_json_writer){ .out = text });
     }
     mst_sort(sections.v, sections.n, sizeof(*sections.v), by_size, NULL);
     mst_jw_put_object(w, "namespaces");
@@ -448,7 +450,7 @@ static mst_published_state read_head(struct mst_str answers, struct mst_arena *t
     out->user_label = text(&r, "userLabel");
     if (r.damaged || !namespaces || namespaces->type != MST_OBJECT)
         return MST_PUBLISHED_DAMAGED;
-    return small ? MST_PUBLISHED_NEEDLESS : MST_PUBLISHED_USABLE;
+    return small && !out->sole_source ? MST_PUBLISHED_NEEDLESS : MST_PUBLISHED_USABLE;
 }
 
 static mst_published_state read_namespace(struct mst_str ns, const struct mst_value *jobs,
@@ -472,6 +474,12 @@ static mst_published_state read_namespace(struct mst_str ns, const struct mst_va
             return MST_PUBLISHED_DAMAGED;
     }
     return MST_PUBLISHED_USABLE;
+}
+
+mst_published_state mst_published_parse_jobs(const struct mst_value *jobs, struct mst_str ns,
+                                             struct mst_published *out)
+{
+    return read_namespace(ns, jobs, false, out);
 }
 
 mst_published_state mst_published_parse(struct mst_str answers, struct mst_str ns,

@@ -14,7 +14,7 @@
  *   answers   JSON with the jobs of each namespace, and absolute times. The first ConfigMap also
  *             has the tree of teams. Beyond 900 kB (about 2,500 jobs), `rows` is false and what
  *             only `jobs -A` needs is left out. Beyond about 3,000, the largest namespaces are
- *             null.
+ *             null. With `small`, only those who may not read the cluster use them.
  *
  * Invariants: an answer completes a live row only for the very pods that it was made for. Nothing
  *             that a tenant submits can spoil the answers for another namespace. A list of all
@@ -55,6 +55,8 @@ struct mst_published_job {
     struct mst_published_row row;
 };
 
+typedef MST_LIST(struct mst_published_job) mst_published_jobs;
+
 typedef enum {
     MST_PUBLISHED_UNASKED,
     MST_PUBLISHED_USABLE,
@@ -70,7 +72,10 @@ typedef enum {
 
 /* The answers for one namespace, or for all. Zero-initialised is valid. */
 struct mst_published {
+    bool sole_source; /* input: the reader may not list the cluster, however small that is */
     mst_published_state state;
+    bool for_tenant; /* They are from the ConfigMap muster-jobs (jobs_map.h), ... */
+    bool omits_jobs; /* ... which had no room for some. */
     int64_t at_s;
     struct mst_str scheduler_ns, user_label;
     /* From "job/train", or for all from "NS/job/train", to a struct mst_published_job. */
@@ -82,11 +87,11 @@ struct mst_published {
 /* All that one round publishes. */
 struct mst_publication {
     int64_t at_s;
-    bool small;    /* Then there are no jobs. */
+    bool small;    /* see mst_diagnosis_is_small */
     bool has_rows; /* Each job has its `row`, and the teams are given. */
     struct mst_str scheduler_ns, user_label;
     mst_job_teams teams;
-    MST_LIST(struct mst_published_job) jobs;
+    mst_published_jobs jobs;
 };
 
 /* Returns the number of the ConfigMap that has the namespace. */
@@ -108,12 +113,20 @@ mst_published_state mst_published_parse(struct mst_str answers, struct mst_str n
  */
 void mst_published_add(struct mst_str config_map, int64_t now_s, struct mst_published *out);
 mst_published_state mst_published_parse_all(struct mst_str answers, struct mst_published *out);
+/* One job as a JSON object, and any value as the array of a namespace's jobs without rows. */
+void mst_published_job_write(const struct mst_published_job *job, bool with_row,
+                             struct mst_json_writer *w);
+mst_published_state mst_published_parse_jobs(const struct mst_value *jobs, struct mst_str ns,
+                                             struct mst_published *out);
 void mst_published_done(struct mst_published *published);
 
 /* ---- published_rows.c ---- */
 
-/* After mst_job_list_forecast of all jobs. The result borrows the list. */
+/* After mst_job_list_forecast of all jobs. The result borrows the list, and has its order. */
 struct mst_publication mst_publication_of(struct mst_job_list *list);
+/* Restores a row, but does not add it to the list. Only a job with nodes needs `syms`. */
+struct mst_job_row mst_published_job_row(const struct mst_published_job *job, struct mst_syms *syms,
+                                         struct mst_job_list *list);
 /* Completes and sorts all rows of a namespace that was read alone. They borrow `published`. */
 void mst_job_list_take_published(struct mst_job_list *list, const struct mst_published *published);
 /* Lists the sorted rows of all namespaces, without a diagnosis. They borrow `published`. */

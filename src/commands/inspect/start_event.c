@@ -95,21 +95,26 @@ struct mst_prospect mst_prospect_read(struct mst_str message)
 
 /* ---- renewal ---- */
 
-static bool start_has_moved(int64_t told_s, int64_t start_s, int64_t now_s)
+bool mst_forecast_time_has_moved(int64_t told_s, int64_t at_s, int64_t now_s)
 {
-    if (!told_s || !start_s)
-        return told_s != start_s;
-    const int64_t moved_s = llabs(start_s - told_s);
-    return moved_s >= NOTABLE_MIN_S && moved_s * NOTABLE_FRACTION > start_s - now_s;
+    if (!told_s || !at_s)
+        return told_s != at_s;
+    const int64_t moved_s = llabs(at_s - told_s);
+    return moved_s >= NOTABLE_MIN_S && moved_s * NOTABLE_FRACTION > at_s - now_s;
+}
+
+bool mst_place_has_moved(uint32_t told, uint32_t place)
+{
+    return llabs((int64_t)told - place) * NOTABLE_FRACTION > place;
 }
 
 bool mst_prospect_is_outdated(const struct mst_prospect *told, int64_t told_s,
                               const struct mst_prospect *now, int64_t now_s)
 {
     const int64_t age_s = now_s - told_s;
-    if (age_s >= RENEWAL_S || start_has_moved(told->start_s, now->start_s, now_s))
+    if (age_s >= RENEWAL_S || mst_forecast_time_has_moved(told->start_s, now->start_s, now_s))
         return true;
-    if (llabs((int64_t)told->place - now->place) * NOTABLE_FRACTION > now->place)
+    if (mst_place_has_moved(told->place, now->place))
         return true;
     return age_s >= REVIEW_S && !mst_str_eq(told->cause, before(now->cause, "; "));
 }

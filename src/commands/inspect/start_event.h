@@ -23,6 +23,9 @@ struct mst_prospect mst_prospect_read(struct mst_str message);
 /* Returns a phrase such as "by declared run times". */
 const char *mst_prospect_basis_text(mst_basis basis);
 
+/* Both return whether what was told differs notably from a new forecast. A time may be 0. */
+bool mst_forecast_time_has_moved(int64_t told_s, int64_t at_s, int64_t now_s);
+bool mst_place_has_moved(uint32_t told, uint32_t place);
 /* Returns whether an Event of `told_s` has become misleading, or will soon expire. */
 bool mst_prospect_is_outdated(const struct mst_prospect *told, int64_t told_s,
                               const struct mst_prospect *now, int64_t now_s);

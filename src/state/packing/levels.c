@@ -4,6 +4,7 @@
 #include "packing/levels.h"
 
 #include "dra/supply.h"
+#include "packing/models.h"
 #include "packing/time_slices.h"
 
 #define MST_LEVEL_DEVICE_MODEL "scheduling.muster/device-model"
@@ -195,6 +196,19 @@ mst_sym mst_levels_model(const struct mst_levels *levels, const struct mst_nodes
         if (levels->v[i].domain_of[row])
             return mst_nodes_label_of(nodes, row, levels->keys[i]);
     return MST_SYM_NONE;
+}
+
+mst_sym mst_accelerator_model(const struct mst_nodes *nodes, uint32_t row)
+{
+    for (size_t i = 0; i < MST_COUNT(known_labels); i++) {
+        if (known_labels[i].kind != MODEL)
+            continue;
+        const mst_sym key = mst_sym_find(nodes->syms, mst_str_of(known_labels[i].key));
+        const mst_sym value = mst_nodes_label_of(nodes, row, key);
+        if (mst_level_value_is_known(nodes->syms, value))
+            return value;
+    }
+    return MST_SYM_EMPTY;
 }
 
 int mst_levels_compare(const struct mst_levels *levels, uint32_t row_a, uint32_t row_b)

@@ -1,0 +1,12 @@
+/*
+ * models.h - the name of a node's model of accelerators, by the labels of levels.def.
+ */
+#ifndef MST_PACKING_MODELS_H
+#define MST_PACKING_MODELS_H
+
+#include "cluster/nodes.h"
+
+/* Returns MST_SYM_EMPTY if no label tells. Unlike mst_levels_model, it names an only model too. */
+mst_sym mst_accelerator_model(const struct mst_nodes *nodes, uint32_t row);
+
+#endif
