@@ -27,6 +27,15 @@ test("with two vendors, the summary counts both and the page opens on the busy o
   await see(page, "#plan-lanes", "train");
 });
 
+test("a report says when a job was evicted, and for whom", async (t) => {
+  const page = await open(t, report("-f", "examples/queues/jobs.yaml", "--nodes", "4:nvidia.com/gpu=8", "--queues", "examples/queues/queues.yaml"), LAPTOP);
+  await pick(page, "job/segment");
+  await screenshot(page, "evicted");
+  assert.deepEqual(await texts(page, "#detail dd[data-key=Evicted]"), ["at 10m, 2 pods, for job/transcribe in speech"]);
+  assert.equal(await page.locator("#timeline .eviction").getAttribute("title"), "evicted at 10m, 2 pods, for job/transcribe in speech");
+  assert.deepEqual(await texts(page, "#reclaimed:visible, #queue-rows td:last-child"), ["Reclaimed pods", "2", "0", "2"]);
+});
+
 test("the plan names the job that has reserved a node, although another runs there first", async (t) => {
   const stored = afterAnHour([..."abc"].map(node), timed("old", 1, 6, "0s"), timed("half", 1, 2, "0s"), timed("big", 3, 2, "10m"),
     timed("short", 2, 1, "30m"));
