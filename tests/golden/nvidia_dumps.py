@@ -5,7 +5,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from dumps import muster
+from dumps import cluster, muster
 
 Json = dict[str, Any]
 
@@ -33,6 +33,16 @@ class LostCard(unittest.TestCase):
                 self.assertRegex(ask(items_of(name), "jobs", "-A", code=0),
                                  f"job/{job} .*a device has failed on node-1")
 
+    def test_a_card_that_the_driver_provides_as_a_resource_is_judged_by_its_claim(self) -> None:
+        """The node still has the capacity of the device plugin that ran before, and none of it is allocatable."""
+        items = items_of("extended-resource")
+        with cluster(items) as live:
+            snapshot = muster("snapshot", live, code=0).stdout
+        for text in ask(items, "jobs", "-A", code=0), muster("jobs", "-A", text=snapshot, code=0).stdout:
+            self.assertNotIn("failed", text)
+        named(items, "", "ResourceSlice")["spec"]["devices"][0]["taints"] = [{"key": "lost", "effect": "NoSchedule"}]
+        self.assertRegex(ask(items, "jobs", "-A", code=0), "job/exthigh .*a device has failed on node-1")
+
     def test_the_kubelets_notice_is_no_evidence_and_hides_none(self) -> None:
         items = items_of("lost-card-plugin")
         self.assertNotIn("cgroup", ask(items, "explain", "job/behind").lower())
@@ -54,9 +64,11 @@ class Remedies(unittest.TestCase):
         self.assertIn("free 500m cpu on node-1: stop job/first", ask(items, "explain", "-A"))
 
     def test_a_removed_driver_is_named(self) -> None:
-        text = ask(items_of("driver-gone"), "explain", "-A")
-        self.assertIn("no node publishes any device of the class gpu.nvidia.com", text)
-        self.assertIn("remedy have the DRA driver for gpu.nvidia.com installed or repaired", text)
+        as_resource = [o for o in items_of("extended-resource") if o["kind"] != "ResourceSlice"]
+        for items in items_of("driver-gone"), as_resource:
+            text = ask(items, "explain", "-A")
+            self.assertIn("no node publishes any device of the class gpu.nvidia.com", text)
+            self.assertIn("remedy have the DRA driver for gpu.nvidia.com installed or repaired", text)
 
 
 class DynamicMig(unittest.TestCase):

@@ -124,7 +124,25 @@ static struct mst_str missing_device(struct mst_diagnosis *d, const struct mst_p
                             request->amount > healthy ? "" : ", so this pod may have a failed one");
 }
 
-/* Maps each published device to itself, and each pool to the number of slices that it lacks. */
+/* A tenant writes the owner's UID, so the key is longer than that of any device. */
+static struct mst_str claim_key(const struct mst_diagnosis *d, mst_sym ns, struct mst_str pod_uid,
+                                struct mst_arena *arena)
+{
+    return mst_arena_printf(arena, "the claim of the pod %s/%.*s", SYM_TEXT(d, ns),
+                            MST_ARG(pod_uid));
+}
+
+static bool is_extended_claim(const struct mst_object *object)
+{
+    return object->kind == MST_KIND_RESOURCE_CLAIM && object->u.meta.owners.n &&
+           object->u.meta.owners.v->uid.n &&
+           mst_meta_annotation(&object->u.meta, MST_EXTENDED_CLAIM_ANNOTATION).p;
+}
+
+/*
+ * Maps each published device to itself, each pool to the number of slices that it lacks, and
+ * each pod to the claim that provides its extended resources.
+ */
 static void index_devices(struct mst_diagnosis *d)
 {
     d->published.indexed = true;
@@ -132,6 +150,11 @@ static void index_devices(struct mst_diagnosis *d)
         const struct mst_object *object = mst_facts_object(&d->facts, i);
         if (object && object->kind == MST_KIND_DEVICE_TAINT_RULE && object->u.taint_rule.selects)
             mst_vec_push(&d->published.rules, &object->u.taint_rule);
+        if (object && is_extended_claim(object))
+            mst_map_set(&d->published.devices,
+                        claim_key(d, object->u.meta.namespace_, object->u.meta.owners.v->uid,
+                                  &d->arena),
+                        (uintptr_t)object);
         if (!object || object->kind != MST_KIND_RESOURCE_SLICE)
             continue;
         const struct mst_resource_slice *slice = &object->u.slice;
@@ -167,8 +190,6 @@ static struct mst_str withdrawn_device(struct mst_diagnosis *d, const struct mst
     const struct mst_device_id pool = { id.driver, id.pool, MST_SYM_NONE };
     const struct mst_taint *taint = NULL;
     uint64_t found;
-    if (!d->published.indexed)
-        index_devices(d);
     if (!mst_map_get(&d->published.devices, KEY(id), &found))
         return mst_map_get(&d->published.devices, KEY(pool), &found) && !found
                    ? mst_arena_printf(arena, "%s no longer publishes its device %s",
@@ -185,6 +206,17 @@ static struct mst_str withdrawn_device(struct mst_diagnosis *d, const struct mst
                  : MST_STR_NONE;
 }
 
+/* `claim` may be NULL. */
+static struct mst_str withdrawn_from(struct mst_diagnosis *d, const struct mst_object *claim,
+                                     struct mst_arena *arena)
+{
+    const struct mst_allocation *given = claim ? claim->u.claim.status.allocation : NULL;
+    struct mst_str text = MST_STR_NONE;
+    for (uint32_t i = 0; given && !text.n && i < given->results.n; i++)
+        text = withdrawn_device(d, claim, given->results.v[i].id, arena);
+    return text;
+}
+
 struct mst_fault mst_device_fault(struct mst_diagnosis *d, const struct mst_object *object,
                                   struct mst_arena *arena)
 {
@@ -195,17 +227,25 @@ struct mst_fault mst_device_fault(struct mst_diagnosis *d, const struct mst_obje
     struct mst_str text = unhealthy_device(object, &reported, arena);
     mst_requests requests = { 0 };
     mst_pod_requests(d->syms, pod, 0, arena, &requests);
+    if (!d->published.indexed)
+        index_devices(d);
+    const struct mst_object *extended =
+        mst_map_get_ptr(&d->published.devices,
+                        claim_key(d, pod->meta.namespace_, pod->meta.uid, arena));
+    /* Once a DRA driver has replaced a device plugin, the node keeps an allocatable of 0. */
+    const bool judges_by_node = !reported && !extended;
     MST_EACH_ITEM (request, requests)
-        if (!text.n && !reported && request->amount > 0 &&
+        if (!text.n && judges_by_node && request->amount > 0 &&
             mst_str_contains(SYM_STR(d, request->name), "/"))
             text = missing_device(d, pod, request, arena);
+    if (!text.n)
+        text = withdrawn_from(d, extended, arena);
     MST_EACH_ITEM (entry, pod->spec.claims) {
         const struct mst_served *claim =
             mst_apiserver_find(d->server, MST_KIND_RESOURCE_CLAIM, SYM_STR(d, pod->meta.namespace_),
                                mst_claim_name(entry, pod->status.claim_statuses));
-        const struct mst_allocation *given = claim ? claim->object.u.claim.status.allocation : NULL;
-        for (uint32_t i = 0; given && !text.n && i < given->results.n; i++)
-            text = withdrawn_device(d, &claim->object, given->results.v[i].id, arena);
+        if (claim && !text.n)
+            text = withdrawn_from(d, &claim->object, arena);
     }
     if (!text.n)
         return (struct mst_fault){ 0 };

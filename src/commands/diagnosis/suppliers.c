@@ -11,6 +11,7 @@
 #include "cluster/copy.h"
 #include "codec/doc.h"
 #include "diagnosis/diagnosis_internal.h"
+#include "dra/counts.h"
 #include "dra/report.h"
 #include "manifest/stalls.h"
 
@@ -277,6 +278,11 @@ static bool follow(const struct search *s, mst_sym device, int64_t count)
     return blamed;
 }
 
+static bool follow_class(const struct search *s, mst_sym class_name)
+{
+    return follow(s, class_name, 1) || miss_driver(s, class_name);
+}
+
 static bool follow_claim(const struct search *s, const struct mst_pod_claim *entry)
 {
     const struct mst_str name = mst_claim_name(entry, s->pod->status.claim_statuses);
@@ -286,10 +292,7 @@ static bool follow_claim(const struct search *s, const struct mst_pod_claim *ent
     const struct mst_value *spec = claim ? mst_value_at(claim->object.source, "spec") : NULL;
     for (uint32_t i = 0; spec && i < spec->span; i++) {
         const struct mst_str klass = mst_value_text(spec + i, "deviceClassName");
-        if (!klass.n)
-            continue;
-        const mst_sym class_name = mst_sym_of(s->d->syms, klass);
-        if (follow(s, class_name, 1) || miss_driver(s, class_name))
+        if (klass.n && follow_class(s, mst_sym_of(s->d->syms, klass)))
             return true;
     }
     return false;
@@ -315,6 +318,11 @@ bool mst_note_suppliers(struct mst_diagnosis *d, const struct mst_pod *pod, stru
         const struct mst_str name = SYM_STR(d, requests.v[i].name);
         if (mst_str_contains(name, "/") && is_lacking(e, name.p) &&
             follow(&s, requests.v[i].name, requests.v[i].amount))
+            return true;
+        if (!d->cluster->devices)
+            continue;
+        const mst_sym provider = mst_devices_provider(d->cluster->devices, requests.v[i].name);
+        if (provider != MST_SYM_NONE && is_lacking(e, "claim") && follow_class(&s, provider))
             return true;
     }
     for (uint32_t i = 0; i < pod->spec.claims.n; i++)
