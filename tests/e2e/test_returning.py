@@ -95,8 +95,17 @@ def readme_job(trial: Trial) -> None:
         trial.wait_running(4, RETURN_SECONDS)
         waits.append(time.monotonic() - room)
         assert len(trial.pods()) == 4 * (i + 2) and not trial.status().get("failed"), trial.status()
-    trial.complete()
-    trial.env.note(f"the README's Job has returned {EVICTIONS} times, after at most {max(waits):.1f} s")
+    for pod in trial.running()[:3]:
+        trial.end(pod, 0)
+    trial.until("three ranks have succeeded", lambda: trial.status().get("succeeded") == 3)
+    [last] = trial.running()
+    trial.preempt(4)
+    trial.wait_bound(trial.urgent)
+    trial.withdraw()
+    assert uid_of(trial.wait_running(1, RETURN_SECONDS)[0]) != uid_of(last)
+    trial.complete(succeeded=3)
+    trial.env.note(f"the README's Job has returned {EVICTIONS} times, after at most {max(waits):.1f} s, "
+                   "and then its last rank alone")
 
 
 def evict_beside_room(trial: Trial, size: int) -> None:
@@ -127,24 +136,68 @@ def slow_save(trial: Trial) -> None:
 
 
 def slow_task(trial: Trial) -> None:
-    """The other tasks of an array do not wait for one that takes long to end."""
+    """Only its own replacement waits for a task that takes long to end."""
     Case(ARRAY | NO_RETRY, size=2, take=1).submit(trial)
     trial.wait_running(2)
     trial.may_end = lambda: False
     trial.preempt()
     trial.until("a pod is evicted", lambda: any(map(is_deleted, trial.pods())))
     [other] = [pod for pod in trial.pods()[:2] if not is_deleted(pod)]
-    trial.add_nodes(1, "spare")
-    assert uid_of(other) in map(uid_of, trial.wait_running(2))
+    trial.add_nodes(2, "spare")
+    trial.until("the Job has replaced the victim", lambda: len(trial.pods()) == 3)
+    trial.end(other, 0)
+    [later] = trial.wait_running(1)
+    assert later["metadata"]["annotations"]["batch.kubernetes.io/job-completion-index"] == "2"
+    trial.catch_up()
+    assert not is_bound(trial.pods()[2]), "a task has started beside its predecessor"
     trial.may_end = lambda: True
+    trial.wait_running(2)
     trial.wait_bound(trial.urgent)
-    trial.complete()
+    trial.complete(succeeded=1)
+
+
+def evict_the_last(trial: Trial, size: int, finished: int, gang: bool, **spec: object) -> None:
+    """Some pods of a Job without `completions` succeed, and urgent pods then take all its nodes."""
+    trial.add_nodes(size)
+    open_ended = {key: value for key, value in trial.job_spec(size).items() if key != "completions"}
+    trial.submit("Job", open_ended | spec, gang)
+    for pod in trial.wait_running(size)[:finished]:
+        trial.end(pod, 0)
+    trial.until("the Job has counted that", lambda: trial.status().get("succeeded") == finished)
+    trial.preempt(size)
+    trial.wait_bound(trial.urgent)
+    outcome = trial.until("the Job ends", trial.outcome)
+    status = trial.status()
+    assert (status["succeeded"], status.get("failed"), len(trial.pods())) == (finished, size - finished, size), status
+    assert outcome == (EXHAUSTED if size - finished > spec.get("backoffLimit", 6) else "Complete")
+    trial.env.note(f"{finished} of {size} had succeeded: {outcome}, with {status['failed']} failures")
+
+
+def completes_early(trial: Trial) -> None:
+    """No finalizer helps a Job that replaces only ended pods: it completes while its last pod terminates."""
+    first, last = trial.start(2, completions=None, podReplacementPolicy="Failed")
+    trial.end(first, 0)
+    trial.until("the Job has counted that", lambda: trial.status().get("succeeded"))
+    trial.may_end = lambda: False
+    trial.preempt(2)
+    trial.until("the Job gives the pod up", lambda: is_deleted(now := trial.current(last)) and not is_tracked(now))
+    assert is_tracked(next(pod for pod in trial.history() if is_deleted(pod) and uid_of(pod) == uid_of(last)))
+    trial.may_end = lambda: True
+    assert trial.until("the Job ends", trial.outcome) == "Complete" and not trial.status().get("failed"), trial.status()
+
+
+OPEN_ENDED = {
+    "open-workers": lambda trial: evict_the_last(trial, 8, 1, gang=False),
+    "open-ranks": lambda trial: evict_the_last(trial, 4, 3, gang=True, backoffLimit=0),
+    "open-retries": lambda trial: evict_the_last(trial, 4, 1, gang=True),
+}
 
 
 def play_all(outer, flavour: str, **more: Case) -> None:
     with own_plane(outer, flavour) as env:
         with trials(env) as shared, env.scheduler():
-            shared.side_by_side(CASES | more | {"server": server_obeys, "slow-save": slow_save, "slow-task": slow_task})
+            plays = {"server": server_obeys, "slow-save": slow_save, "slow-task": slow_task}
+            shared.side_by_side(CASES | OPEN_ENDED | more | plays)
             readme_job(shared.add("readme"))
         returning_refused_deletion(env)
 
@@ -296,6 +349,28 @@ def returning_succeeds_before(env) -> None:
             env.plane.controllers.signal(signal.SIGCONT)
         assert trial.until("the Job ends", trial.outcome) == "Complete", trial.status()
         assert trial.status()["succeeded"] == len(trial.pods()) == 1, trial.status()
+
+
+@test("a Job without completions counts its last victims if it can, and a task waits only for its own predecessor")
+def returning_last_pods(env) -> None:
+    with trials(env) as shared, env.scheduler():
+        shared.side_by_side(OPEN_ENDED | {"early": completes_early, "slow-task": slow_task})
+
+
+@test("if a pod of a Job without completions succeeds during the eviction, the other victims count as failed")
+def returning_succeeds_meanwhile(env) -> None:
+    with trials(env) as shared:
+        trial, gates = shared.add("meanwhile"), gated_scheduler(env)
+        first, second = trial.start(2, completions=None)
+        gates.append(gate := Gate(trial, "PATCH", first))
+        trial.preempt(2)
+        gate.wait()
+        trial.until("the other victim is untracked", lambda: not is_tracked(trial.current(second)))
+        trial.end(first, 0)
+        gate.open()
+        trial.wait_bound(trial.urgent)
+        assert trial.until("the Job ends", trial.outcome) == EXHAUSTED, trial.status()
+        assert (trial.status()["succeeded"], trial.status()["failed"]) == (1, 1), trial.status()
 
 
 @test("a victim that changes before muster's patch arrives is untracked all the same")

@@ -300,10 +300,8 @@ class Trial:
         container = {"name": "c", "image": "pause"}
         self.wait_bound([self.add_pod("marker", {"schedulerName": SCHEDULER, "containers": [container]})])
 
-    def complete(self, failures: int = 0) -> None:
+    def complete(self, failures: int = 0, succeeded: int = 0) -> None:
         """Lets each pod succeed that runs from now on. The final counts show what the controller has counted."""
-        succeeded = 0
-
         def ended() -> str:
             nonlocal succeeded
             for pod in self.running():
