@@ -6,6 +6,7 @@
  * @property {string} [id] for a column whose title can change
  * @property {string} className
  * @property {(gang: Gang) => Node | string | undefined} cell
+ * @property {(gang: Gang) => boolean} [tells] whether this row needs the column; by default, if it has a cell
  * @property {(gang: Gang) => SortKey} [key] by default, the text of the cell
  *
  * @typedef {{column: string, descending: boolean}} Order An unknown column stands for the default order.
@@ -107,7 +108,8 @@ function columnsOf(model) {
   return [
     { title: "Job", className: "name", cell: nameButton, key: ({ label }) => label },
     { title: "Namespace", className: "namespace wide", cell: ({ namespace }) => shortened(namespace, "namespace") },
-    { title: "Team", className: "user wide", cell: ({ team, namespace }) => (team && team !== namespace ? shortened(team, "team") : undefined) },
+    { title: "Team", className: "user wide", cell: ({ team }) => team && shortened(team, "team"),
+      tells: ({ team, namespace }) => Boolean(team) && team !== namespace },
     { title: "User", className: "user wide", cell: ({ user, namespace }) => (user && user !== namespace ? shortened(user, "user") : undefined) },
     { title: hasTimeline(model) ? "State at the end" : "State", className: "", cell: stateLabel },
     { title: "Health", className: "wide", cell: healthOf },
@@ -248,7 +250,7 @@ function renderRows({ model, gangs, selected }, found, limit, order) {
   const sorted = [found.exact, found.partial].flatMap((some) => sortGangs(model, some, order));
   const first = new Set(rootsOf(sorted).slice(0, limit).map(({ id }) => id));
   const shown = sorted.filter(({ rootId }) => first.has(rootId) || rootId === selected?.rootId);
-  const columns = columnsOf(model).filter(({ cell }, i) => !i || sorted.some(cell));
+  const columns = columnsOf(model).filter(({ cell, tells }, i) => !i || sorted.some(tells ?? cell));
   keepTableHeight(sorted.length < gangs.length);
   renderHeadings(columns, order);
   update(byId("rows"), shown.map((gang) => {

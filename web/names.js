@@ -4,6 +4,8 @@
 const CONTEXT = { before: 6, after: 8 };
 /** An ellipsis would save nothing on a part this short. */
 const SHORTEST_GAP = 3;
+/** A name this short fits everywhere. */
+const WHOLE_LENGTH = 12;
 const WORD_END = /[-_/@ ]|\.(?!\d)/;
 
 /** By sort, such as "job": the names in order, and what each has in common with the one before.
@@ -55,6 +57,10 @@ function tellingRanges(name, sort) {
 /** @param {string} name @param {string} sort as given to setKnownNames; without one, the name loses its end */
 function shortened(name, sort = "") {
   const element = Object.assign(el("span", "short"), { title: name });
+  if (name.length <= WHOLE_LENGTH) {
+    element.append(name);
+    return element;
+  }
   let at = 0;
   for (const { from, to } of tellingRanges(name, sort)) {
     if (from > at) element.append(el("span", "spare", name.slice(at, from)));

@@ -94,7 +94,7 @@ async function pollForever() {
         const slow = poll.listing > SLOW_MS ? "The cluster is slow to answer, or unreachable." : "";
         showConnection(poll.problem || slow, poll.stale, poll.age, lag());
         if (view.model.accounts !== accountsHash) {
-          showAccounts(view.model.accounts === undefined ? undefined : await (await request("accounts", {})).json());
+          showAccounts(await (await request("accounts", {})).json() ?? undefined);
           accountsHash = view.model.accounts;
         }
         if (poll.model || explanationFailed) renewExplanation();

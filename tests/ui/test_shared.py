@@ -179,7 +179,7 @@ class Shared(Served):
         forged["metadata"]["namespace"] = "a-tenant"
         self.store(node(), forged)
         self.serve("--shared")
-        self.assertEqual(self.fetch("accounts")[0].status, 404)
+        self.assertIsNone(self.get("accounts"))
         self.store(config_map(ACCOUNTS))
         self.state_with(lambda state: "accounts" in state["model"])
         history = subprocess.check_output([MUSTER, "history", self.api.flag, "-o", "json",

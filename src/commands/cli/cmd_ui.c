@@ -94,9 +94,9 @@ static void handle(void *ctx, struct mst_https_request *request)
         mst_https_answer(request, 200, "text/html; charset=utf-8", mst_buf_span(&out));
     } else if (mst_str_is(path, "/state")) {
         send_state(ui, request);
-    } else if (mst_str_is(path, "/accounts") && ui->source.state->accounts.n) {
-        mst_https_answer(request, 200, "application/json",
-                         mst_buf_span(&ui->source.state->accounts));
+    } else if (mst_str_is(path, "/accounts")) {
+        const struct mst_str accounts = mst_buf_span(&ui->source.state->accounts);
+        mst_https_answer(request, 200, "application/json", accounts.n ? accounts : MST_STR("null"));
     } else if (mst_str_is(path, "/explain")) {
         explain(ui, request);
     } else {

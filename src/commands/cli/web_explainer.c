@@ -71,15 +71,16 @@ struct mst_web_explainer {
 
 static bool limit_memory(void)
 {
-    unsigned long long mapped, resident;
+    char line[128], *rest;
     FILE *statm = fopen("/proc/self/statm", "re");
     if (!statm) /* Without /proc, there is no size to add the room to. */
         return true;
-    const bool known = fscanf(statm, "%llu %llu", &mapped, &resident) == 2;
+    const bool known = fgets(line, sizeof(line), statm);
     fclose(statm);
     struct rlimit limit;
     if (!known || getrlimit(RLIMIT_AS, &limit))
         return false;
+    const rlim_t mapped = strtoull(line, &rest, 10), resident = strtoull(rest, NULL, 10);
     const rlim_t page = (rlim_t)getpagesize();
     const rlim_t bytes = mapped * page + MST_MAX(resident * page, (rlim_t)ROOM_BYTES_MIN);
     limit.rlim_cur = MST_MIN(limit.rlim_cur, bytes);
