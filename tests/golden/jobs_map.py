@@ -97,11 +97,13 @@ def lines(server, ns="a"):
     return [" ".join(line.split()) for line in text(server, ns).splitlines()]
 
 
-def essence(answer):
+def essence(answer, ns):
+    """A start of now may have passed by the time that a tenant reads it."""
     keys = "team", "user", "state", "gpus", "position", "waitingJobs", "cause"
     risk = "borrows", "safeFromOtherTeams", "pastTimeLimit", "mayNotReturn"
-    return {row["job"]: [*map(row.get, keys), "expectedStart" in row, *map(row.get("risk", {}).get, risk),
-                         "expectedEviction" in row.get("risk", {})] for row in json.loads(answer.stdout)["items"]}
+    return {row["job"]: [*map(row.get, keys), row.get("expectedStart", "") > date(5 * MINUTE) and row["expectedStart"],
+                         *map(row.get("risk", {}).get, risk), "expectedEviction" in row.get("risk", {})]
+            for row in json.loads(answer.stdout)["items"] if row["namespace"] == ns}
 
 
 def one_each(count):
@@ -179,7 +181,7 @@ class Text(unittest.TestCase):
 
 
 class RandomSites(unittest.TestCase):
-    def check(self, server, ns, seen):
+    def check(self, server, ns, full, seen):
         config_map = server.jobs_maps()[ns]
         shown = config_map["data"]["jobs"]
         whole = json.dumps([config_map["metadata"], shown, facts(config_map)])
@@ -187,8 +189,7 @@ class RandomSites(unittest.TestCase):
         self.assertNotIn(SECRET, whole)
         self.assertTrue(shown.replace("\n", "").isprintable(), shown)
         self.assertNotRegex(shown, r"\nforged|\b(in|for|has) \d+[smhd]\b|\d[smhd] ago")
-        mine, full = (run(server, "jobs", "-o", "json", ns=ns) for run in (tenant, administrator))
-        expected, found = essence(full), essence(mine)
+        expected, found = essence(full, ns), essence(tenant(server, "jobs", "-o", "json", ns=ns), ns)
         for name, row in expected.items():
             if "Kueue" in (row[6] or ""):  # Only the whole cluster shows what is ahead there.
                 seen["Kueue's head"] += "of namespace" in row[6]
@@ -197,15 +198,19 @@ class RandomSites(unittest.TestCase):
         for kind, words in {"evictor": "a job of another namespace is expected", "teammate": "once a job of another",
                             "leaver": "other namespaces have ended", "odd name": '<b>&"\\u001b[31m'}.items():
             seen[kind] += words in shown
-        seen["strangers for the administrator"] += set(MARK.findall(full.stdout)) != {ns}
+        own_rows = [row for row in json.loads(full.stdout)["items"] if row["namespace"] == ns]
+        seen["strangers for the administrator"] += set(MARK.findall(json.dumps(own_rows))) != {ns}
 
     def test_no_name_of_another_namespace_no_secret_and_no_escape_and_the_tenant_agrees(self):
         seen = Counter()
         for seed in range(int(os.environ.get("SITES", "12"))):
             with self.subTest(seed=seed), site(TenantSite(seed).objects) as server:
+                with rights(server, Viewer.ALLOWED):  # A second forecast could differ, as it begins a moment later.
+                    full = muster(server, "jobs", "-A", "-o", "json")
                 for ns in server.jobs_maps():
                     seen["ConfigMaps"] += 1
-                    self.check(server, ns, seen)
+                    with self.subTest(ns):
+                        self.check(server, ns, full, seen)
         print(dict(seen))
         self.assertTrue(len(seen) == 7 and all(seen.values()), seen)
 
