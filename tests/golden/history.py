@@ -383,7 +383,7 @@ class EvictedJob(unittest.TestCase):
         done = history(self.objects(2 * H))
         self.assertEqual(done.stdout.splitlines()[1].split(),
                          ["a", "job/train", "a", "a", "32", *"-----", "Unfinished"])
-        self.assertIn("it waits, and its earlier pods seem to be deleted, as by an eviction", done.stderr)
+        self.assertIn("unless a quota delayed them, earlier pods were evicted or deleted", done.stderr)
         self.assertNotIn("not started", done.stderr)
         self.assertEqual(rows(self.objects(2 * H), "job", "--since", stamp(3 * H)), [])
 

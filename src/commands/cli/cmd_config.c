@@ -1,12 +1,12 @@
 /*
  * cmd_config.c - muster config: what is wrong with a configuration, and what one comes to.
  */
-#include "codec/doc.h"
-#include "config/chart_values.h"
 #include <stdio.h>
 
 #include "cli/check_queues.h"
 #include "cli/setup.h"
+#include "codec/doc.h"
+#include "config/chart_values.h"
 #include "manifest/files.h"
 #include "plugins/registry.h"
 #include "view/table.h"

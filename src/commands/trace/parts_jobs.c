@@ -187,8 +187,9 @@ static void add_remarks(const struct workload *w, const struct times *t)
         { job->completed, "some pods were deleted, and count like those that remain" },
         { suspended && !w->has_admission,
           "suspended, and without a Workload of Kueue any earlier run counts as waiting" },
-        { job->ran_unseen, "it waits, and its earlier pods seem to be deleted, as by an eviction, "
-                           "so its GPU hours are missing" },
+        { job->ran_unseen,
+          "it waits, with pods created long after its start; unless a quota delayed them, earlier "
+          "pods were evicted or deleted, and their GPU hours are missing" },
         { lacks_pods && !job->ran_unseen,
           "earlier pods seem to be deleted, so their waits and GPU hours are missing" },
     };

@@ -9,11 +9,11 @@
 #include "codec/url_secrets.h"
 #include "controllers/plan.h"
 
-/* The reasons of the Event that a scheduler puts on each pod that it evicts. */
 /* A working kubelet sends these Warnings about its settings (kubernetes v1.37 pkg/kubelet). */
 #define KUBELET_NOTICES                                                                            \
     "CgroupV1 InvalidDiskCapacity PossibleMemoryBackedVolumesOnDisk CheckLimitsForResolvConf "     \
     "MissingClusterDNS"
+/* The reasons of the Event that a scheduler puts on each pod that it evicts. */
 #define VICTIM_REASONS "Preempted Moved GangReleased"
 
 enum { QUOTE_BYTES_MAX = 1024 };
