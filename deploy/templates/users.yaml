@@ -55,7 +55,10 @@ dyn({{ printf "%s.%s" $ (first $steps) | replace "." ".?" }}.orValue([])).transf
 {{- $ownLabel := (include "muster.queueArgs" . | fromJson).userLabel }}
 {{- $label := $ownLabel | default "scheduling.muster/user" }}
 {{- $key := quote $label }}
-{{- $step := replace "/" "~1" $label -}}
+{{- $step := replace "/" "~1" $label }}
+{{- /* k3s calls its administrator system:admin. */}}
+{{- $isPerson := `(!request.userInfo.username.startsWith("system:") || request.userInfo.username == "system:admin")` }}
+{{- $isControlled := "object.metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false))" -}}
 # A job without a user is better than no job.
 failurePolicy: Ignore
 reinvocationPolicy: Never
@@ -65,13 +68,16 @@ matchConstraints:
   - {apiGroups: [{{ quote $group }}], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: {{ toJson $resources }}}
   {{- end }}
 matchConditions:
-# Controllers copy the label from a template, and launchers name their own users. k3s calls its administrator system:admin.
-- name: comes-from-a-person
-  expression: '!request.userInfo.username.startsWith("system:") || request.userInfo.username == "system:admin"'
+# Controllers copy the label from a template, and launchers name their own users.
+# A pipeline that applies a person's file again must still keep the user.
+- name: comes-from-a-person-or-edits-a-workload
+  expression: >-
+    {{ $isPerson }} ||
+    request.operation == "UPDATE" && request.kind.kind != "Pod" && !{{ $isControlled }}
 # A controller can log in under any name. A tenant can name an owner too, but lacks this right.
 - name: comes-from-no-controller
   expression: >-
-    !object.metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false)) ||
+    !{{ $isControlled }} ||
     !authorizer.group("").resource("pods").subresource("status").namespace(request.namespace).check("patch").allowed()
 variables:
 - name: login
@@ -114,7 +120,8 @@ variables:
     variables.oldParts.transformMap(at, part, part.?labels[?{{ $key }}].hasValue(), part.labels[{{ $key }}])
 - name: users
   expression: >-
-    variables.parts.transformMap(at, part, at in variables.kept || at in variables.newParts || part.?labels[?{{ $key }}].hasValue(),
+    variables.parts.transformMap(at, part, at in variables.kept ||
+    {{ $isPerson }} && (at in variables.newParts || part.?labels[?{{ $key }}].hasValue()),
     at in variables.kept ? string(variables.kept[at]) : variables.user)
 mutations:
 - patchType: JSONPatch

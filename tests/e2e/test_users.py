@@ -134,6 +134,18 @@ def users_updates(env) -> None:
             kubectl(env, "carol", "label", "--overwrite", "pod", env.pods("web")[0]["metadata"]["name"], edit)
             assert user_of_pod(env, "web") == NAMED, edit
 
+        pipeline, job = f"system:serviceaccount:{env.ns}:pipeline", workload("Job", "again", {USER: "bob"})
+        kubectl(env, ALICE, "apply", one=job)
+        kubectl(env, pipeline, "apply", one=job)
+        kubectl(env, pipeline, "replace", one=one)
+        for labels, wanted in ({}, None), ({USER: "dave"}, "dave"):  # A service account names its own users.
+            own = workload("Deployment", "own", {})
+            own["spec"]["template"]["metadata"]["labels"] = {"app": "own", **labels}
+            kubectl(env, pipeline, "apply", one=own)
+            kubectl(env, pipeline, "annotate", "deployment/own", f"edited={wanted}", "--overwrite")
+            assert user(stored(env, "deployment/own")["spec"]["template"]) == wanted
+        assert [user(stored(env, name)["spec"]["template"]) for name in ("job/again", "deployment/web")] == [NAMED] * 2
+
         kubectl(env, ALICE, "create", one=workload("CronJob", "nightly", {}))
         kubectl(env, "carol", "create", "job", "now", "--from=cronjob/nightly")
         assert user_of_pod(env, "now") == "carol"
