@@ -10,7 +10,6 @@ import os
 import re
 import subprocess
 import threading
-import time
 import unittest
 from collections import Counter
 from unittest import mock
@@ -160,7 +159,8 @@ class Text(unittest.TestCase):
         held[1]["spec"]["schedulingGates"] = [{"name": "kueue.x-k8s.io/admission"}]
         workloads = [in_kueue(head), in_kueue(held[0])]
         with site([*nodes(1), *strict_queue(["a", "acme"]), head, *held, *member, group, *workloads]) as server:
-            self.assertIn("behind job/merger", muster(server, "jobs", "-n", "a", "member").stdout)
+            self.assertIn("behind job/merger", muster(server, "jobs", "-n", "a", "-o", "wide").stdout)
+            self.assertRegex(text(server), "job/member .* waits in Kueue behind a job of another namespace")
             events = [event.text.decode() for event in server.objects["v1", "events"].values()]
             self.assertNotRegex(f"{text(server)}{facts(server.jobs_maps()['a'])}{events}", "merger|acme")
 
@@ -190,12 +190,9 @@ class RandomSites(unittest.TestCase):
         self.assertTrue(shown.replace("\n", "").isprintable(), shown)
         self.assertNotRegex(shown, r"\nforged|\b(in|for|has) \d+[smhd]\b|\d[smhd] ago")
         expected, found = essence(full, ns), essence(tenant(server, "jobs", "-o", "json", ns=ns), ns)
-        for name, row in expected.items():
-            if "Kueue" in (row[6] or ""):  # Only the whole cluster shows what is ahead there.
-                seen["Kueue's head"] += "of namespace" in row[6]
-                row[6] = found[name][6]
         self.assertEqual(found, expected)
-        for kind, words in {"evictor": "a job of another namespace is expected", "teammate": "once a job of another",
+        for kind, words in {"head": "Kueue behind a job of another",
+                            "evictor": "a job of another namespace is expected", "teammate": "once a job of another",
                             "leaver": "other namespaces have ended", "odd name": '<b>&"\\u001b[31m'}.items():
             seen[kind] += words in shown
         own_rows = [row for row in json.loads(full.stdout)["items"] if row["namespace"] == ns]
@@ -292,7 +289,7 @@ class Writes(unittest.TestCase):
                               for line in log], ["a", "b"])
 
     def test_a_refusal_is_logged_once_and_tried_again_after_ten_minutes(self):
-        for status in 403, 429, 500:
+        for status in 403, 500:
             with self.subTest(status), site([*nodes(9), *one_each(30)], published=False) as server:
                 server.refusals = {"/s1/configmaps": status}
                 with pod(server) as (next_round, log):
@@ -312,15 +309,23 @@ class Writes(unittest.TestCase):
 
             def hanging(method, target, body):
                 if "/s0/configmaps" in target:
-                    for _ in range(1000):
-                        if len(server.jobs_maps()) < 29:
-                            time.sleep(0.01)
-                    others.append(len(server.jobs_maps()))
+                    with server.changed:
+                        others.append(server.changed.wait_for(lambda: len(server.jobs_maps()) == 29, 300))
                 return answer(method, target, body)
 
             with mock.patch.object(server, "answer", hanging):
                 publish(server)
-            self.assertEqual(others, [29])
+            self.assertEqual(others, [True])
+
+    def test_the_next_round_follows_a_busy_server_but_a_second_conflict_is_a_refusal(self):
+        for status, refused, written in (429, [1, 1], 1), (409, [0, 1], 0):
+            with self.subTest(status), site([*nodes(1), *one_each(1)], published=False) as server:
+                server.refusals = {"/s0/configmaps": status}
+                with pod(server) as (next_round, log):
+                    self.assertEqual([next_round()["mapsRefused"] for _ in refused], refused)
+                    server.refusals = {}
+                    self.assertEqual(next_round()["mapsWritten"], written)
+                self.assertEqual(len(log), 1, log)
 
     def test_a_failing_server_ends_the_round(self):
         with site([*nodes(9), *one_each(100)], published=False) as server:
@@ -357,7 +362,8 @@ class Commands(unittest.TestCase):
     def test_a_tenant_gets_the_administrators_answers(self):
         with site([*busy(), ACCOUNTS]) as server:
             mine = tenant(server, "jobs")
-            self.assertEqual(mine.stdout, administrator(server, "jobs").stdout.replace(", for job/b/fit", ""))
+            self.assertEqual(mine.stdout, administrator(server, "jobs").stdout.replace(
+                "job/b/fit", "a job of another namespace"))
             self.assertRegex(mine.stderr, r"are \ds old; they are from the ConfigMap muster-jobs\n$")
             self.assertRegex(tenant(server, "explain", "train").stdout, r"risk +.* to evict it in 2h\n.*borrows")
             self.assertIn(f"at {date(4 * HOUR)}, when job/base ends", tenant(server, "explain", "next", code=3).stdout)

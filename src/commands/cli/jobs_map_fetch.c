@@ -13,7 +13,8 @@ static void tell_lack(mst_published_state state)
 {
     const char *why = "is damaged, or is not the one that the pod muster-forecast writes";
     if (state == MST_PUBLISHED_OLD)
-        why = "is out of date, since the pod muster-forecast has stopped or cannot write it";
+        why = "is out of date, since the pod muster-forecast has stopped or cannot write it; if it "
+              "was edited, delete it to get a new one";
     else if (state == MST_PUBLISHED_OTHER_VERSION)
         why = "is from a newer release of muster; kubectl describe shows it";
     mst_print_error("muster: the ConfigMap " MST_JOBS_MAP_NAME " %s\n", why);

@@ -29,9 +29,11 @@ constexpr int64_t SLACK_S = 240;       /* for the rounds themselves */
 
 /* What this process remembers of a namespace. */
 struct past {
-    uint64_t tried_s : 62;
+    uint64_t tried_s : 60;
     uint64_t refused : 1;
-    uint64_t foreign : 1; /* It has another's ConfigMap of that name. */
+    uint64_t logged : 1;     /* since its last success */
+    uint64_t conflicted : 1; /* Its last write got 404 or 409. */
+    uint64_t foreign : 1;    /* It has another's ConfigMap of that name. */
 };
 static_assert(sizeof(struct past) == sizeof(uint64_t));
 
@@ -243,7 +245,7 @@ static void tell_refusal(const struct target *t, struct mst_str problem)
     MST_AUTO(mst_buf) line = { 0 };
     mst_text_escape(problem, false, &line);
     mst_print_error("muster forecast: cannot write the ConfigMap " MST_JOBS_MAP_NAME
-                    " in namespace %s, and tries again every %lld minutes: %.*s\n",
+                    " in namespace %s, and tries again within %lld minutes: %.*s\n",
                     t->map->ns.p, (long long)(RETRY_S / 60), MST_ARG(mst_buf_span(&line)));
 }
 
@@ -257,14 +259,19 @@ static void on_reply(void *ctx, const struct mst_reply *reply)
     /* A timeout or a server error may come from a webhook of this namespace alone. */
     const bool is_general = status ? status == 429 || status == 401 : reply->net != MST_NET_TIMEOUT;
     r->server_failures = is_general ? r->server_failures + 1 : 0;
+    /* One conflict is a race with a tenant, and the next round looks again. Two are a webhook. */
+    const bool conflicts = status == 404 || status == 409;
+    const bool is_race = conflicts && !t->past.conflicted;
+    t->past.conflicted = conflicts;
     if (status / 100 == 2) {
         r->written++;
-        t->past.refused = false;
-    } else if (status != 404 && status != 409) { /* After those, the next round looks again. */
-        if (!t->past.refused)
+        t->past.refused = t->past.logged = false;
+    } else if (!is_race) {
+        if (!t->past.logged)
             tell_refusal(t, reply->problem);
         r->refused++;
-        t->past.refused = true;
+        t->past.logged = true;
+        t->past.refused = !is_general; /* A bad moment of the server is no reason to rest. */
     }
 }
 
@@ -291,7 +298,7 @@ static void send_write(struct round *r, struct target *t)
         .done = on_reply,
         .ctx = t,
     };
-    t->past.tried_s = (uint64_t)r->now_s & (UINT64_MAX >> 2);
+    t->past.tried_s = (uint64_t)r->now_s & (UINT64_MAX >> 4);
     r->sent++;
     r->in_flight++;
     (void)mst_client_send(r->store->live->client, &spec);

@@ -65,7 +65,7 @@ static notices find_due(struct mst_job_list *list, uint32_t *ret_waiting)
     notices due = { MST_NEW_N(&list->arena, struct notice, list->rows.n + 1), 0 };
     MST_EACH_ITEM (row, list->rows) {
         const struct mst_pod *pod = first_stored_waiter(list, row);
-        if (!pod || row->blocked || row->tenant_cause.n)
+        if (!pod || row->blocked)
             continue;
         ++*ret_waiting;
         const struct mst_failure_event *event = mst_job_row_event(list, row, MST_SAID_START);

@@ -112,9 +112,12 @@ static void wait_behind(struct mst_diagnosis *d, struct mst_hold *hold,
     const bool stuck = kind >= MST_WAIT_STUCK;
     hold->awaited.n = 0;
     hold->passes = !stuck;
-    hold->short_cause = TEXT(d, "waits in Kueue behind %s", job);
-    hold->cause = TEXT(d, "%s, the head of the StrictFIFO ClusterQueue %.*s", hold->short_cause.p,
-                       MST_ARG(strict_queue_of(d, head)));
+    /* A short cause is also written into the job's namespace. */
+    const bool is_own = head->u.meta.namespace_ == workload->u.meta.namespace_;
+    hold->short_cause =
+        TEXT(d, "waits in Kueue behind %s", is_own ? job : "a job of another namespace");
+    hold->cause = TEXT(d, "waits in Kueue behind %s, the head of the StrictFIFO ClusterQueue %.*s",
+                       job, MST_ARG(strict_queue_of(d, head)));
     const struct mst_str first =
         stuck
             ? TEXT(d, "have the owner of %s correct or delete it, since Kueue cannot admit it", job)

@@ -51,7 +51,6 @@ struct mst_job_row {
     struct mst_str sentence;    /* the long form of a cause that a trial has found */
     struct mst_str note;        /* on what occasion the job starts, or why it has no time */
     struct mst_str tenant_note; /* With `publishes`: the forecast's note for the job's namespace. */
-    struct mst_str tenant_cause; /* It is set if the cause may name a job of another namespace. */
     struct mst_risk risk;
     struct mst_str evicted; /* as in struct mst_situation */
 };
@@ -97,9 +96,6 @@ struct mst_str mst_job_row_name(const struct mst_run *run, const struct mst_pod 
                                 uint32_t pod_row, struct mst_arena *arena);
 /* Takes an entry of a row's `pods`. */
 const struct mst_pod *mst_job_list_pod(const struct mst_job_list *list, uint32_t index);
-/* Sets `tenant_cause` for a cause that comes from this queue of another system. */
-void mst_job_row_note_queue(struct mst_job_list *list, struct mst_job_row *row,
-                            struct mst_str queue);
 /* Returns what blocks the job apart from placement, or NULL. */
 struct mst_hold *mst_job_row_hold(const struct mst_job_list *list, const struct mst_job_row *row);
 

@@ -46,10 +46,6 @@ static struct mst_published_job for_tenant(const struct mst_job_row *row,
                                           .waiting = whole->row.waiting,
                                           .waits_since_s = whole->row.waits_since_s,
                                           .cause = whole->row.cause };
-    if (row->tenant_cause.n) {
-        job.prospect.cause = MST_STR_NONE;
-        job.row.cause = row->tenant_cause;
-    }
     return job;
 }
 

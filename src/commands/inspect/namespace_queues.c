@@ -84,6 +84,8 @@ struct mst_queues_view mst_namespace_queues(const struct mst_queues_view *all,
     mst_sort(s.teams, s.n, sizeof(*s.teams), ascending, NULL);
     struct mst_queues_view own = *all;
     own.warning = own.report.error = MST_STR_NONE;
+    if (s.leaves == LEAVES_MAX)
+        own.warning = MST_STR("at most eight teams of a namespace are shown");
     own.report.queues.v = MST_NEW_N(arena, struct mst_share_queue, s.n);
     own.report.queues.n = s.n;
     for (uint32_t i = 0; i < s.n; i++) {

@@ -7,6 +7,7 @@
 #include "inspect/published.h"
 
 #include "base/sort.h"
+#include "cluster/strangers.h"
 #include "codec/doc.h"
 #include "forecast/start_text.h"
 
@@ -108,6 +109,7 @@ static void put_risk(struct mst_json_writer *w, const struct mst_risk_facts *ris
     mst_jw_put_nonempty(w, "byNamespace", risk->eviction.for_ns);
     if (risk->eviction.for_ns.n) /* Otherwise it is no name, but stands for one. */
         mst_jw_put_nonempty(w, "byJob", risk->eviction.for_job);
+    put_flag(w, "byStranger", risk->eviction.for_job.n && !risk->eviction.for_ns.n);
 }
 
 static void put_row(struct mst_json_writer *w, const struct mst_published_row *row)
@@ -395,6 +397,8 @@ static struct mst_risk_facts read_risk(struct reader *r)
     risk.eviction.for_ns = text(r, "byNamespace");
     risk.eviction.for_job = text(r, "byJob");
     r->damaged |= risk.eviction.for_job.n && !risk.eviction.for_ns.n;
+    if (flag(r, "byStranger") && !risk.eviction.for_ns.n)
+        risk.eviction.for_job = MST_STR(MST_STRANGER_JOB MST_STRANGER);
     return risk;
 }
 

@@ -103,7 +103,8 @@ static void eviction_json(const struct mst_expected_eviction *eviction, struct m
     mst_jw_put_int(w, "pods", eviction->pods);
     mst_jw_put_bool(w, "move", eviction->moves);
     mst_jw_put_nonempty(w, "byNamespace", eviction->for_ns);
-    mst_jw_put_nonempty(w, "byJob", eviction->for_job);
+    if (eviction->for_ns.n) /* A tenant has only words for a job of another namespace. */
+        mst_jw_put_nonempty(w, "byJob", eviction->for_job);
     mst_jw_object_end(w);
 }
 
