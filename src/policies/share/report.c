@@ -212,6 +212,14 @@ bool mst_share_admits(struct mst_engine *engine, struct mst_ref entity)
     return !mst_ledger_of(engine) || mst_order_admits(engine, entity);
 }
 
+uint64_t mst_share_standing(struct mst_engine *engine, struct mst_ref entity)
+{
+    const uint32_t slot = mst_entity_slot(entity);
+    const struct mst_share_job *job =
+        mst_ledger_of(engine) ? mst_pending_job(engine->share, slot) : NULL;
+    return job && job->leaf != MST_TEAM_NONE ? mst_standing_key(engine->share, slot) : 0;
+}
+
 struct mst_share_verdict mst_share_verdict(struct mst_engine *engine, struct mst_ref entity,
                                            struct mst_arena *arena)
 {

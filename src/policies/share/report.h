@@ -147,6 +147,8 @@ bool mst_share_is_guaranteed(struct mst_engine *engine, struct mst_ref entity);
 bool mst_share_stops(struct mst_engine *engine, struct mst_ref entity);
 /* Returns whether the queues allow an attempt of the job, if only with evictions. */
 bool mst_share_admits(struct mst_engine *engine, struct mst_ref entity);
+/* Returns a hash that waiting jobs share if caps, limits and reservations treat them alike. */
+uint64_t mst_share_standing(struct mst_engine *engine, struct mst_ref entity);
 
 /*
  * A preview (cycle/preview.h) places without the limits of queues. This applies them to the rest of
