@@ -62,6 +62,15 @@ class Promise(Case):
         self.expect(Run(nodes(3), *blue, *others, teams=[*TEAMS, team("green", weight=100)]),
                     {"borrow": [CLAIM]}, late=[HOUR])
 
+    def test_a_group_does_not_reclaim_from_its_member_in_another_queue(self):
+        group = make("PodGroup", "lab/g", "scheduling.k8s.io/v1beta1", spec={"schedulingPolicy": {"basic": {}}})
+        pods = [pod(f"lab/g-{i}", at=30 * i, schedulingGroup={"podGroupName": "g"}) for i in range(3)]
+        for o, queue, place in zip(pods, ("owners", "guests", "owners"), ("n0", "n1", ""), strict=True):
+            o["metadata"]["labels"] = {"scheduling.muster/queue": queue}
+            o["spec"]["nodeName"] = place
+        teams = [team(name, gpus) | {"namespaces": ["lab"]} for name, gpus in (("guests", 0), ("owners", 16))]
+        self.expect(Run(nodes(2), group, pods, teams=teams), g=[])
+
     def test_a_teammate_of_higher_priority_still_evicts(self):
         run = Run(nodes(1), pod("blue/old"), pod("blue/urgent", at=60, rank="high"), teams=TEAMS)
         self.expect(run, {"old": [60]})

@@ -1,9 +1,11 @@
 """Under team queues, a victim that is slow to stop costs no further victims, and delays only its own preemptor."""
 import json
+from itertools import product
 from pathlib import Path
 
 from builders import make, muster
-from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
+from dra_forms import claimed
+from timeline import HOUR, Case, Run, job, main, node, nodes, pod, service, team
 
 TEAMS = [team("a"), team("b", 16)]
 FILLER = make("PriorityClass", "filler", "scheduling.k8s.io/v1", value=-10)
@@ -22,8 +24,37 @@ class SmallJobs(Case):
 
     def test_so_do_notebooks_of_two_priorities(self):
         notebooks = [pod("b/nb0", gpus=1, at=HOUR), pod("b/nb1", gpus=1, at=HOUR + 10, rank="high")]
-        run = Run(nodes(3), borrowers(3, 600, cpu=8), notebooks, teams=TEAMS)
+        run = Run(nodes(3), borrowers(3, 600), notebooks, teams=TEAMS)
         self.expect(run, {"t2": [HOUR]}, nb0=[HOUR + 600], nb1=[HOUR + 600])
+
+    def test_whatever_else_they_ask_for_if_the_node_has_it(self):
+        def scratch(spec):
+            spec["containers"][0]["resources"]["limits"]["ephemeral-storage"] = "10Gi"
+
+        def cores(spec):
+            spec["containers"][0]["resources"]["limits"]["cpu"] = 12
+
+        def affinity(spec):
+            term = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "data"}}}
+            preferred = [{"weight": 1, "podAffinityTerm": term}]
+            spec["affinity"] = {"podAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": preferred}}
+
+        cluster = nodes(5)
+        for n in cluster:
+            n["status"]["allocatable"]["ephemeral-storage"] = "1Ti"
+        for wish, form, make_notebook in product((scratch, cores, affinity), (list, claimed), (pod, job)):
+            with self.subTest(wish.__name__, form=form.__name__, kind=make_notebook.__name__):
+                notebooks = [make_notebook(f"b/nb{i}", gpus=1, at=HOUR + 10 * i, rank="high" if i % 2 else None)
+                             for i in range(5)]
+                for o in notebooks:
+                    wish(o["spec"].get("template", o)["spec"])
+                run = Run(form([*cluster, *borrowers(5, 600, cpu=0), *notebooks]), teams=TEAMS)
+                self.expect(run, {"t4": [HOUR]}, **{f"nb{i}": [HOUR + 600] for i in range(5)})
+
+    def test_an_urgent_notebook_still_takes_a_free_gpu_at_once(self):
+        run = Run(nodes(1), job("a/slow", gpus=4, grace=3000), job("b/large", at=HOUR),
+                  pod("b/nb", gpus=1, at=HOUR + 60, run=60, rank="high"), teams=TEAMS)
+        self.expect(run, {"slow": [HOUR]}, nb=[HOUR + 60], large=[HOUR + 3000])
 
     def test_a_job_that_does_not_fit_beside_the_others_evicts_at_once(self):
         run = Run(nodes(3), borrowers(3, 600), pod("b/nb", gpus=1, at=HOUR), pod("b/whole", at=HOUR + 10), teams=TEAMS)
@@ -39,10 +70,12 @@ class SmallJobs(Case):
         running = [job("b/base", gpus=4, on="n0", rank="high"), job("a/small", gpus=4, at=10, on="n0"),
                    job("a/slow", cpu=60, at=60, grace=600)]
         for large, small, cpu in ((8, 1, 1), (7, 2, 1), (6, 4, 1), (6, 1, 56)):
-            with self.subTest(large=large, small=small):
-                run = Run(nodes(2), running, job("b/large", gpus=large, cpu=cpu, at=HOUR),
-                          pod("b/nb", gpus=small, cpu=12, at=HOUR + 60, rank="high"), teams=TEAMS)
-                self.expect(run, {"slow": [HOUR], "small": [HOUR + 60]}, large=[HOUR + 600], nb=[HOUR + 90])
+            for form, make_notebook in product((list, claimed), (pod, job)):
+                with self.subTest(large=large, small=small, form=form.__name__, kind=make_notebook.__name__):
+                    jobs = (job("b/large", gpus=large, cpu=cpu, at=HOUR),
+                            make_notebook("b/nb", gpus=small, cpu=12, at=HOUR + 60, rank="high"))
+                    run = Run(form([*nodes(2), *running, *jobs]), teams=TEAMS)
+                    self.expect(run, {"slow": [HOUR], "small": [HOUR + 60]}, large=[HOUR + 600], nb=[HOUR + 90])
 
     def test_or_to_one_with_the_same_host_port(self):
         running = [job("b/base", gpus=4, on="n0", rank="high"), job("a/small", gpus=4, at=10, on="n0"),
@@ -73,6 +106,16 @@ class Hours(Case):
     def test_so_does_a_bare_pod(self):
         run = Run(nodes(4), borrowers(4, 4 * HOUR), pod("b/owner", at=2 * HOUR), teams=TEAMS)
         self.expect(run, {"t3": [2 * HOUR]}, owner=[6 * HOUR])
+
+    def test_the_only_borrower_is_evicted_once(self):
+        """Its replacement would fit beside it, and be the next slow victim."""
+        for owner, limit in product((job("b/owner", at=HOUR), pod("b/owner", at=HOUR), job("b/owner", 2, at=HOUR)),
+                                    (0, 16)):
+            size = owner["spec"].get("parallelism", 1)
+            with self.subTest(owner["kind"], size=size, limit=limit):
+                run = Run(nodes(size), service("Deployment", "a/chat", 1, gpus=1, grace=4200), owner,
+                          teams=[team("d", limit=limit), team("a", parent="d"), team("b", 16, parent="d")])
+                self.expect(run, {"chat": [HOUR]}, owner=[HOUR + 4200])
 
     def test_a_gang_evicts_one_set(self):
         run = Run(nodes(6), borrowers(6, 4 * HOUR), job("b/owner", 2, at=2 * HOUR), teams=TEAMS)

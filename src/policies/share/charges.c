@@ -14,6 +14,7 @@
 #include "cluster/victims.h"
 #include "dra/cards.h"
 #include "dra/gpus.h"
+#include "rules/rules.h"
 #include "share/holds.h"
 #include "share/share_internal.h"
 
@@ -206,6 +207,14 @@ static bool lingers(const struct mst_share *s, uint32_t pod, mst_charge_state st
            mst_node_is_open(s, s->engine->cluster.pods.v[pod].node);
 }
 
+/* A job must not lose its protection because a teammate takes an ordinary time to stop. */
+static bool saves(const struct mst_share *s, uint32_t pod, mst_charge_state state)
+{
+    return lingers(s, pod, state) && s->pods.v[pod].prospect == MST_GONE_LATE &&
+           s->ledger.args.protects_covered &&
+           mst_rule_is_on(s->engine->cluster.rules, MST_RULE_saving_pod_uncovers_none);
+}
+
 static void note_pod(void *ctx, uint32_t pod)
 {
     struct mst_share *s = ctx;
@@ -243,7 +252,7 @@ static uint64_t key_of(const struct mst_share *s, uint32_t pod)
         s->pools.on ? p->usage : 0,
         selects && state == MST_CHARGE_NOMINATED ? (int64_t)mst_pools_of_pod(s, pod, false) : 0,
         capacity_sign(s, pod, state),
-        lingers(s, pod, state),
+        lingers(s, pod, state) | saves(s, pod, state) << 1,
         mst_pod_slot(c, pod),
         p->group,
         p->head_of,
@@ -337,6 +346,7 @@ void mst_loads_add(struct mst_share *s, uint32_t pod, int sign)
                 load->fixed += sign * amounts[r];
             load->nominated += charge.state == MST_CHARGE_NOMINATED ? sign * amounts[r] : 0;
             load->lingering += s->pods.v[pod].lingers ? sign * amounts[r] : 0;
+            load->saving += s->pods.v[pod].saves ? sign * amounts[r] : 0;
             if (s->has_unlent)
                 mst_load_settle(s, team, r);
         }
@@ -382,6 +392,7 @@ static void book(struct mst_share *s, uint32_t pod, int sign)
             l->accounts[team].of[r].usage = load->used + load->lingering;
             l->accounts[team].of[r].terminating = load->terminating - load->lingering;
             l->accounts[team].of[r].lingering = load->lingering;
+            l->accounts[team].of[r].saving = load->saving;
             if (s->pods.v[pod].held)
                 l->accounts[team].of[r].held += sign * mst_ledger_amounts(l, pod)[r];
         }
@@ -459,7 +470,7 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
         charge.finished == l->charges.v[pod].finished && system == l->charges.v[pod].system &&
         capacity == known->capacity && fixed == known->fixed && held == known->held &&
         user == known->charged_user && lingers(s, pod, state) == known->lingers &&
-        memcmp(amounts, kept, size) == 0)
+        saves(s, pod, state) == known->saves && memcmp(amounts, kept, size) == 0)
         return;
     book(s, pod, -1);
     l->charges.v[pod] = charge;
@@ -468,6 +479,7 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     known->held = held;
     known->charged_user = user;
     known->lingers = lingers(s, pod, state);
+    known->saves = saves(s, pod, state);
     memcpy(kept, amounts, size);
     book(s, pod, +1);
 }

@@ -2,7 +2,8 @@
  * exposure.h - whether other teams can evict a running pod, whatever jobs they submit.
  *
  * Invariants: no decision changes. A safe pod stays safe while the nodes and the queues stay the
- *             same, and no pod of its own team is created, ends or begins to linger (charges.c).
+ *             same, and no pod of its own team is created, ends, or overstays in Terminating:
+ *             by over four hours to go, or past its grace period (leaving.c).
  * Not here:   evictions by teammates and exempt pods, and moves.
  */
 #ifndef MST_SHARE_EXPOSURE_H

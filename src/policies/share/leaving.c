@@ -6,10 +6,19 @@
  * Invariants: a pod's prospect changes only with an event about it, or in a poll.
  */
 #include "backlog/backlog.h"
+#include "rules/rules.h"
 #include "share/share_internal.h"
 
 #define SOON_NS (300 * MST_NS_PER_S)
 #define VICTIM_NS (3600 * MST_NS_PER_S) /* Then a job may evict quicker pods instead. */
+/* An owner waits this long for a terminating pod, so that its teammates can keep their cover. */
+static constexpr int64_t LATE_NS = MST_SPARING_WAIT_S * MST_NS_PER_S;
+
+bool mst_is_slow_victim(const struct mst_pod_row *p)
+{
+    return p->live && p->deleting && mst_pod_preempted(p) &&
+           p->runtime.long_grace_s + MST_USUAL_GRACE_S > SOON_NS / MST_NS_PER_S;
+}
 
 /* `ret_until_ns`: when time alone changes it. */
 static mst_prospect prospect_of(const struct mst_pod_row *p, int64_t now_ns, int64_t *ret_until_ns)
@@ -28,6 +37,10 @@ static mst_prospect prospect_of(const struct mst_pod_row *p, int64_t now_ns, int
     const int64_t awaited_ns =
         mst_clamped_ns(p->disruption.last_transition.unix_s, INT64_MAX / 2) + VICTIM_NS;
     const bool victim = mst_pod_preempted(p) && now_ns < awaited_ns;
+    if (!victim && now_ns < due_ns - LATE_NS) {
+        *ret_until_ns = due_ns - LATE_NS;
+        return MST_GONE_LATEST;
+    }
     *ret_until_ns = MST_MIN(due_ns - SOON_NS, victim ? awaited_ns : INT64_MAX);
     return victim ? MST_GONE_SLOWLY : MST_GONE_LATE;
 }
@@ -39,12 +52,16 @@ void mst_leaving_review(struct mst_share *s, uint32_t pod)
     int64_t until_ns;
     const mst_prospect prospect = prospect_of(p, s->engine->now_ns, &until_ns);
     s->leaving_ns = MST_MIN(s->leaving_ns, until_ns);
+    if (mst_is_slow_victim(p))
+        mst_group_log_add(&s->slow_victims, pod);
     if (prospect == known->prospect)
         return;
     known->prospect = prospect;
     mst_group_log_add(&s->journal.pods, pod);
     if (!p->deleting || p->node == MST_ROW_NONE)
         return;
+    if (prospect == MST_GONE_LATE && s->ledger.args.protects_covered)
+        mst_rules_report(s->engine->cluster.rules, MST_RULE_saving_pod_uncovers_none, pod);
     s->prospect_generation++;
     mst_backlog_recount_node(s->engine, p->node);
 }
@@ -55,6 +72,7 @@ void mst_leaving_poll(struct mst_share *s)
     if (s->leaving_ns > s->engine->now_ns)
         return;
     s->leaving_ns = INT64_MAX;
+    mst_group_log_clear(&s->slow_victims);
     for (uint32_t pod = 0; pod < c->pods.n; pod++)
         if (c->pods.v[pod].live && c->pods.v[pod].deleting)
             mst_leaving_review(s, pod);

@@ -2,12 +2,14 @@
  * running_units.c - the cache of each leaf's running and nominated units.
  */
 #include "share/reclaim_internal.h"
+#include "share/replicas.h"
 
 void mst_reclaim_forget(struct mst_reclaim *r)
 {
     while (r->leaves.n) {
         mst_unit_list_done(&r->leaves.v[--r->leaves.n].list);
         mst_vec_done(&r->leaves.v[r->leaves.n].spare);
+        mst_vec_done(&r->leaves.v[r->leaves.n].tradable);
         mst_vec_done(&r->leaves.v[r->leaves.n].borrowed);
     }
     r->shared.n = r->standings.n = r->exposure.n = 0;
@@ -81,6 +83,7 @@ struct mst_unit_list *mst_leaf_units(struct mst_reclaim *r, uint32_t leaf)
     const bool listed = renew(r, &units->listed, account->usage_generation + 1);
     if (listed) {
         mst_units_of_leaf(&s, list);
+        mst_replicas_mark(&s, list);
         index_pods(r, list);
     }
     if (!renew(r, &units->covered, mst_account_generation(account)) && !listed)

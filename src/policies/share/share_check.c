@@ -7,7 +7,7 @@
 
 /* By team, times the counters. */
 struct sums {
-    int64_t *usage, *terminating, *fixed, *nominated, *pending;
+    int64_t *usage, *terminating, *saving, *fixed, *nominated, *pending;
     int64_t capacity[MST_COUNTERS_MAX];
     uint32_t listed, *jobs; /* The latter is by team only. */
     struct mst_map *stakes;
@@ -45,6 +45,8 @@ static void check_pod(const struct mst_share *s, uint32_t pod, struct sums *sums
     mst_assert(s->pods.v[pod].lingers == (charge.state == MST_CHARGE_TERMINATING &&
                                           s->pods.v[pod].prospect >= MST_GONE_LATE &&
                                           !p->stand_in && mst_node_is_open(s, p->node)));
+    mst_assert(!s->pods.v[pod].saves ||
+               (s->pods.v[pod].lingers && s->pods.v[pod].prospect == MST_GONE_LATE));
     sums->listed += uses;
     mst_pod_amounts_of(s, pod, false, amounts);
     for (uint32_t r = 0; r < l->counters.n; r++) {
@@ -60,6 +62,9 @@ static void check_pod(const struct mst_share *s, uint32_t pod, struct sums *sums
         if (uses && mst_pod_is_protected(p) && l->args.reclaim != MST_RECLAIM_NEVER)
             MST_EACH_ANCESTOR (team, s, charge.leaf)
                 sums->fixed[team * n + r] += amounts[r];
+        if (s->pods.v[pod].saves)
+            MST_EACH_ANCESTOR (team, s, charge.leaf)
+                sums->saving[team * n + r] += amounts[r];
         if (charge.state == MST_CHARGE_NOMINATED)
             MST_EACH_ANCESTOR (team, s, charge.leaf)
                 sums->nominated[team * n + r] += amounts[r];
@@ -90,6 +95,7 @@ static void check_team(const struct mst_share *s, uint32_t team, uint32_t counte
     }
     mst_assert(load->used == sums->usage[at] && load->terminating == sums->terminating[at]);
     mst_assert(b->lingering == load->lingering && load->lingering <= load->terminating);
+    mst_assert(b->saving == sums->saving[at]);
     mst_assert(b->usage == load->used + b->lingering &&
                b->terminating == load->terminating - b->lingering);
     mst_assert(load->fixed == sums->fixed[at] && load->nominated == sums->nominated[at]);
@@ -179,6 +185,7 @@ void mst_share_check(struct mst_engine *engine)
                          .stakes = &stakes,
                          .usage = MST_NEW_N(&arena, int64_t, cells),
                          .terminating = MST_NEW_N(&arena, int64_t, cells),
+                         .saving = MST_NEW_N(&arena, int64_t, cells),
                          .fixed = MST_NEW_N(&arena, int64_t, cells),
                          .nominated = MST_NEW_N(&arena, int64_t, cells),
                          .pending = MST_NEW_N(&arena, int64_t, cells) };

@@ -197,7 +197,7 @@ static struct tally tally_for(const struct mst_teammate_trial *t)
         tally.bounds[k] = mst_bound_amount(s->ledger, s->leaf, t->bound, s->shared[k]);
         if (limit_of(s, k) <= tally.bounds[k]) /* No job starts that would exceed it. */
             tally.bounds[k] = INT64_MAX;
-        tally.sum[k] = s->ledger->accounts[s->leaf].of[s->shared[k]].lingering;
+        tally.sum[k] = mst_cover_taken(&s->ledger->accounts[s->leaf].of[s->shared[k]]);
     }
     return tally;
 }

@@ -15,9 +15,30 @@ static void try_unit(const struct mst_unit_source *s, struct mst_unit_list *list
         left[k] -= amounts[k];
 }
 
-static bool is_replaced(const struct mst_unit_trial *trial, const struct mst_share_unit *u)
+/*
+ * Saving pods count against a job that waits. Otherwise a team could evict for one job after
+ * another, and delete each with a long grace period. A whole trial is about jobs that have started.
+ */
+static void try_job_unit(const struct mst_unit_source *s, const struct mst_unit_trial *trial,
+                         uint32_t unit, int64_t *left)
+{
+    const struct mst_balance *of = s->ledger->accounts[s->leaf].of;
+    const bool pays = trial->job->units.v[unit].waits && !trial->whole;
+    int64_t kept[MST_COUNTERS_MAX];
+    for (uint32_t k = 0; k < s->shared_count; k++) {
+        kept[k] = pays ? MST_MIN(of[s->shared[k]].saving, left[k]) : 0;
+        left[k] -= kept[k];
+    }
+    try_unit(s, trial->job, unit, left);
+    for (uint32_t k = 0; k < s->shared_count; k++)
+        left[k] += kept[k];
+}
+
+static bool is_left_out(const struct mst_unit_trial *trial, const struct mst_share_unit *u)
 {
     const struct mst_unit_list *job = trial->job;
+    if (trial->without_holds && u->is_hold)
+        return true;
     return job && job->units.n && u->job.kind == job->units.v[0].job.kind &&
            u->job.row == job->units.v[0].job.row;
 }
@@ -27,7 +48,7 @@ static void fit_first(const struct mst_unit_source *s, const struct mst_unit_tri
 {
     for (uint32_t i = 0; i < trial->leaf->units.n; i++) {
         struct mst_share_unit *u = &trial->leaf->units.v[i];
-        u->fits = mst_unit_covered(u, trial->first) && !is_replaced(trial, u);
+        u->fits = mst_unit_covered(u, trial->first) && !is_left_out(trial, u);
         for (uint32_t k = 0; u->fits && k < s->shared_count; k++)
             left[k] -= MST_MIN(left[k], mst_unit_amounts(s, trial->leaf, i)[k]);
     }
@@ -38,7 +59,7 @@ static void begin_trial(const struct mst_unit_source *s, const struct mst_unit_t
 {
     const struct mst_balance *of = s->ledger->accounts[s->leaf].of;
     for (uint32_t k = 0; k < s->shared_count; k++)
-        left[k] = MST_MAX(trial->bounds[k] - of[s->shared[k]].lingering, (int64_t)0);
+        left[k] = MST_MAX(trial->bounds[k] - mst_cover_taken(&of[s->shared[k]]), (int64_t)0);
 }
 
 void mst_units_try(const struct mst_unit_source *source, const struct mst_unit_trial *trial)
@@ -52,7 +73,7 @@ void mst_units_try(const struct mst_unit_source *source, const struct mst_unit_t
     for (uint32_t i = 0, own = 0; own < own_count || (trial->whole && i < leaf->order.n);) {
         struct mst_share_unit *u = i < leaf->order.n ? &leaf->units.v[leaf->order.v[i]] : NULL;
         struct mst_share_unit *v = own < own_count ? &job->units.v[job->order.v[own]] : NULL;
-        if (u && (is_replaced(trial, u) || (trial->first && mst_unit_covered(u, trial->first)))) {
+        if (u && (is_left_out(trial, u) || (trial->first && mst_unit_covered(u, trial->first)))) {
             i++;
         } else if (!v || (u && mst_units_compare(source->cluster, u, v) < 0)) {
             try_unit(source, leaf, leaf->order.v[i++], left);
@@ -62,7 +83,7 @@ void mst_units_try(const struct mst_unit_source *source, const struct mst_unit_t
         } else {
             if (!own && trial->ret_left)
                 memcpy(trial->ret_left, left, source->shared_count * sizeof(*left));
-            try_unit(source, job, job->order.v[own++], left);
+            try_job_unit(source, trial, job->order.v[own++], left);
         }
     }
 }
@@ -106,7 +127,7 @@ void mst_units_try_job(const struct mst_unit_source *source, const struct mst_un
     mst_assert_slow((mst_units_try(source, &full), !memcmp(left, leaf->left.v + at + 1, size)));
     memcpy(left, leaf->left.v + at + 1, size);
     for (uint32_t i = 0; i < job->order.n; i++)
-        try_unit(source, job, job->order.v[i], left);
+        try_job_unit(source, trial, job->order.v[i], left);
 }
 
 bool mst_units_try_job_last(const struct mst_unit_source *source,
@@ -126,7 +147,7 @@ bool mst_units_try_job_last(const struct mst_unit_source *source,
     }
     if (all_fit) {
         for (uint32_t i = 0; i < job->order.n; i++)
-            try_unit(source, job, job->order.v[i], left);
+            try_job_unit(source, trial, job->order.v[i], left);
         return true;
     }
     /* Some unit ahead has not fitted, and so neither does one that is as large as any. */

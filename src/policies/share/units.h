@@ -48,15 +48,21 @@ struct mst_share_unit {
     bool reclaimed; /* Pods of another leaf were evicted for it. */
     bool restarted; /* Its speaker replaces an earlier pod. */
     bool elastic;   /* Other units need it. */
+    /* Only a leaf's list has these three, and only with protectCovered (replicas.c). */
+    bool is_replica; /* one running pod of a service */
+    bool is_further; /* a replica, but not its service's first */
+    bool is_hold;    /* room for a service's lost replicas, without a running pod */
     /* For the users of a list. */
     bool fits;      /* by the latest mst_units_try */
     bool leads;     /* It is a head (heads.h) whose dependents are other jobs. */
     bool follows;   /* The unit is an executor or worker of such a head, outside any gang. */
     uint8_t rights; /* mst_rights, of a unit that waits */
     bool claims;    /* The unit has the rights of its job at each level. */
-    uint8_t covered[MST_TEAM_DEPTH_MAX]; /* a bit for each mst_bound that the unit fits into */
-    double fraction;                     /* mst_unit_fraction, as of `covered` */
-    uint8_t grade;                       /* See preference.c for this and the next six. */
+    uint8_t covered[MST_TEAM_DEPTH_MAX];      /* a bit for each mst_bound that the unit fits into */
+    uint8_t traded[MST_TEAM_DEPTH_MAX];       /* likewise, if it may change places with a replica */
+    uint8_t behind_holds[MST_TEAM_DEPTH_MAX]; /* likewise, if only holds keep it out */
+    double fraction;                          /* mst_unit_fraction, as of `covered` */
+    uint8_t grade;                            /* See preference.c for this and the next six. */
     bool has_twin, splits_cover;
     uint32_t position, first_equal, first_twin;
     double twins_size;
@@ -64,9 +70,15 @@ struct mst_share_unit {
     uint32_t lost; /* lending.c counts victims here. */
 };
 
+/* Reads a unit's `covered`, or an array like it. */
+static inline bool mst_bounds_have(const uint8_t *by_level, mst_bound bound)
+{
+    return by_level[bound / MST_BOUNDS] >> bound % MST_BOUNDS & 1;
+}
+
 static inline bool mst_unit_covered(const struct mst_share_unit *unit, mst_bound bound)
 {
-    return unit->covered[bound / MST_BOUNDS] >> bound % MST_BOUNDS & 1;
+    return mst_bounds_have(unit->covered, bound);
 }
 
 struct mst_unit_member {
@@ -84,6 +96,7 @@ struct mst_unit_list {
     MST_VEC(int64_t) amounts; /* by unit, times the shared counters */
     MST_VEC(uint32_t) order;  /* indices of units, the most important first */
     MST_VEC(int64_t) left;    /* mst_units_try_job's keys, each with amounts by shared counter */
+    bool has_replicas, has_holds; /* Some unit has `is_replica`, or `is_hold`. */
 };
 void mst_unit_list_done(struct mst_unit_list *list);
 
@@ -151,8 +164,6 @@ bool mst_unit_requests_shared(const struct mst_unit_source *source,
 /* Returns the largest fraction of a shared counter's capacity that the unit has. */
 double mst_unit_fraction(const struct mst_unit_source *source, const struct mst_unit_list *list,
                          uint32_t unit);
-/* Does the same for one pod, in any state. A pod without a leaf has none. */
-double mst_pod_fraction(const struct mst_unit_source *source, uint32_t pod);
 #define MST_FRACTION_ERROR 1e-9 /* of a sum of fractions */
 
 struct mst_unit_trial {
@@ -161,6 +172,7 @@ struct mst_unit_trial {
     const int64_t *bounds;     /* by shared counter */
     bool whole;                /* else it ends with the job's last unit */
     bool claims;               /* the job's waiting units without `claims` are left out */
+    bool without_holds;        /* the leaf's units with `is_hold` are left out */
     int64_t *ret_left;         /* unless NULL, gets what is left for the job's first unit */
     mst_bound first; /* unless 0, the leaf's units that this covers fit before all others */
 };

@@ -708,6 +708,10 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
                                    g->attempt->members, g->attempt->member_count,
                                    .placer = g->placer };
     preempt_anywhere(x, g, out);
+    if (mst_awaits_only_victims(x, &s, out)) {
+        keep_seats(x, g, out);
+        return;
+    }
     if (!mst_second_search_begin(x, &s, out))
         return;
     struct mst_preemption second;

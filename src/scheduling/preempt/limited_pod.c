@@ -109,7 +109,7 @@ void mst_preempt_limited_pod(const struct mst_preempt *x, const struct mst_place
     struct mst_second_search s = { mst_pod_ref(pod), &(struct mst_member){ .pod = pod },
                                    .member_count = 1, .placer = placer };
     preempt(x, placer, pod, out);
-    if (!mst_second_search_begin(x, &s, out))
+    if (mst_awaits_only_victims(x, &s, out) || !mst_second_search_begin(x, &s, out))
         return;
     struct mst_preemption second;
     *placer->steps = steps; /* The first search may have spent them all. */

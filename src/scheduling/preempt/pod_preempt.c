@@ -439,8 +439,8 @@ void mst_preempt_pod(const struct mst_preempt *x, uint32_t pod, const struct mst
 {
     preempt(x, pod, pick, trials, out);
     struct mst_second_search s = { mst_pod_ref(pod), &(struct mst_member){ .pod = pod },
-                                   .member_count = 1, .eval = pick->eval };
-    if (!mst_second_search_begin(x, &s, out))
+                                   .member_count = 1, .eval = pick->verdict ? pick->eval : NULL };
+    if (mst_awaits_only_victims(x, &s, out) || !mst_second_search_begin(x, &s, out))
         return;
     struct mst_preemption second;
     preempt(&s.x, pod, pick, NULL, &second);

@@ -225,6 +225,9 @@ struct mst_second_search {
     struct mst_preempt x; /* for the second search */
     bool meets_protected, meets_slower;
 };
+/* Returns whether a job that has found no victims must keep its nominations, and says so there. */
+bool mst_awaits_only_victims(const struct mst_preempt *x, const struct mst_second_search *s,
+                             struct mst_preemption *first);
 /* Returns whether the first result needs a second search, with `s->x`. */
 bool mst_second_search_begin(const struct mst_preempt *x, struct mst_second_search *s,
                              const struct mst_preemption *first);

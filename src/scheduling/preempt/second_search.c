@@ -4,7 +4,7 @@
  * The API server may protect a pod, which is then the job's last choice. And under team queues, a
  * job looks for other victims once it has awaited a slow one for an hour (share/leaving.c). A pod
  * that would leave even later is no choice at all. More valuable work goes in its place only if the
- * job would otherwise wait for many hours.
+ * job would otherwise wait for many hours. A job that finds no other victim keeps its nominations.
  *
  * Invariants: a result without such a pod stands, so no other job pays for a second search. A job's
  *             slow victims are those on its nominated nodes, so a new leader finds the same ones.
@@ -15,8 +15,6 @@
 
 /* A grace period is only an upper bound, so a pod with a shorter one is worth a try. */
 enum { SLOW_GRACE_S = 3600 };
-/* A borrower chooses its grace period, so a job waits only this long to spare other work. */
-enum { SPARING_WAIT_S = 4 * 3600 };
 
 static int64_t slow_grace_s(const struct mst_pod_row *p)
 {
@@ -127,6 +125,37 @@ static int64_t awaited_until_s(const struct mst_preempt *x, const struct mst_sec
     return due_s;
 }
 
+static void await_victims(struct mst_preemption *out)
+{
+    *out = (struct mst_preemption){ .code = MST_UNSCHEDULABLE,
+                                    .message = MST_STR(MST_AWAITS_VICTIM_TEXT),
+                                    .victims.node = MST_ROW_NONE };
+}
+
+static bool is_nominated(const struct mst_cluster *c, const struct mst_second_search *s)
+{
+    for (uint32_t i = 0; i < s->member_count; i++)
+        if (c->pods.v[s->members[i].pod].status_nominated != MST_SYM_NONE)
+            return true;
+    return false;
+}
+
+bool mst_awaits_only_victims(const struct mst_preempt *x, const struct mst_second_search *s,
+                             struct mst_preemption *first)
+{
+    const struct mst_cluster *c = x->fw->view.cluster;
+    const bool drops_nominations = mst_ref_is_group(s->job) || first->clears_nomination;
+    if (!c->victim_rule || !mst_code_rejects(first->code) || !drops_nominations ||
+        !(s->placer || s->eval) || !is_nominated(c, s))
+        return false;
+    /* Otherwise the victim's replacement would start there, and be the next slow victim. */
+    if (!awaited_until_s(x, s) ||
+        !mst_rule_acts(c->rules, MST_RULE_only_victim_awaited, s->members->pod))
+        return false;
+    await_victims(first);
+    return true;
+}
+
 bool mst_second_search_begin(const struct mst_preempt *x, struct mst_second_search *s,
                              const struct mst_preemption *first)
 {
@@ -170,7 +199,7 @@ static bool will_do(const struct mst_second_search *s, const struct mst_preempti
     /* The gang of a head is added to the victims after the search, and may have a slower pod. */
     if (any_victim(&s->x, &second->victims, leaves_later))
         return false;
-    if (s->meets_protected || s->x.awaited_s - s->x.now_ns / MST_NS_PER_S > SPARING_WAIT_S)
+    if (s->meets_protected || s->x.awaited_s - s->x.now_ns / MST_NS_PER_S > MST_SPARING_WAIT_S)
         return true;
     /* A grace period is only an upper bound, which is no reason to evict more valuable work. */
     return second->victims.violations <= first->victims.violations &&
@@ -187,8 +216,6 @@ bool mst_second_search_end(const struct mst_second_search *s, const struct mst_p
     /* A job that can take only a protected pod keeps its nodes, and waits for a probe to pass. */
     if (!s->meets_slower)
         return true;
-    *out = (struct mst_preemption){ .code = MST_UNSCHEDULABLE,
-                                    .message = MST_STR(MST_AWAITS_VICTIM_TEXT),
-                                    .victims.node = MST_ROW_NONE };
+    await_victims(out);
     return false;
 }
