@@ -82,6 +82,7 @@ enum world {
     REPAIR,
     SLOW_STOPS,
     DEADLOCK,
+    COVERS,
     CONTEST /* Further rounds follow. */
 };
 
@@ -96,7 +97,8 @@ static const struct sim_script *const scripts[] = {
     [UPGRADE] = &sim_upgrade,       [COLLEAGUES] = &sim_colleagues,
     [NUISANCE] = &sim_nuisance,     [BORDER] = &sim_border,
     [REPAIR] = &sim_repair,         [SLOW_STOPS] = &sim_slow_stops,
-    [DEADLOCK] = &sim_deadlock,     [CONTEST] = &sim_contest,
+    [DEADLOCK] = &sim_deadlock,     [COVERS] = &sim_covers,
+    [CONTEST] = &sim_contest,
 };
 
 /* The findings of a repeated run count for the first one. */
@@ -265,6 +267,8 @@ static void run_worlds(uint64_t seed, struct sim_outcome *outcome)
         run_seed(seed, SLOW_STOPS, outcome);
     if (one_in(seed, 50, 4))
         run_seed(seed, DEADLOCK, outcome);
+    if (one_in(seed, 51, 4))
+        run_seed(seed, COVERS, outcome);
     if (one_in(seed, 34, 8))
         run_seed(seed, SLOTS, outcome);
     if (one_in(seed, 35, 8))

@@ -112,8 +112,9 @@ static const char *protection_of(const struct sim *s, const struct sim_books *b,
     x->pods[pod].covered = sim_is_covered(s, b, pod, kept);
     x->pods[pod].in_share = sim_is_covered(s, b, pod, sim_share_of(w, b, leaf).low);
     x->excess[leaf] = b->usage[leaf].high;
+    sim_amounts_add(&x->excess[leaf], b->saving[leaf], -1);
     sim_amounts_add(&x->excess[leaf], kept, -1);
-    if (sim_is_within(b->usage[leaf].high, kept, w->queues.shared))
+    if (sim_is_within(x->excess[leaf], (struct sim_amounts){ 0 }, w->queues.shared))
         return "its queue is within what it keeps";
     if (sim_is_within(b->usage[branch].high, sim_kept_by(w, b, branch, own, by_share).low,
                       w->queues.shared))
@@ -168,6 +169,17 @@ static void check_rest(struct sim *s, struct sim_preemption *x, int pod)
                  leaf);
 }
 
+/* Such a replica may go in place of a borrowed one. check_rest judges the amount that stays. */
+static bool leaves_a_replica(const struct sim *s, const struct sim_preemption *x, int pod)
+{
+    const struct sim_pod *pods = s->world.pods;
+    for (int i = 0; i < SIM_PODS; i++)
+        if (pods[pod].controller >= SIM_FIRST_SERVICE && x->pods[i].uid &&
+            pods[i].controller == pods[pod].controller)
+            return true;
+    return false;
+}
+
 static void check_victim(struct sim *s, struct sim_preemption *x, int pod)
 {
     const int group = s->world.pods[pod].group;
@@ -183,7 +195,7 @@ static void check_victim(struct sim *s, struct sim_preemption *x, int pod)
         sim_fail(s, "p%d is evicted for p%d, although %s", pod, x->preemptor, c->protection);
     check_rest(s, x, pod);
     if (s->world.queues.protects_covered && c->covered && needed &&
-        s->world.pods[pod].priority >= 0)
+        s->world.pods[pod].priority >= 0 && !leaves_a_replica(s, x, pod))
         sim_fail(s, "p%d is evicted for p%d, although it is covered and protected", pod,
                  x->preemptor);
     if (c->young && needed)

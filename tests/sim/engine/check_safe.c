@@ -2,8 +2,8 @@
  * check_safe.c - no other team evicts a pod that `muster jobs` would call safe (share/exposure.h).
  *
  * The engine is asked after its steps. An answer stands until the engine hears of a change to the
- * pod's own team, or to anything but pods and groups. A deleted teammate that overstays is excused,
- * because it takes the team's guarantee from then on.
+ * pod's own team, or to anything but pods and groups. The end of a standalone borrower is no such
+ * change. Only a teammate that overstays by the manual's bound is excused (sim_may_take_cover).
  *
  * Not here: what protects a pod by the world's own arithmetic (check_queues_reclaim.c).
  */
@@ -23,19 +23,27 @@ static void note_change(struct sim *s, int pod)
     const unsigned teams = teams_of(&s->world.pods[pod]) | s->safe[pod].teams;
     for (int i = 0; i < SIM_PODS; i++)
         if (!teams || teams & s->safe[i].teams)
-            s->safe[i].uid = 0;
+            s->safe[i].uid = s->safe[i].borrower = 0;
 }
 
 static void withdraw_all(struct sim *s)
 {
     for (int i = 0; i < SIM_PODS; i++)
-        s->safe[i].uid = 0;
+        s->safe[i].uid = s->safe[i].borrower = 0;
+}
+
+static bool is_borrower(const struct sim *s, int pod, uint32_t uid)
+{
+    return uid && s->safe[pod].borrower == uid;
 }
 
 static void hearing(struct sim *s, const struct mst_object *object)
 {
     if (object->kind == MST_KIND_POD) {
-        note_change(s, sim_index(object->u.meta.name));
+        const int pod = sim_index(object->u.meta.name);
+        const bool ends = s->world.pods[pod].deleting || !s->world.pods[pod].live;
+        if (!ends || !is_borrower(s, pod, (uint32_t)sim_index(object->u.meta.uid)))
+            note_change(s, pod);
     } else if (object->kind == MST_KIND_POD_GROUP) {
         for (int i = 0; i < SIM_PODS; i++)
             if (s->world.pods[i].group == sim_index(object->u.meta.name))
@@ -45,16 +53,12 @@ static void hearing(struct sim *s, const struct mst_object *object)
     }
 }
 
-static bool teammate_lingers(struct sim *s, const struct mst_effect *eviction)
+static bool teammate_overstays(const struct sim *s, int leaf)
 {
-    const struct mst_ledger *l = mst_ledger_of(s->engine);
-    const uint32_t row = mst_cluster_pod(mst_engine_cluster(s->engine),
-                                         sim_sym(&s->world, "default"), eviction->name);
-    const uint32_t leaf = mst_ledger_charge(l, row).leaf;
-    bool lingers = false;
-    for (uint32_t k = 0; leaf != MST_TEAM_NONE && k < l->counters.n; k++)
-        lingers |= l->accounts[leaf].of[k].lingering > 0;
-    return lingers;
+    for (const struct sim_pod *p = s->world.pods; p < s->world.pods + SIM_PODS; p++)
+        if (p->live && p->deleting && p->charge.maybe >> leaf & 1 && sim_may_take_cover(s, p))
+            return true;
+    return false;
 }
 
 static void effect(struct sim *s, const struct mst_effect *e)
@@ -69,7 +73,7 @@ static void effect(struct sim *s, const struct mst_effect *e)
     const int own = sim_leaf_of(&s->world.pods[s->attempted]);
     const int leaf = sim_leaf_of(&s->world.pods[pod]);
     if (own != SIM_NONE && leaf != SIM_NONE && own != leaf &&
-        !sim_excuse(s, SIM_EXCUSE_TEAMMATE_LINGERS, teammate_lingers(s, e)))
+        !sim_excuse(s, SIM_EXCUSE_TEAMMATE_LINGERS, teammate_overstays(s, leaf)))
         sim_fail(s, "p%d is evicted for p%d of another team, although it was called safe", pod,
                  s->attempted);
 }
@@ -81,11 +85,13 @@ static void ask(struct sim *s)
     const struct mst_exposure *all = mst_exposures_of(s->engine, &arena);
     for (uint32_t row = 0; row < c->pods.n; row++) {
         const mst_exposure_kind kind = all[row].kind;
-        if (kind == MST_EXPOSURE_NONE || mst_is_exposed(kind))
+        if (kind == MST_EXPOSURE_NONE || c->pods.v[row].placeholder)
             continue;
         const int pod = sim_index(c->pods.v[row].name);
         const uint32_t uid = (uint32_t)sim_index(c->pods.v[row].uid);
-        if (s->safe[pod].uid == uid || sim_may_be_victim(s, pod))
+        const bool is_alone = s->world.pods[pod].group == SIM_NONE;
+        s->safe[pod].borrower = all[row].borrows && is_alone ? uid : 0;
+        if (mst_is_exposed(kind) || s->safe[pod].uid == uid || sim_may_be_victim(s, pod))
             continue;
         s->safe[pod].uid = uid;
         sim_trace(s, "  p%d is called safe, of kind %d\n", pod, (int)kind);
@@ -99,7 +105,7 @@ static void step(struct sim *s)
     if (!s->world.queues.on)
         return;
     for (int i = 0; i < SIM_PODS; i++) {
-        if (s->safe[i].evicted)
+        if (s->safe[i].evicted && !is_borrower(s, i, s->world.pods[i].uid))
             note_change(s, i);
         s->safe[i].evicted = false;
     }

@@ -28,14 +28,6 @@ static void declare(struct sim *s, int nodes, int guaranteed, int used)
     SIM_FEATURES(s, list);
 }
 
-static int running_in(const struct sim_world *w, int queue)
-{
-    int count = 0;
-    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
-        count += p->live && p->node != SIM_NONE && !p->deleting && p->extras.queue == queue + 1;
-    return count;
-}
-
 static void run(struct sim *s)
 {
     struct sim_world *w = &s->world;
@@ -58,11 +50,11 @@ static void run(struct sim *s)
         sim_restart(s);
     sim_pass(s, 20);
     const int due = used + size <= guaranteed ? size : 0;
-    if (running_in(w, TEAM) != due)
+    if (sim_running_in(w, TEAM) != due)
         sim_flaw(s, SIM_FLAW_GUARANTEE,
                  "a gang runs %d of %d pods, while its department has %d nodes to claim",
-                 running_in(w, TEAM), size, guaranteed - used);
-    if (running_in(w, SIBLING) != used || running_in(w, OUTSIDER) != nodes - used - due)
+                 sim_running_in(w, TEAM), size, guaranteed - used);
+    if (sim_running_in(w, SIBLING) != used || sim_running_in(w, OUTSIDER) != nodes - used - due)
         sim_fail(s, "a claim of %d nodes has other victims than so many borrowers", due);
     s->counts[SIM_COUNT_DEPARTMENT_CLAIM] += due * CPU > w->queues.v[TEAM].guarantee.n[SIM_CPU];
     s->counts[SIM_COUNT_DEPARTMENT_EXCEEDED] += !due;

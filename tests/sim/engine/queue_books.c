@@ -89,12 +89,23 @@ static void book_capacity(const struct sim_world *w, struct sim_range *capacity)
     }
 }
 
+static int64_t due_s_of(const struct sim_pod *p)
+{
+    return p->due_s ? p->due_s : MST_MAX(p->created_s, p->disrupted_s);
+}
+
+bool sim_may_take_cover(const struct sim *s, const struct sim_pod *p)
+{
+    enum { STUCK_S = 300, SOON_S = 300, BOUND_S = 4 * 3600 };
+    const int64_t left_s = due_s_of(p) - s->now / SIM_SECOND;
+    return left_s <= -STUCK_S || left_s >= (s->world.queues.protects_covered ? BOUND_S : SOON_S);
+}
+
 /* On a node that is not ready, a pod stops counting five minutes after its grace period. */
 static bool is_given_up(const struct sim *s, const struct sim_pod *p, int node)
 {
     const struct sim_node *n = &s->world.nodes[node];
-    const int64_t due_s = p->due_s ? p->due_s : MST_MAX(p->created_s, p->disrupted_s);
-    return p->deleting && n->silent && n->unschedulable && s->now / SIM_SECOND >= due_s + 300;
+    return p->deleting && n->silent && n->unschedulable && s->now / SIM_SECOND >= due_s_of(p) + 300;
 }
 
 static void book_pod(const struct sim *s, const struct sim_plan *plan, int i, int pod,
@@ -133,11 +144,12 @@ static void book_pod(const struct sim *s, const struct sim_plan *plan, int i, in
     book(b->charged, placed && (p->node != SIM_NONE || !p->deleting) ? c->surely : 0,
          placed || holds ? c->maybe : 0, &request);
     book(b->demand, stays ? c->surely : 0, p->deleting && !holds ? 0 : c->maybe, &request);
-    if (placed && p->deleting) { /* it may linger, which takes the share before any unit does */
+    if (placed && p->deleting) { /* It may linger, and then comes before any waiting unit. */
+        struct sim_amounts *sums = sim_may_take_cover(s, p) ? b->placeholders : b->saving;
         book(b->usage, 0, c->maybe, &request);
         book(b->demand, 0, c->maybe, &request);
         for (int q = 0; q <= SIM_CLUSTER; q++)
-            sim_amounts_add(&b->placeholders[q], request.high, c->maybe >> q & 1);
+            sim_amounts_add(&sums[q], request.high, c->maybe >> q & 1);
     }
     if (sim_is_marked(w, p))
         book(b->marked, stays && w->groups[p->group].live ? c->surely : 0,

@@ -301,6 +301,7 @@ static uint64_t outside_department(const struct sim *s, const struct sim_books *
     for (; q != SIM_CLUSTER; q = v[q].parent) {
         struct sim_amounts needed = b->usage[q].high;
         sim_amounts_add(&needed, b->placeholders[q], 1);
+        sim_amounts_add(&needed, b->saving[q], 1);
         sim_amounts_add(&needed, claim, 1);
         if (sim_is_within(needed, sim_kept_by(w, b, q, q, false).low, shared))
             break;
@@ -327,6 +328,7 @@ uint64_t sim_candidates_for(const struct sim *s, int pod, struct sim_range claim
     struct sim_amounts needed = by_priority ? usage_up_to(s, &b, pod) : b.usage[leaf].high;
     if (!by_priority)
         sim_amounts_add(&needed, b.placeholders[leaf], 1);
+    sim_amounts_add(&needed, b.saving[leaf], 1);
     sim_amounts_add(&needed, claim.high, 1);
     const bool reversed = w->queues.reversed >> leaf & 1;
     const bool guaranteed =

@@ -56,11 +56,14 @@ struct sim_books {
     struct sim_range marked[SIM_CLUSTER + 1];  /* of non-preemptible pods */
     struct sim_range demand[SIM_CLUSTER + 1];
     struct sim_amounts placeholders[SIM_CLUSTER + 1]; /* at most, with stand-ins and lingerers */
+    struct sim_amounts saving[SIM_CLUSTER + 1]; /* in `usage`, but against waiting jobs only */
     struct sim_range capacity;
     uint64_t users; /* a bit for each pod that may count as usage */
 };
 
 struct sim_range sim_request_of(const struct sim_world *w, const struct sim_pod *p);
+/* Returns whether the manual lets a terminating pod take the cover of running teammates. */
+bool sim_may_take_cover(const struct sim *s, const struct sim_pod *p);
 void sim_amounts_add(struct sim_amounts *sum, struct sim_amounts amounts, int times);
 /* With the pods where the plan has them, as an attempt of `pod` sees it; that may be SIM_NONE. */
 struct sim_books sim_books_of(const struct sim *s, const struct sim_plan *plan, int pod);

@@ -80,12 +80,27 @@ void sim_pass(struct sim *s, int seconds)
     }
 }
 
+void sim_pass_tick(struct sim *s, int seconds)
+{
+    sim_wait(s, (seconds - 1) * SIM_SECOND);
+    sim_pass(s, 1);
+    sim_wait(s, 0);
+}
+
 int sim_running(const struct sim_world *w, int group)
 {
     int n = 0;
     for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
         n += p->live && p->group == group && p->node != SIM_NONE && !p->deleting;
     return n;
+}
+
+int sim_running_in(const struct sim_world *w, int queue)
+{
+    int count = 0;
+    for (const struct sim_pod *p = w->pods; p < w->pods + SIM_PODS; p++)
+        count += p->live && p->node != SIM_NONE && !p->deleting && p->extras.queue == queue + 1;
+    return count;
 }
 
 void sim_expect_node(struct sim *s, int pod, int node)

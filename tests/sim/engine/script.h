@@ -31,6 +31,7 @@ extern const struct sim_script sim_contest, sim_hoard, sim_survival, sim_evictio
 extern const struct sim_script sim_returns, sim_trickle, sim_upgrade, sim_nuisance;
 extern const struct sim_script sim_mishap, sim_calm, sim_line, sim_colleagues;
 extern const struct sim_script sim_crash_loop, sim_relocation, sim_department, sim_slots;
+extern const struct sim_script sim_covers;
 
 /* Adds a node to the first zone. */
 void sim_add_plain_node(struct sim *s, int i, int64_t cpu);
@@ -48,7 +49,11 @@ struct sim_queue *sim_declare_teams(struct sim *s);
 void sim_terminate(struct sim *s, int pod);
 /* Waits, and removes each terminating pod when its grace period ends. */
 void sim_pass(struct sim *s, int seconds);
+/* Does the same for a long time, in which pods are removed only in its last second. */
+void sim_pass_tick(struct sim *s, int seconds);
 /* Returns how many pods of the group have a node and are not terminating. */
 int sim_running(const struct sim_world *w, int group);
+/* Likewise of the queue. */
+int sim_running_in(const struct sim_world *w, int queue);
 
 #endif

@@ -290,9 +290,10 @@ struct sim {
     uint64_t single_ops;
     MST_VEC(struct sim_preemption) preemptions;
     struct {
-        uint32_t uid;   /* The pod with this UID was called safe; 0: none. */
-        unsigned teams; /* its queues at the last question, a bit each */
-        bool evicted;   /* in this step */
+        uint32_t uid;      /* The pod with this UID was called safe; 0: none. */
+        uint32_t borrower; /* Likewise, this standalone pod was said to borrow. */
+        unsigned teams;    /* its queues at the last question, a bit each */
+        bool evicted;      /* in this step */
     } safe[SIM_PODS];
     unsigned reserved_at_eviction[SIM_PODS]; /* sim_reserved_for at the latest preemption */
     bool lost_success[SIM_GROUPS];           /* the last restart lost the group's condition */

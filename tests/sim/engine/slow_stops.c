@@ -3,6 +3,7 @@
  *
  * The jobs reclaim, or outrank teammates under a limit. They must evict no more nodes than they
  * need together, and each must start within one grace period. The first victim may be protected.
+ * In some worlds there is only one borrower, which is replaced at once.
  */
 #include "script.h"
 
@@ -47,16 +48,46 @@ static bool is_untouched_borrower(const struct sim_pod *p)
     return p->extras.queue == BORROWERS + 1 && !p->priority && !p->deleting;
 }
 
-static void pass_tick(struct sim *s)
+/* The replacement fits beside its predecessor, and the owner needs the whole node. */
+static void run_only_borrower(struct sim *s)
 {
-    sim_wait(s, (TICK_S - 1) * SIM_SECOND);
-    sim_pass(s, 1);
-    sim_wait(s, 0);
+    struct sim_world *w = &s->world;
+    const struct sim_pod shape = sim_shape(SIM_NONE, NODE_CPU / 4, BORROWERS);
+    const int size = 1 + sim_draw(w, 2);
+    sim_declare_teams(s)[OWNERS].guarantee.n[SIM_CPU] = size * NODE_CPU;
+    s->grace_s = w->saves_s = TICK_S * (30 + sim_draw(w, 30));
+    w->queues.reclaim = SIM_RECLAIM_GUARANTEE;
+    SIM_FEATURES(s, list);
+    for (int i = 0; i < size; i++)
+        sim_add_plain_node(s, i, NODE_CPU);
+    (void)sim_submit(s, shape);
+    sim_pass_tick(s, TICK_S);
+    const int group = size > 1 ? SIM_SCENARIO_GANG : SIM_NONE;
+    if (size > 1)
+        sim_add_plain_group(s, group, size);
+    for (int i = 0; i < size; i++)
+        (void)sim_submit(s, sim_shape(group, NODE_CPU, OWNERS));
+    sim_pass_tick(s, TICK_S);
+    const struct sim_pod *replacement = &w->pods[sim_submit(s, shape)];
+    const int restart = sim_draw(w, 120);
+    for (int tick = 0; tick <= s->grace_s / TICK_S && !s->failed; tick++) {
+        if (tick == restart)
+            sim_restart(s);
+        sim_pass_tick(s, TICK_S);
+        if (replacement->disrupted)
+            sim_fail(s, "the replacement of a slow victim starts on its node, and is evicted too");
+    }
+    if (!s->failed && count_pods(w, sim_waits) != 1)
+        sim_flaw(s, SIM_FLAW_WAIT, "a job waits for longer than its only victim takes");
 }
 
 static void run(struct sim *s)
 {
     struct sim_world *w = &s->world;
+    if (sim_chance(w, 20)) {
+        run_only_borrower(s);
+        return;
+    }
     struct sim_queue *teams = sim_declare_teams(s);
     const int jobs = 1 + sim_draw(w, JOBS_MAX), filled = jobs + 1 + sim_draw(w, 2);
     const bool limited = sim_chance(w, 40);
@@ -71,16 +102,18 @@ static void run(struct sim *s)
         sim_add_plain_node(s, i, NODE_CPU);
     for (int i = 0; i < filled; i++)
         (void)sim_submit(s, sim_shape(SIM_NONE, NODE_CPU, BORROWERS));
-    pass_tick(s);
+    sim_pass_tick(s, TICK_S);
     const int per_node = limited ? 1 : 1 << sim_draw(w, 3);
     struct sim_pod shape = sim_shape(SIM_NONE, NODE_CPU / per_node, limited ? BORROWERS : OWNERS);
-    shape.priority = 10 * limited;
+    /* Together the jobs may need more memory than a victim has, but not more than its node. */
+    shape.memory = 5 + sim_draw(w, 20);
     const int patience = s->grace_s / TICK_S + 1;
     for (int tick = 0; tick < jobs + patience && !s->failed; tick++) {
+        shape.priority = limited ? 10 : 10 * sim_draw(w, 2);
         if (tick < jobs)
             (void)sim_submit(s, shape);
         const int kept = !tick && sim_chance(w, 30) ? protect_victim(s) : SIM_NONE;
-        pass_tick(s);
+        sim_pass_tick(s, TICK_S);
         if (kept != SIM_NONE && w->pods[kept].deleting)
             sim_flaw(s, SIM_FLAW_VICTIM, "p%d is chosen again, although it is protected", kept);
         if (count_pods(w, sim_waits) > MST_MAX(jobs + patience - 2 - tick, 0))
