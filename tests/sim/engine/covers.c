@@ -6,7 +6,7 @@
  */
 #include "script.h"
 
-enum { NODE_CPU = 4000, TICK_S = 100, LENDER = 0, OWNER = 1 };
+enum { NODE_CPU = 4000, TICK_S = 100, REPLICA_MEMORY = 10, LENDER = 0, OWNER = 1 };
 
 static void declare(struct sim *s, int kept_nodes, int owned_nodes)
 {
@@ -14,6 +14,7 @@ static void declare(struct sim *s, int kept_nodes, int owned_nodes)
     struct sim_queue *teams = sim_declare_teams(s);
     teams[LENDER].guarantee.n[SIM_CPU] = kept_nodes * NODE_CPU;
     teams[OWNER].guarantee.n[SIM_CPU] = owned_nodes * NODE_CPU;
+    teams[LENDER].guarantee.n[SIM_GPUS] = 2 * kept_nodes * sim_gpus(w, REPLICA_MEMORY);
     w->queues.reclaim = SIM_RECLAIM_GUARANTEE;
     w->queues.protects_covered = true;
     SIM_FEATURES(s, list);
@@ -60,6 +61,7 @@ static void run_saving(struct sim *s, int kept, int owned)
 static void start_service(struct sim *s, int nodes)
 {
     struct sim_pod shape = sim_shape(SIM_NONE, NODE_CPU / 2, LENDER);
+    shape.memory = REPLICA_MEMORY;
     shape.controller = SIM_FIRST_SERVICE;
     for (int i = 0; i < 2 * nodes; i++) {
         (void)sim_start_on(s, shape, i % nodes);
@@ -84,6 +86,7 @@ static void run_lost(struct sim *s, int kept)
 {
     struct sim_world *w = &s->world;
     s->grace_s = TICK_S;
+    w->gpus = true; /* Other replicas get no hold. */
     w->service_sizes[0] = 2 * (kept + 1);
     declare(s, kept, 1);
     start_service(s, kept + 1);
