@@ -74,6 +74,18 @@ class Grown(Case):
         run = Run(nodes(3), chat(2, 60), tasks, chat(4, 30 * HOUR), *claims, teams=teams(24), until=36 * HOUR)
         assert running(run, 36 * HOUR)["chat"] >= 2
 
+    def test_no_exchange_lets_a_large_notebook_take_the_cover_of_a_small_training(self):
+        cluster = node("n0", gpus=4), node("n1", at=50, gpus=6), node("n2", at=100, gpus=4)
+        own = chat(2, gpus=2), chat(1, 60, "StatefulSet", "nb", 6), budget("nb"), job("a/train", gpus=4, at=120)
+        run = Run(*cluster, *own, job("b/one", gpus=2, at=2 * HOUR), job("b/two", gpus=4, at=3 * HOUR), teams=teams(6))
+        self.expect(run, {"nb": [2 * HOUR]}, two=[3 * HOUR])
+        assert verdicts(run)["train"] == "safe"
+
+    def test_no_replica_goes_for_a_notebook_that_could_never_be_covered(self):
+        own = chat(4, gpus=2), chat(1, HOUR, "StatefulSet", "nb", 8), budget("nb")
+        claims = job("b/one", gpus=4, at=2 * HOUR), job("b/two", gpus=4, at=3 * HOUR)
+        self.expect(Run(node("n0"), node("n1", at=HOUR), *own, *claims, teams=teams(8)), {"nb": [2 * HOUR]})
+
     def test_a_new_notebook_uncovers_no_training(self):
         old = chat(2, gpus=1, on="n0"), job("a/train", gpus=6, at=120, on="n0")
         claims = [job(f"b/owner{i}", gpus=4, at=CLAIM) for i in range(2)]

@@ -117,6 +117,13 @@ class Hours(Case):
                           teams=[team("d", limit=limit), team("a", parent="d"), team("b", 16, parent="d")])
                 self.expect(run, {"chat": [HOUR]}, owner=[HOUR + 4200])
 
+    def test_a_job_that_keeps_its_node_notices_a_new_quick_borrower(self):
+        """The urgent job takes the cover of `old`."""
+        running = job("a/slow", gpus=1, grace=10 * HOUR, on="n0"), job("c/old", on="n1")
+        urgent = node("m", at=2 * HOUR + 100, gpus=4), job("c/urgent", gpus=4, at=3 * HOUR + 100, rank="high", on="m")
+        run = Run(nodes(2), *running, *urgent, pod("b/owner", at=HOUR), teams=[*TEAMS, team("c", 8)])
+        assert run.starts["owner"][0] <= 3 * HOUR + 140, run.starts
+
     def test_a_gang_evicts_one_set(self):
         run = Run(nodes(6), borrowers(6, 4 * HOUR), job("b/owner", 2, at=2 * HOUR), teams=TEAMS)
         self.expect(run, {"t4": [2 * HOUR], "t5": [2 * HOUR]}, owner=[6 * HOUR])

@@ -1,6 +1,7 @@
 """A covered job stays safe while a teammate terminates, unless that is stuck or may need over four hours."""
 
 from dra_forms import claimed
+from eviction_risk import risks
 from timeline import HOUR, Case, Run, job, main, nodes, pod, team
 from waiting_events import effects
 
@@ -39,6 +40,7 @@ class Saving(Case):
     def test_without_the_protection_the_owner_starts_at_once(self):
         run = claim_after(deleted(600), queues={"protectCovered": False})
         self.expect(run, {"train": [CLAIM]}, owner=[CLAIM + 30])
+        assert "four hours" not in notes(run, "train")[0]
 
 
 class Bound(Case):
@@ -53,6 +55,13 @@ class Bound(Case):
         run = claim_after(job("a/extra", at=600, grace=6 * HOUR))
         self.expect(run, {"extra": [CLAIM], "train": [CLAIM + HOUR]}, owner=[CLAIM + HOUR + 30])
         assert self.WHY in notes(run, "train")[0] and self.WHY not in notes(run, "extra")[0]
+
+    def test_a_small_job_is_not_called_safe_while_it_has_the_cover_of_a_large_one(self):
+        own = job("a/old", on="n0"), pod("a/extra", 4, at=60, grace=10 * HOUR, delete=HOUR, on="n1")
+        run = Run(nodes(2), *own, job("a/small", gpus=4, at=120), job("b/owner", gpus=4, at=3 * HOUR, on="n1"),
+                  teams=TEAMS)
+        self.expect(run, {"small": [7 * HOUR]})
+        assert not risks(run, 2 * HOUR)["small"]["safeFromOtherTeams"]
 
     def test_a_borrower_is_not_told_that_it_was_covered(self):
         run = Run(nodes(3), job("a/train"), job("a/more", at=60), deleted(24 * HOUR), job("b/owner", at=CLAIM),
@@ -77,6 +86,16 @@ class Waiting(Case):
         run = Run(nodes(2), *running, job("c/guest", gpus=4, on="n1"), job("a/small", gpus=4, at=CLAIM),
                   teams=[team("a", 8), team("c")])
         self.expect(run, small=[3 * HOUR])
+
+    def test_an_urgent_job_still_evicts_its_teammate_at_once(self):
+        """That teammate may have started by a reclaim."""
+        for guest in [], [pod("c/guest", on="n0")]:
+            with self.subTest(len(guest)):
+                own = job("a/low", at=60, on="n0"), pod("a/extra", 4, at=600, grace=4 * HOUR, delete=2 * HOUR, on="n1")
+                others = job("b/base", gpus=4, at=700), job("b/more", at=CLAIM)
+                run = Run(nodes(2), guest, *own, *others, job("a/urgent", at=CLAIM + 60, rank="high"),
+                          teams=[*TEAMS, team("c")])
+                assert run.starts["urgent"] == [CLAIM + 90], run.starts
 
     def test_the_user_stays_at_the_limit(self):
         run = Run(nodes(2), deleted(HOUR), pod("a/next", at=CLAIM), teams=[team("a", 8, userLimit={"nvidia.com/gpu": 8})])

@@ -14,10 +14,33 @@
 /* An owner waits this long for a terminating pod, so that its teammates can keep their cover. */
 static constexpr int64_t LATE_NS = MST_SPARING_WAIT_S * MST_NS_PER_S;
 
-bool mst_is_slow_victim(const struct mst_pod_row *p)
+static bool is_slow_victim(const struct mst_pod_row *p)
 {
     return p->live && p->deleting && mst_pod_preempted(p) &&
            p->runtime.long_grace_s + MST_USUAL_GRACE_S > SOON_NS / MST_NS_PER_S;
+}
+
+static void list_slow_victim(struct mst_share *s, uint32_t pod)
+{
+    uint32_t key[] = { s->engine->cluster.pods.v[pod].node_name, 0 };
+    for (uint64_t listed; mst_map_get(&s->slow_victims, MST_KEY(key), &listed); key[1]++)
+        if (listed == pod)
+            return;
+    mst_map_set(&s->slow_victims, MST_KEY(key), pod);
+}
+
+bool mst_next_slow_victim(const struct mst_share *s, mst_sym node, uint32_t *at, uint32_t *ret_pod)
+{
+    uint32_t key[] = { node, *at };
+    for (uint64_t pod; mst_map_get(&s->slow_victims, MST_KEY(key), &pod); key[1]++) {
+        const struct mst_pod_row *p = &s->engine->cluster.pods.v[pod];
+        if (p->node_name != node || !is_slow_victim(p))
+            continue;
+        *at = key[1] + 1;
+        *ret_pod = (uint32_t)pod;
+        return true;
+    }
+    return false;
 }
 
 /* `ret_until_ns`: when time alone changes it. */
@@ -52,8 +75,8 @@ void mst_leaving_review(struct mst_share *s, uint32_t pod)
     int64_t until_ns;
     const mst_prospect prospect = prospect_of(p, s->engine->now_ns, &until_ns);
     s->leaving_ns = MST_MIN(s->leaving_ns, until_ns);
-    if (mst_is_slow_victim(p))
-        mst_group_log_add(&s->slow_victims, pod);
+    if (is_slow_victim(p))
+        list_slow_victim(s, pod);
     if (prospect == known->prospect)
         return;
     known->prospect = prospect;
@@ -72,7 +95,7 @@ void mst_leaving_poll(struct mst_share *s)
     if (s->leaving_ns > s->engine->now_ns)
         return;
     s->leaving_ns = INT64_MAX;
-    mst_group_log_clear(&s->slow_victims);
+    mst_map_clear(&s->slow_victims);
     for (uint32_t pod = 0; pod < c->pods.n; pod++)
         if (c->pods.v[pod].live && c->pods.v[pod].deleting)
             mst_leaving_review(s, pod);

@@ -55,28 +55,97 @@ void mst_replicas_mark(const struct mst_unit_source *source, struct mst_unit_lis
     }
 }
 
+static void add_unit(const struct mst_unit_source *s, const struct mst_unit_list *list,
+                     uint32_t unit, int64_t *sums)
+{
+    for (uint32_t k = 0; k < s->shared_count; k++)
+        sums[k] += mst_unit_amounts(s, list, unit)[k];
+}
+
+static bool fits_into(const struct mst_unit_source *s, const struct mst_unit_list *list,
+                      uint32_t unit, const int64_t *room)
+{
+    for (uint32_t k = 0; k < s->shared_count; k++)
+        if (mst_unit_amounts(s, list, unit)[k] > room[k])
+            return false;
+    return true;
+}
+
+/* The end of a leaf's cover, as places in its order. */
+struct edge {
+    const struct mst_unit_source *source;
+    const struct mst_unit_list *list;
+    uint32_t borrower; /* the first unit that does not fit */
+    uint32_t last;     /* the last that must keep its cover behind that one, or else `borrower` */
+};
+
+static struct edge edge_of(const struct mst_unit_source *s, const struct mst_unit_list *list)
+{
+    struct edge e = { .source = s, .list = list };
+    while (e.borrower < list->order.n && list->units.v[list->order.v[e.borrower]].fits)
+        e.borrower++;
+    for (uint32_t i = e.last = e.borrower; i < list->order.n; i++) {
+        const struct mst_share_unit *u = &list->units.v[list->order.v[i]];
+        if (u->fits && !u->is_further && mst_unit_requests_shared(s, list, list->order.v[i]))
+            e.last = i;
+    }
+    return e;
+}
+
+/*
+ * Small units can be covered behind a large borrower, which would take their cover if it came to
+ * fit. So only replicas of its size may then change places, since that leaves the rest as it is.
+ */
+static bool is_harmless(const struct edge *e, uint32_t unit)
+{
+    const struct mst_unit_source *s = e->source;
+    return e->last == e->borrower ||
+           !memcmp(mst_unit_amounts(s, e->list, unit),
+                   mst_unit_amounts(s, e->list, e->list->order.v[e->borrower]),
+                   s->shared_count * sizeof(int64_t));
+}
+
+static bool may_yield(const struct edge *e, uint32_t unit)
+{
+    const struct mst_share_unit *v = e->list->units.v;
+    return v[unit].fits && v[unit].is_further &&
+           v[unit].priority == v[e->list->order.v[e->borrower]].priority && is_harmless(e, unit);
+}
+
 void mst_replicas_trade(const struct mst_unit_source *source, struct mst_unit_list *list,
                         uint32_t level, uint8_t bits, int64_t *ret_tradable)
 {
-    int64_t priority = INT64_MIN;
+    struct mst_share_unit *v = list->units.v;
+    const uint32_t *order = list->order.v, count = list->order.n;
     memset(ret_tradable, 0, source->shared_count * sizeof(*ret_tradable));
     if (!list->has_replicas)
         return;
-    MST_EACH_ITEM (index, list->order) {
-        struct mst_share_unit *u = &list->units.v[*index];
+    const struct edge e = edge_of(source, list);
+    if (e.borrower == count)
+        return;
+    for (uint32_t i = e.borrower; i < e.last; i++)
+        if (!v[order[i]].fits && !is_harmless(&e, order[i]))
+            return;
+    int64_t yielded[MST_COUNTERS_MAX] = { 0 };
+    for (uint32_t unit = 0; unit < count; unit++)
+        if (may_yield(&e, unit))
+            add_unit(source, list, unit, yielded);
+    for (uint32_t i = e.borrower; i < count; i++) {
+        struct mst_share_unit *u = &v[order[i]];
         if (u->fits)
             continue;
-        /* A replica further back would not get the cover that the exchange frees. */
-        if (!u->is_replica || u->priority < priority)
+        /* From here on, a replica would not get the cover that the exchange frees. */
+        if (!u->is_replica || u->priority != v[order[e.borrower]].priority ||
+            !fits_into(source, list, order[i], yielded))
             break;
-        priority = u->priority;
         u->traded[level] |= bits;
-        for (uint32_t k = 0; k < source->shared_count; k++)
-            ret_tradable[k] += mst_unit_amounts(source, list, *index)[k];
+        add_unit(source, list, order[i], ret_tradable);
     }
-    MST_EACH_ITEM (u, list->units)
-        if (u->fits && u->is_further && u->priority == priority)
-            u->traded[level] |= bits;
+    if (!(v[order[e.borrower]].traded[level] & bits))
+        return;
+    for (uint32_t unit = 0; unit < count; unit++)
+        if (may_yield(&e, unit))
+            v[unit].traded[level] |= bits;
 }
 
 /* A replica that waits may start as a borrower, and any that borrows may come next in line. */

@@ -15,15 +15,11 @@ static void try_unit(const struct mst_unit_source *s, struct mst_unit_list *list
         left[k] -= amounts[k];
 }
 
-/*
- * Saving pods count against a job that waits. Otherwise a team could evict for one job after
- * another, and delete each with a long grace period. A whole trial is about jobs that have started.
- */
 static void try_job_unit(const struct mst_unit_source *s, const struct mst_unit_trial *trial,
                          uint32_t unit, int64_t *left)
 {
     const struct mst_balance *of = s->ledger->accounts[s->leaf].of;
-    const bool pays = trial->job->units.v[unit].waits && !trial->whole;
+    const bool pays = trial->job->units.v[unit].waits && trial->beside_saving;
     int64_t kept[MST_COUNTERS_MAX];
     for (uint32_t k = 0; k < s->shared_count; k++) {
         kept[k] = pays ? MST_MIN(of[s->shared[k]].saving, left[k]) : 0;

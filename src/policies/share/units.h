@@ -173,6 +173,7 @@ struct mst_unit_trial {
     bool whole;                /* else it ends with the job's last unit */
     bool claims;               /* the job's waiting units without `claims` are left out */
     bool without_holds;        /* the leaf's units with `is_hold` are left out */
+    bool beside_saving;        /* the job's waiting units leave room for mst_balance.saving */
     int64_t *ret_left;         /* unless NULL, gets what is left for the job's first unit */
     mst_bound first; /* unless 0, the leaf's units that this covers fit before all others */
 };
