@@ -228,6 +228,13 @@ SITES = {
         Kind("indexed sweep that saves", "array", 10, (2,), 6, (4,), grace=600, no_retries=True, indexed=True),
         Kind("no completions", "workers", 20, (2,), 6, (6,)),
     ), failures=6, surge=3 * HOUR),
+    "endpoints": Site("services that exceed their guarantee, beside trainings, on nodes that reboot", "a" * 6, (
+        Kind("service that scales", "deployment", 4, (2, 4), pods=(3, 4), owner="team0", scales=True),
+        Kind("slow to stop", "deployment", 1, (1,), pods=(2,), owner="team0", scales=True, grace=4200),
+        Kind("small job", "job", 60, (1, 2, 4), 3, owner="team1"),
+        Kind("whole node", "job", 80, (8,), 8, owner="team1"),
+        Kind("gang", "gang", 20, (8,), 6, (2, 3), owner="team1"),
+    ), guarantees=(16, 32), reboots=3),
     "unprotected": Site("two teams with a minimum run time, whose covered jobs are not protected", "a" * 6, (
         Kind("small job", "job", 200, (1, 2, 4), 5),
         Kind("whole node", "job", 80, (8,), 10),
