@@ -16,7 +16,7 @@
 
 struct mst_returns {
     struct mst_job_records records;
-    struct mst_map unready_s; /* from a node's row to when it ceased to be ready */
+    struct mst_map unready_s; /* from a node's name to when it ceased to be ready */
     int64_t due_ns;           /* No victim on such a node is abandoned earlier. */
 };
 
@@ -62,14 +62,15 @@ static void review_placed(struct mst_engine *engine, uint32_t node)
 static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_node *node, bool)
 {
     struct mst_returns *s = engine->returns;
-    const bool known = mst_map_has(&s->unready_s, MST_KEY(row));
+    const mst_sym name = engine->cluster.nodes.name[row];
+    const bool known = mst_map_has(&s->unready_s, MST_KEY(name));
     if (!engine->cluster.nodes.unready[row]) {
-        mst_map_delete(&s->unready_s, MST_KEY(row));
+        mst_map_delete(&s->unready_s, MST_KEY(name));
     } else if (!known) {
         const struct mst_time since =
             mst_condition_find(&node->conditions, "Ready")->last_transition;
         const int64_t now_s = engine->now_ns / MST_NS_PER_S;
-        mst_map_set(&s->unready_s, MST_KEY(row),
+        mst_map_set(&s->unready_s, MST_KEY(name),
                     (uint64_t)(since.set ? MST_MIN(since.unix_s, now_s) : now_s));
         s->due_ns = 0;
     }
@@ -79,7 +80,7 @@ static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_n
 
 static void node_removed(struct mst_engine *engine, uint32_t row)
 {
-    mst_map_delete(&engine->returns->unready_s, MST_KEY(row));
+    mst_map_delete(&engine->returns->unready_s, MST_KEY(engine->cluster.nodes.name[row]));
     review_placed(engine, row);
 }
 
@@ -107,9 +108,9 @@ static void review_nodes(struct mst_engine *engine)
     const struct mst_map_entry *e;
     engine->returns->due_ns = INT64_MAX;
     for (uint32_t at = 0; mst_map_next(&engine->returns->unready_s, &at, &e);) {
-        uint32_t node;
-        memcpy(&node, e->key, sizeof(node));
-        abandon_victims(engine, node, (int64_t)e->value);
+        mst_sym name;
+        memcpy(&name, e->key, sizeof(name));
+        abandon_victims(engine, mst_nodes_row(&engine->cluster.nodes, name), (int64_t)e->value);
     }
 }
 
