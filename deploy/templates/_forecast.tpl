@@ -65,8 +65,8 @@ The pod makes this role their owner, and so they are deleted with it.
 {{- $root := index . 0 }}
 {{- $values := $root.Values.forecast }}
 {{- $deployment := deepCopy (index . 1) }}
-{{- $pod := $deployment.spec.template }}
-{{- $container := omit (first $pod.spec.containers) "env" "startupProbe" "readinessProbe" }}
+{{- $pod := include "muster.companion" (list $root $deployment "forecast" $values) | fromJson }}
+{{- $container := first $pod.spec.containers }}
 
 {{- $args := list "--all-namespaces" "--publish" "--watch" (printf "--interval=%s" ($values.interval | default "3m")) }}
 {{- range $container.args }}
@@ -76,18 +76,9 @@ The pod makes this role their owner, and so they are deleted with it.
 {{- end }}
 {{- $_ := set $container "command" (list "muster" "forecast") }}
 {{- $_ = set $container "args" $args }}
-{{- with $root.Values.extraEnv }}
-  {{- $_ := set $container "env" . }}
-{{- end }}
-{{- $_ = set $container "resources" ($values.resources | default $container.resources) }}
 
-{{- /* Selectors for the scheduler's pods must not match this one. */}}
-{{- $labels := dict "app.kubernetes.io/name" "muster-forecast" "app.kubernetes.io/component" "forecast" }}
-{{- $_ = mergeOverwrite $pod.metadata.labels $labels }}
-{{- $_ = set $pod "spec" (omit $pod.spec "priorityClassName" "terminationGracePeriodSeconds") }}
-{{- $_ = unset $pod.spec.affinity "podAntiAffinity" }}
-{{- $_ = set $pod.spec "containers" (list $container) }}
-{{- $_ = set $pod.spec "serviceAccountName" "muster-forecast" }}
+{{- $labels := pick $pod.metadata.labels "app.kubernetes.io/name" "app.kubernetes.io/component" }}
+{{- $_ = set $deployment.spec "template" $pod }}
 {{- $_ = set $deployment "metadata" (dict "name" "muster-forecast" "labels" (deepCopy $labels)) }}
 {{- $_ = set $deployment.spec "selector" (dict "matchLabels" $labels) }}
 {{- $_ = set $deployment.spec "replicas" (min 1 $root.Values.replicas) }}
