@@ -21,7 +21,7 @@ dependencies:
 - openssl>=3.0
 - pcre2>=10.37
 - libutf8proc
-- zlib # named by libcurl's file for pkg-config
+- zlib
 # Only for the tests. Minimal systems lack the last three.
 - jansson
 - python>=3.15

@@ -25,7 +25,7 @@ enum {
     TASKS_MAX = 512,
     NICENESS = 5, /* Updates come first. */
     RUN_S_MAX = 300,
-    ROOM_BYTES_MIN = 256 << 20, /* A process may add this much, or as much as the server has. */
+    ROOM_BYTES_MIN = 256 << 20, /* for each; or together, as much as the server has */
     ANSWER_BYTES_MAX = 16 << 20,
     KEPT_BYTES_MAX = 32 << 20,
     READ_BYTES = 1 << 16,
@@ -47,7 +47,8 @@ struct task {
     bool renews; /* All its viewers have an earlier answer to look at. */
     uint64_t stamp;
     int64_t began_ns, wanted_ns; /* Without waiters, an unanswered task ends after `wanted_ns`. */
-    pid_t pid;                   /* 0 unless a process has to be reaped */
+    int64_t answered_ns;
+    pid_t pid; /* 0 unless a process has to be reaped */
     struct event *pipe;
     int status;
     struct mst_buf answer;
@@ -82,7 +83,8 @@ static bool limit_memory(void)
         return false;
     const rlim_t mapped = strtoull(line, &rest, 10), resident = strtoull(rest, NULL, 10);
     const rlim_t page = (rlim_t)getpagesize();
-    const rlim_t bytes = mapped * page + MST_MAX(resident * page, (rlim_t)ROOM_BYTES_MIN);
+    const rlim_t bytes =
+        mapped * page + MST_MAX(resident * page / RUNNING_MAX, (rlim_t)ROOM_BYTES_MIN);
     limit.rlim_cur = MST_MIN(limit.rlim_cur, bytes);
     return setrlimit(RLIMIT_AS, &limit) == 0;
 }
@@ -148,6 +150,7 @@ static void finish(struct task *task, int status, const char *text)
     if (text)
         mst_buf_set(&task->answer, mst_str_of(text));
     task->phase = ANSWERED;
+    task->answered_ns = mst_mono_now();
     task->status = status;
     for (uint32_t i = x->waiters.n; i-- > 0;)
         if (x->waiters.v[i].task == task)
@@ -281,7 +284,7 @@ static void drop_unwanted(struct mst_web_explainer *x)
         const bool answered = task->phase == ANSWERED;
         bytes += answered ? task->answer.cap : 0;
         const bool is_surplus = bytes > KEPT_BYTES_MAX || x->tasks.n - i > TASKS_MAX;
-        const bool is_old = now_ns - task->began_ns >= KEEP_NS;
+        const bool is_old = now_ns - task->answered_ns >= KEEP_NS;
         if (answered ? is_surplus || is_old : !is_awaited(task, now_ns))
             drop(task);
     }

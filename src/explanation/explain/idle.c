@@ -84,21 +84,13 @@ static struct mst_str taint_text(const struct survey *s, const struct mst_class 
                                  uint32_t row)
 {
     const struct mst_nodes *nodes = &s->cluster->nodes;
-    MST_EACH_ITEM (taint, nodes->taint_sets.v[nodes->taint_set[row]]) {
-        const struct mst_str effect = mst_sym_str(nodes->syms, taint->effect);
-        bool tolerated = mst_str_is(effect, "PreferNoSchedule");
-        MST_EACH_ITEM (toleration, class->tolerations)
-            tolerated |= mst_toleration_tolerates(nodes->syms, toleration, taint, true);
-        if (tolerated)
-            continue;
-        const struct mst_str value =
-            taint->value > MST_SYM_EMPTY ? mst_sym_str(nodes->syms, taint->value) : MST_STR("");
-        return mst_arena_printf(s->arena, "%.*s%s%.*s:%.*s",
-                                MST_ARG(mst_sym_str(nodes->syms, taint->key)), value.n ? "=" : "",
-                                MST_ARG(value), MST_ARG(effect));
-    }
-    mst_assert(false);
-    return MST_STR_NONE;
+    const struct mst_taint *taint = mst_class_untolerated(class, nodes, row, true);
+    mst_assert(taint);
+    const struct mst_str value =
+        taint->value > MST_SYM_EMPTY ? mst_sym_str(nodes->syms, taint->value) : MST_STR("");
+    return mst_arena_printf(s->arena, "%.*s%s%.*s:%.*s",
+                            MST_ARG(mst_sym_str(nodes->syms, taint->key)), value.n ? "=" : "",
+                            MST_ARG(value), MST_ARG(mst_sym_str(nodes->syms, taint->effect)));
 }
 
 /* Only pods that want accelerators count: a taint that keeps others off is there to do so. */

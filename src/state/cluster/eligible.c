@@ -21,18 +21,24 @@ bool mst_class_selects(const struct mst_class *class, const struct mst_nodes *no
     return !required->set;
 }
 
+const struct mst_taint *mst_class_untolerated(const struct mst_class *class,
+                                              const struct mst_nodes *nodes, uint32_t row,
+                                              bool compares)
+{
+    MST_EACH_ITEM (taint, nodes->taint_sets.v[nodes->taint_set[row]]) {
+        bool ok = mst_str_is(mst_sym_str(nodes->syms, taint->effect), "PreferNoSchedule");
+        for (uint32_t k = 0; !ok && k < class->tolerations.n; k++)
+            ok = mst_toleration_tolerates(nodes->syms, &class->tolerations.v[k], taint, compares);
+        if (!ok)
+            return taint;
+    }
+    return NULL;
+}
+
 bool mst_class_tolerates(const struct mst_class *class, const struct mst_nodes *nodes, uint32_t row,
                          bool compares)
 {
-    const struct mst_taint_set taints = nodes->taint_sets.v[nodes->taint_set[row]];
-    bool ok = true;
-    for (uint32_t i = 0; ok && i < taints.n; i++) {
-        ok = mst_str_is(mst_sym_str(nodes->syms, taints.v[i].effect), "PreferNoSchedule");
-        for (uint32_t k = 0; !ok && k < class->tolerations.n; k++)
-            ok = mst_toleration_tolerates(nodes->syms, &class->tolerations.v[k], &taints.v[i],
-                                          compares);
-    }
-    return ok;
+    return !mst_class_untolerated(class, nodes, row, compares);
 }
 
 bool mst_job_may_use(const struct mst_cluster *c, struct mst_ref job, uint32_t node)
