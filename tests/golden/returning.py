@@ -338,6 +338,30 @@ class Tasks(Case):
             run = Run(nodes(2), change, node("k", at=HOUR + 30), tasks(2), urgent(on="n0"))
             self.assertEqual((run.starts["j"], run.nodes["j"]), ([0, HOUR + 1200], ["k"]))
 
+    def test_it_leaves_a_node_that_is_tainted_or_loses_a_gpu(self):
+        tainted = node("m", at=HOUR + 60) | {"spec": {"taints": [{"key": "broken", "effect": "NoSchedule"}]}}
+        for change in tainted, node("m", at=HOUR + 60, gpus=7):
+            run = Run(nodes(2), node("m", at=60), change, node("k", at=HOUR + 30), tasks(2), urgent(on="n0"))
+            self.assertEqual((run.starts["j"], run.nodes["j"]), ([0, HOUR + 1200], ["k"]))
+
+    def test_it_is_not_bound_alone_if_its_gang_is_lost_meanwhile(self):
+        o = with_spec(tasks(3), backoffLimit=9)
+        o["spec"]["template"]["metadata"]["labels"] = {GANG + "name": "j", GANG + "min-available": "2"}
+        lost = [node(f"n{i}", delete=HOUR + 600) for i in range(2)]
+        self.assertEqual(Run(lost, node("n2"), node("m", at=60), o, urgent(on="n2", run=20 * HOUR)).starts["j"], [0])
+
+    def test_with_hours_of_grace_it_neither_holds_room_nor_evicts_meanwhile(self):
+        top = make("PriorityClass", "top", "scheduling.k8s.io/v1", value=100)
+        others = pod("urgent", at=HOUR, rank="top", on="n0", run=9 * HOUR), pod("low", at=100, run=3 * HOUR)
+        run = Run(top, nodes(2), node("m", at=60), tasks(2, grace=8 * HOUR, rank="high"), *others,
+                  pod("short", at=4 * HOUR, run=600))
+        self.expect(run, {"j": [HOUR]}, low=[100], short=[4 * HOUR], j=[0, 9 * HOUR])
+
+    def test_nor_does_it_hold_up_a_new_task_then(self):
+        o = with_spec(tasks(2, grace=4 * HOUR, run=HOUR + 300), completions=3)
+        run = Run(nodes(2), node("m", at=60), o, urgent(on="n0"))
+        self.check(run, [[0], [0, 5 * HOUR], [HOUR + 300]])
+
     def test_a_new_leader_waits_in_whatever_order_it_lists_the_pods(self):
         objects = whole_dump(Run(nodes(2), node("m", at=60), tasks(2), urgent(on="n0")), HOUR + 300)
         for listed in objects, objects[::-1]:

@@ -6,7 +6,6 @@
  * which also ends when a pod is overdue or its node is dead.
  * A new leader may even learn of the old pods last.
  */
-#include "cluster/eligible.h"
 #include "cluster/returning.h"
 #include "cluster/tree.h"
 #include "context/context.h"
@@ -18,13 +17,38 @@ struct mst_returns {
     struct mst_job_records records;
     struct mst_map unready_s; /* from a node's name to when it ceased to be ready */
     int64_t due_ns;           /* No victim on such a node is abandoned earlier. */
+    int64_t near_ns;          /* No pod ceases to be `distant` earlier. */
 };
+
+/* Room that is kept for a task idles, and may cost an eviction, so it is kept only this long. */
+static constexpr int64_t NEAR_NS = 1800 * MST_NS_PER_S;
+
+static void review_distance(struct mst_engine *engine, uint32_t row)
+{
+    struct mst_cluster *c = &engine->cluster;
+    const struct mst_job_pod *pod = mst_job_pod_of(c, row);
+    if (!pod || pod->index == MST_JOB_NO_INDEX || !c->pods.v[row].deleting)
+        return;
+    const int64_t near_ns =
+        mst_clamped_ns(c->pods.v[row].runtime.deleted_s, INT64_MAX / 2) - NEAR_NS;
+    mst_job_records_set_distant(c, row, near_ns > engine->now_ns);
+    if (pod->distant)
+        engine->returns->near_ns = MST_MIN(engine->returns->near_ns, near_ns);
+}
+
+static void review_distances(struct mst_engine *engine)
+{
+    engine->returns->near_ns = INT64_MAX;
+    for (uint32_t row = 0; row < engine->cluster.pods.n; row++)
+        review_distance(engine, row);
+}
 
 static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_object *pod,
                     bool added)
 {
     (void)added;
     mst_job_records_pod_set(&engine->cluster, row, &pod->u.pod);
+    review_distance(engine, row);
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
     if (p->deleting && p->node != MST_ROW_NONE && engine->cluster.nodes.unready[p->node])
         engine->returns->due_ns = 0;
@@ -47,7 +71,7 @@ static void other_object(struct mst_engine *engine, const struct mst_object *obj
 
 /* ---- dead nodes ---- */
 
-/* A task that awaits its predecessor there must look for another node. */
+/* A task that awaits its predecessor there may have to look for another node. */
 static void review_placed(struct mst_engine *engine, uint32_t node)
 {
     const struct mst_cluster *c = &engine->cluster;
@@ -74,8 +98,7 @@ static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_n
                     (uint64_t)(since.set ? MST_MIN(since.unix_s, now_s) : now_s));
         s->due_ns = 0;
     }
-    if (mst_node_is_withdrawn(&engine->cluster.nodes, row))
-        review_placed(engine, row);
+    review_placed(engine, row);
 }
 
 static void node_removed(struct mst_engine *engine, uint32_t row)
@@ -124,17 +147,30 @@ static void wake(struct mst_engine *engine, uint32_t pod)
         engine->out->list.v[i].late = true;
 }
 
+/* PreEnqueue holds a group for any one member, so one that waits alone leaves the entity. */
+static void review_queued(struct mst_engine *engine, uint32_t pod)
+{
+    const bool alone = mst_awaits_predecessor_alone(&engine->cluster, pod);
+    bool gated;
+    mst_queue_bench(engine->queue, pod, alone ? MST_SAYS_AWAITS_PREDECESSORS : NULL,
+                    engine->now_ns);
+    (void)mst_queue_store_of(engine->queue, pod, &gated);
+    if (gated != mst_awaits_predecessors(&engine->cluster, pod))
+        mst_queue_ask_again(engine->queue, pod, engine->now_ns);
+}
+
 static void poll(struct mst_engine *engine)
 {
     if (engine->returns->due_ns <= engine->now_ns)
         review_nodes(engine);
+    if (engine->returns->near_ns <= engine->now_ns)
+        review_distances(engine);
     struct mst_group_log *changed = &engine->returns->records.changed;
     MST_EACH_ITEM (pod, changed->rows) {
-        bool gated;
-        if (mst_queue_store_of(engine->queue, *pod, &gated) == MST_STORE_NONE)
+        if (mst_queue_store_of(engine->queue, *pod, NULL) == MST_STORE_NONE)
             wake(engine, *pod);
-        else if (gated != mst_awaits_predecessors(&engine->cluster, *pod))
-            mst_queue_ask_again(engine->queue, *pod, engine->now_ns);
+        else
+            review_queued(engine, *pod);
     }
     mst_group_log_clear(changed);
 }
@@ -142,7 +178,7 @@ static void poll(struct mst_engine *engine)
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
     const struct mst_returns *s = engine->returns;
-    return s->records.changed.rows.n ? now_ns : MST_MAX(s->due_ns, now_ns);
+    return s->records.changed.rows.n ? now_ns : MST_MAX(MST_MIN(s->due_ns, s->near_ns), now_ns);
 }
 
 static void check(struct mst_engine *engine)
@@ -164,7 +200,7 @@ static bool init(struct mst_engine *engine)
     engine->returns = mst_calloc(1, sizeof(*engine->returns));
     engine->returns->records.has_accelerator = has_accelerator;
     engine->returns->records.ctx = engine;
-    engine->returns->due_ns = INT64_MAX;
+    engine->returns->due_ns = engine->returns->near_ns = INT64_MAX;
     engine->cluster.job_records = &engine->returns->records;
     return true;
 }

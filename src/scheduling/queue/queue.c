@@ -300,6 +300,21 @@ void mst_queue_pod_removed(struct mst_queue *queue, uint32_t pod, int64_t now_ns
     pod_reset(&queue->pods.v[pod]);
 }
 
+void mst_queue_bench(struct mst_queue *queue, uint32_t pod, const char *why, int64_t now_ns)
+{
+    struct mst_q_pod *p = &queue->pods.v[pod];
+    mst_assert(p->at == MST_AT_ENTITY || p->at == MST_AT_INCOMPLETE);
+    if (p->group == MST_ROW_NONE || !p->benched == !why)
+        return;
+    mst_q_cause(queue, "ForceActivate");
+    take_out(queue, pod, now_ns);
+    p->benched = why;
+    if (why)
+        mst_q_to_incomplete(queue, pod, now_ns);
+    else
+        mst_q_add_member(queue, pod, now_ns);
+}
+
 /* The keys by which the pod is sorted, taken anew from its row. */
 static void refresh_pod(struct mst_queue *queue, uint32_t pod)
 {
@@ -357,15 +372,30 @@ void mst_q_pod_changed(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
 
 /* ---- groups ---- */
 
+/* Moves the benched members to the front of the list, and returns their number. */
+static uint32_t gather_benched(struct mst_queue *queue, struct mst_q_group *g)
+{
+    uint32_t benched = 0;
+    for (uint32_t i = 0; i < g->incomplete.n; i++) {
+        const uint32_t pod = g->incomplete.v[i];
+        if (!queue->pods.v[pod].benched)
+            continue;
+        g->incomplete.v[i] = g->incomplete.v[benched];
+        g->incomplete.v[benched] = pod;
+        queue->pods.v[pod].list_i = benched++;
+    }
+    return benched;
+}
+
 /* The members whose group became resolvable: all at once, then PreEnqueue once. */
 static void enter_incomplete(struct mst_queue *queue, uint32_t group, int64_t now_ns)
 {
     struct mst_q_group *g = &queue->groups.v[group];
-    uint32_t n = g->incomplete.n;
+    const uint32_t benched = gather_benched(queue, g), n = g->incomplete.n - benched;
     if (n == 0)
         return;
-    uint32_t *pods = g->incomplete.v;
-    g->incomplete.n = 0;
+    uint32_t *pods = g->incomplete.v + benched;
+    g->incomplete.n = benched;
     uint32_t first = pods[0];
     for (uint32_t i = 0; i < n; i++) {
         struct mst_q_pod *p = &queue->pods.v[pods[i]];

@@ -75,6 +75,7 @@ static void check_pod(const struct mst_queue *queue, uint32_t pod)
         mst_assert(!lone && queue->groups.v[p->group].pending.v[p->list_i] == pod);
         break;
     }
+    mst_assert(!p->benched || p->at == MST_AT_INCOMPLETE);
     if (!lone)
         mst_assert(p->e.store == MST_STORE_NONE);
     bool held = !lone && queue->o.config->behaviour.report_held_members &&
@@ -94,7 +95,8 @@ static void check_group(const struct mst_queue *queue, uint32_t group)
     if (g->e.store == MST_STORE_NONE || g->e.store == MST_STORE_POPPED)
         return;
     mst_assert(mst_q_resolvable(queue, group));
-    mst_assert(g->incomplete.n == 0);
+    MST_EACH_ITEM (pod, g->incomplete)
+        mst_assert(queue->pods.v[*pod].benched);
     mst_assert(g->e.store != MST_STORE_UNSCHEDULABLE || g->e.gated != g->e.parked);
     mst_assert(g->e.store != MST_STORE_BACKOFF);
     __int128 delay_ns = 0;

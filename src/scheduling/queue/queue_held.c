@@ -102,6 +102,8 @@ struct mst_str mst_queue_gate_text(struct mst_queue *queue, uint32_t pod, struct
     if (pod >= queue->pods.n)
         return MST_STR_NONE;
     const struct mst_q_pod *p = &queue->pods.v[pod];
+    if (p->benched)
+        return mst_str_of(p->benched);
     if (p->at == MST_AT_INCOMPLETE)
         return incomplete_text(queue, pod, arena);
     if (p->at != MST_AT_ENTITY)

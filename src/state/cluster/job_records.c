@@ -310,6 +310,14 @@ void mst_job_records_recount(struct mst_cluster *cluster, uint32_t row)
         set_role(cluster->job_records, row, role_of(cluster, row));
 }
 
+void mst_job_records_set_distant(struct mst_cluster *cluster, uint32_t row, bool distant)
+{
+    struct mst_job_pod *pod = mst_job_pod_of(cluster, row);
+    if (pod->distant != distant)
+        log_successors(cluster->job_records, pod);
+    pod->distant = distant;
+}
+
 void mst_job_records_pod_remove(struct mst_cluster *cluster, uint32_t row)
 {
     struct mst_job_records *all = cluster->job_records;

@@ -70,6 +70,7 @@ struct mst_job_pod {
     bool tracked; /* The pod has the finalizer MST_JOB_FINALIZER. */
     bool launcher_retries;
     bool abandoned; /* It terminates on a node that has not answered for minutes. */
+    bool distant;   /* It terminates, and its grace period is far from its end. */
 };
 
 struct mst_job_records {
@@ -105,6 +106,7 @@ void mst_job_records_success(struct mst_cluster *cluster, mst_sym ns, uint64_t j
 void mst_job_records_pod_finished(struct mst_cluster *cluster, const struct mst_pod *pod);
 /* The pod's `evictions`, `overdue` or `abandoned` has changed. */
 void mst_job_records_recount(struct mst_cluster *cluster, uint32_t row);
+void mst_job_records_set_distant(struct mst_cluster *cluster, uint32_t row, bool distant);
 /* Asserts the invariants. O(pods). */
 void mst_job_records_check(const struct mst_cluster *cluster);
 void mst_job_records_done(struct mst_job_records *records);

@@ -77,7 +77,7 @@ bool mst_pod_returns_alone(const struct mst_cluster *c, uint32_t pod)
            !mst_rule_acts(c->rules, MST_RULE_frail_job_spared, pod);
 }
 
-bool mst_awaits_predecessors(const struct mst_cluster *c, uint32_t pod)
+static bool awaits_all(const struct mst_cluster *c, uint32_t pod)
 {
     const struct mst_job_pod *p = mst_job_pod_of(c, pod);
     if (!p || p->role != MST_JOB_POD_PENDING || !mst_job_awaits(p->job, true))
@@ -87,7 +87,7 @@ bool mst_awaits_predecessors(const struct mst_cluster *c, uint32_t pod)
            mst_rule_acts(c->rules, MST_RULE_predecessors_awaited, pod);
 }
 
-bool mst_awaits_own_index(const struct mst_cluster *c, uint32_t pod)
+static bool awaits_index(const struct mst_cluster *c, uint32_t pod, bool only_distant)
 {
     const struct mst_job_pod *p = mst_job_pod_of(c, pod);
     if (!p || p->role != MST_JOB_POD_PENDING || p->index == MST_JOB_NO_INDEX ||
@@ -95,7 +95,22 @@ bool mst_awaits_own_index(const struct mst_cluster *c, uint32_t pod)
         return false;
     const struct mst_job_pod *pods = c->job_records->pods.v;
     for (uint32_t at = mst_job_first_of_index(p); at != MST_ROW_NONE; at = pods[at].same_index)
-        if (pods[at].role == MST_JOB_POD_LEAVING)
+        if (pods[at].role == MST_JOB_POD_LEAVING && (pods[at].distant || !only_distant))
             return mst_rule_acts(c->rules, MST_RULE_own_index_awaited, pod);
     return false;
+}
+
+bool mst_awaits_predecessors(const struct mst_cluster *c, uint32_t pod)
+{
+    return awaits_all(c, pod) || awaits_index(c, pod, true);
+}
+
+bool mst_awaits_predecessor_alone(const struct mst_cluster *c, uint32_t pod)
+{
+    return !awaits_all(c, pod) && awaits_index(c, pod, true);
+}
+
+bool mst_awaits_own_index(const struct mst_cluster *c, uint32_t pod)
+{
+    return awaits_index(c, pod, false);
 }
