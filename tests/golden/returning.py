@@ -344,6 +344,17 @@ class Tasks(Case):
             run = Run(nodes(2), node("m", at=60), change, node("k", at=HOUR + 30), tasks(2), urgent(on="n0"))
             self.assertEqual((run.starts["j"], run.nodes["j"]), ([0, HOUR + 1200], ["k"]))
 
+    def test_a_resource_that_the_scheduler_ignores_is_no_lost_capacity(self):
+        o = tasks(2)
+        o["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"]["example.com/licence"] = 1
+        run = Run(nodes(2), node("m", at=60), o, urgent(on="n0"))
+        config = json.loads(Path("config.yaml").read_text())
+        ignored = {"name": "NodeResourcesFit", "args": {"ignoredResources": ["example.com/licence"]}}
+        config["profiles"][0]["pluginConfig"].append(ignored)
+        Path("config.yaml").write_text(json.dumps(config))
+        self.assertNotIn("lost capacity", run.at(6 * HOUR, "-o", "effects"))
+        self.assertEqual(index_starts(run), [[0], [0, HOUR + 1200]])
+
     def test_it_is_not_bound_alone_if_its_gang_is_lost_meanwhile(self):
         o = with_spec(tasks(3), backoffLimit=9)
         o["spec"]["template"]["metadata"]["labels"] = {GANG + "name": "j", GANG + "min-available": "2"}

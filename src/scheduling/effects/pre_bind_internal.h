@@ -29,7 +29,8 @@ struct waiter {
     uint64_t first_effect; /* answers to earlier effects belong to an earlier attempt */
     struct mst_barrier *barrier;
     int64_t since_ns, poll_ns;
-    bool follows; /* It has had to wait for its predecessor, whose end wakes it. */
+    bool follows;       /* It has had to wait for its predecessor, whose end wakes it. */
+    uint32_t overdrawn; /* of the resources that it requests, when that wait began */
 };
 
 static inline struct waiter *waiter_of(const struct mst_engine *engine, uint32_t pod)

@@ -5,8 +5,9 @@
  *             pending.
  * Borrows:    the cluster's rows (read only) and the frameworks.
  * Invariants: a pod is in exactly one place (mst_q_at); a group with an entity is resolvable and
- *             has members; a member is incomplete only while its group is not resolvable; pending
- *             is empty unless the group is popped. mst_queue_check asserts them.
+ *             has members; a member is incomplete only while it is benched or its group is not
+ *             resolvable; pending is empty unless the group is popped. mst_queue_check asserts
+ *             them.
  * Not here:   stores (queue_store.c), events (queue_event.c), cycles (queue_cycle.c).
  */
 #include "cluster/tree.h"
@@ -309,10 +310,12 @@ void mst_queue_bench(struct mst_queue *queue, uint32_t pod, const char *why, int
     mst_q_cause(queue, "ForceActivate");
     take_out(queue, pod, now_ns);
     p->benched = why;
-    if (why)
+    if (why) {
         mst_q_to_incomplete(queue, pod, now_ns);
-    else
-        mst_q_add_member(queue, pod, now_ns);
+        return;
+    }
+    mst_q_add_member(queue, pod, now_ns);
+    mst_queue_group_changed(queue, p->group, now_ns); /* The others may have failed without it. */
 }
 
 /* The keys by which the pod is sorted, taken anew from its row. */
@@ -366,8 +369,11 @@ void mst_q_pod_changed(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
         return;
     }
     /* The field is immutable in the API; other sources may do as they like. */
+    const char *benched = p->benched;
     take_out(queue, pod, now_ns);
     mst_queue_pod_added(queue, pod, now_ns);
+    if (benched)
+        mst_queue_bench(queue, pod, benched, now_ns);
 }
 
 /* ---- groups ---- */

@@ -310,6 +310,13 @@ void mst_job_records_recount(struct mst_cluster *cluster, uint32_t row)
         set_role(cluster->job_records, row, role_of(cluster, row));
 }
 
+void mst_job_records_requeued(struct mst_cluster *cluster, uint32_t row)
+{
+    const struct mst_job_pod *pod = mst_job_pod_of(cluster, row);
+    if (pod && pod->job->counts[MST_JOB_POD_LEAVING])
+        mst_group_log_add(&cluster->job_records->changed, row);
+}
+
 void mst_job_records_set_distant(struct mst_cluster *cluster, uint32_t row, bool distant)
 {
     struct mst_job_pod *pod = mst_job_pod_of(cluster, row);
