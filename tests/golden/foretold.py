@@ -97,7 +97,8 @@ class Hearing:
             self.compare("gpus", "top namespaces, bound", sum(one["bound"] for one in amounts), bound)
             self.compare("gpus", "top namespaces, requested", sum(one["requested"] for one in amounts), bound + waiting)
         if past := self.ask(seen, "history"):
-            self.compare("gpus", "history", sum(row["gpus"] or 0 for row in past["jobs"] if not row["end"]), bound)
+            running = [row for row in past["jobs"] if row["start"] and not row["end"]]  # An evicted job has neither.
+            self.compare("gpus", "history", sum(row["gpus"] or 0 for row in running), bound)
 
 
 def are_alike(a: Truth, b: Truth) -> bool:

@@ -8,6 +8,7 @@
 #include "script.h"
 
 enum { NODE_CPU = 4000, TICK_S = 100, JOBS_MAX = 4, BORROWERS = 0, OWNERS = 1 };
+enum { LAST_MINUTES_S = 300 };
 
 static void configure(struct sim *s, struct mst_buf *args)
 {
@@ -108,15 +109,19 @@ static void run(struct sim *s)
     /* Together the jobs may need more memory than a victim has, but not more than its node. */
     shape.memory = 5 + sim_draw(w, 20);
     const int patience = s->grace_s / TICK_S + 1;
+    int displaced = 0;
     for (int tick = 0; tick < jobs + patience && !s->failed; tick++) {
         shape.priority = limited ? 10 : 10 * sim_draw(w, 2);
         if (tick < jobs)
             (void)sim_submit(s, shape);
+        /* A higher priority takes a victim's room in its last minutes; the loser begins anew. */
+        displaced += tick < jobs && !limited && shape.priority &&
+                     s->grace_s - tick * TICK_S <= LAST_MINUTES_S;
         const int kept = !tick && sim_chance(w, 30) ? protect_victim(s) : SIM_NONE;
         sim_pass_tick(s, TICK_S);
         if (kept != SIM_NONE && w->pods[kept].deleting)
             sim_flaw(s, SIM_FLAW_VICTIM, "p%d is chosen again, although it is protected", kept);
-        if (count_pods(w, sim_waits) > MST_MAX(jobs + patience - 2 - tick, 0))
+        if (count_pods(w, sim_waits) > MST_MAX(jobs + patience - 2 - tick, displaced))
             sim_flaw(s, SIM_FLAW_WAIT, "a job waits for longer than its own victim takes");
     }
     const int victims = filled - count_pods(w, is_untouched_borrower);
