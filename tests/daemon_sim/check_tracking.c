@@ -20,7 +20,7 @@
 
 enum {
     REQUESTS_MAX = 90,    /* for one pod's finalizer in a minute, as in refusals.c */
-    CALM_REMOVALS_MAX = 2 /* from one pod, while nothing is faulty or refused */
+    CALM_REMOVALS_MAX = 2 /* from one pod, while nothing is faulty, refused or bound */
 };
 
 /* The victims of one eviction, which are rehearsed by consecutive effects. */
@@ -102,7 +102,7 @@ static void note_rehearsal(const struct mst_effect *effect)
 {
     const uint32_t instance = loop_instance();
     if (!newest || newest->instance != instance || newest->last_effect + 1 != effect->id ||
-        newest->cycle != effect->cycle) {
+        newest->cycle != effect->cycle || newest->life != instance_life(instance)) {
         struct eviction *e = MST_NEW(&sim.arena, struct eviction);
         *e = (struct eviction){ newest, instance, instance_life(instance), .cycle = effect->cycle };
         newest = e;
@@ -254,6 +254,9 @@ void check_removal(const struct exchange *x, const struct object *pod)
         sim_fail("%s loses its finalizer after it has ended, so it is never counted", pod->name);
     if (!batch_is_excusable(job) && !job->was_suspended) /* A suspension never counts. */
         sim_fail("%s loses its finalizer, although its Job counts evictions", pod->name);
+    if (h->bindings != sim.counts[COUNT_BINDING]) /* The last preemptor may have found room. */
+        h->calm_removals = 0;
+    h->bindings = sim.counts[COUNT_BINDING];
     h->calm_removals += !sim.faulty && !refusals_are_on();
     if (h->calm_removals > CALM_REMOVALS_MAX)
         sim_fail("%s loses its finalizer again and again without a fault", pod->name);

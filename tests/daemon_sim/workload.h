@@ -58,6 +58,7 @@ struct history {
     int64_t needed_ns; /* when it was last untracked */
     int64_t minute_ns; /* since when `requests` counts */
     uint32_t requests, calm_removals;
+    uint64_t bindings; /* of all pods, at the last removal */
 };
 
 struct member {

@@ -364,6 +364,27 @@ static void test_another_pods_success_restores_all(struct mst_test *t)
     host_free(h);
 }
 
+static void test_the_success_of_a_pod_that_a_suspension_deletes_is_none(struct mst_test *t)
+{
+    for (int tracked = 0; tracked < 2; tracked++) {
+        struct host *h = running(NULL, NULL);
+        host_apply(h, OPEN_ENDED);
+        host_apply(h, mst_arena_printf(
+                          &h->arena,
+                          "apiVersion: v1\nkind: Pod\nmetadata:\n  name: old\n  finalizers: [%s]\n"
+                          "  deletionTimestamp: '1970-01-01T00:00:30Z'\n"
+                          "  ownerReferences: [{apiVersion: batch/v1, kind: Job, name: j, uid: j, "
+                          "controller: true}]\nspec: {nodeName: n1, containers: [{name: c, image: "
+                          "i}]}\nstatus: {phase: Succeeded}\n",
+                          tracked ? MST_JOB_FINALIZER : "")
+                          .p);
+        host_add(h, (struct host_pod_spec){ .name = "high", .cpu = "2", .priority = 9 });
+        host_run(h);
+        t_int(t, host_count(h, "untrack default/"), tracked ? 0 : 2);
+        host_free(h);
+    }
+}
+
 static void test_only_a_refusal_lets_an_unrestored_victim_go(struct mst_test *t)
 {
     for (int refused = 0; refused < 2; refused++) {
@@ -442,5 +463,6 @@ MST_TEST_MAIN(T(test_none_is_deleted_before_all_are_untracked),
               T(test_a_victims_success_restores_the_others_before_they_go),
               T(test_a_failure_or_completions_restore_nothing),
               T(test_another_pods_success_restores_all),
+              T(test_the_success_of_a_pod_that_a_suspension_deletes_is_none),
               T(test_only_a_refusal_lets_an_unrestored_victim_go),
               T(test_a_victim_without_grace_gets_a_second))

@@ -196,8 +196,11 @@ void mst_job_records_success(struct mst_cluster *cluster, mst_sym ns, uint64_t j
 void mst_job_records_pod_finished(struct mst_cluster *cluster, const struct mst_pod *pod)
 {
     const struct mst_owner *owner = mst_controlling_owner(&pod->meta);
-    if (!owner || !mst_str_is(mst_sym_str(cluster->syms, pod->status.phase), "Succeeded") ||
-        mst_is_untracked_victim(pod))
+    /* The controller also drops the finalizer of the pods that it deletes, as in a suspension. */
+    const bool uncounted =
+        mst_is_untracked_victim(pod) || (pod->meta.deleted.set && !mst_is_tracked(&pod->meta));
+    if (!owner || uncounted ||
+        !mst_str_is(mst_sym_str(cluster->syms, pod->status.phase), "Succeeded"))
         return;
     struct mst_job_record *r =
         find_job(cluster->job_records, pod->meta.namespace_, hash_of(owner->name));
