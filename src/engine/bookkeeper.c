@@ -4,10 +4,12 @@
 #include "engine/bookkeeper.h"
 
 #include "accounts/accounts_format.h"
+#include "api/queue_objects.h"
 #include "codec/doc.h"
 #include "config/queue_args.h"
 #include "context/context.h"
 #include "engine/run_accounts.h"
+#include "share/report.h"
 
 enum {
     RACES_MAX = 3,        /* lost against other writers in a row */
@@ -31,6 +33,9 @@ struct mst_bookkeeper {
     int64_t due_ns, last_due_ns; /* The second applies after a stop. */
     uint32_t races;
     bool in_flight;
+    bool damaged;       /* The stored accounts cannot be read, so nothing may count as spent. */
+    bool publishes;     /* The request in flight does, and `verb` is the next one's. */
+    int64_t publish_ns; /* when the spending is due, if it is wanted; INT64_MAX: it is out */
     enum { WORKS, MUST_STOP, STOPS, STOPPED } state; /* STOPS: its last requests have begun */
 };
 
@@ -43,7 +48,11 @@ struct mst_bookkeeper *mst_bookkeeper_new(struct mst_engine *engine)
         return NULL;
     struct mst_bookkeeper *k = mst_calloc(1, sizeof(*k));
     *k = (struct mst_bookkeeper){
-        .engine = engine, .entries = entries, .accounts.syms = engine->syms, .counted_ns = INT64_MIN
+        .engine = engine,
+        .entries = entries,
+        .accounts.syms = engine->syms,
+        .counted_ns = INT64_MIN,
+        .publish_ns = INT64_MAX,
     };
     return k;
 }
@@ -145,11 +154,42 @@ static void note_written(struct mst_bookkeeper *k)
 
 /* ---- requests ---- */
 
+/* Only accounts that are just as they are stored may decide. */
+static int64_t publication_due(const struct mst_bookkeeper *k)
+{
+    const bool is_stored = k->verb == MST_ACCOUNTS_PATCH && k->stored_ns;
+    const bool wanted = mst_team_store_allocates(mst_share_store(k->engine));
+    return wanted && k->state == WORKS && (is_stored || k->damaged) ? k->publish_ns : INT64_MAX;
+}
+
+static void print_spending(struct mst_bookkeeper *k)
+{
+    struct mst_json_writer w = { .out = &k->body };
+    mst_jw_object_begin(&w);
+    mst_jw_put_text(&w, "apiVersion", "v1");
+    mst_jw_put_text(&w, "kind", "ConfigMap");
+    mst_jw_key(&w, "metadata");
+    mst_jw_raw(&w, MST_STR("{\"name\":\"" MST_QUEUE_USAGE_NAME "\"}"));
+    mst_jw_put_object(&w, "data");
+    MST_AUTO(mst_buf) text = { 0 };
+    if (!k->damaged) {
+        MST_AUTO(mst_spending) spending =
+            mst_accounts_spending(&k->accounts,
+                                  &mst_team_store_allocations(mst_share_store(k->engine))->terms);
+        mst_spending_write(k->engine->syms, &spending, &text);
+    }
+    mst_jw_put_str(&w, MST_QUEUE_SPENDING_KEY, text.n ? mst_buf_span(&text) : MST_STR(""));
+    mst_jw_object_end(&w);
+    mst_jw_object_end(&w);
+}
+
 int64_t mst_bookkeeper_due(const struct mst_bookkeeper *k)
 {
     if (!k->entries->began_ns || k->in_flight || k->state == STOPPED)
         return INT64_MAX;
-    return k->state == WORKS ? MST_MAX(k->due_ns, k->entries->began_ns) : k->last_due_ns;
+    if (k->state != WORKS)
+        return k->last_due_ns;
+    return MST_MAX(MST_MIN(k->due_ns, publication_due(k)), k->entries->began_ns);
 }
 
 static void print_patch(struct mst_bookkeeper *k)
@@ -169,10 +209,13 @@ struct mst_accounts_request mst_bookkeeper_request(struct mst_bookkeeper *k, int
     mst_assert(mst_bookkeeper_due(k) <= now_ns);
     k->in_flight = true;
     k->body.n = 0;
+    k->publishes = publication_due(k) <= now_ns;
+    const mst_accounts_verb verb = k->publishes ? MST_ACCOUNTS_PUBLISH : k->verb;
     if (k->state == MUST_STOP)
         k->state = STOPS;
-    switch (k->verb) {
+    switch (verb) {
     case MST_ACCOUNTS_GET: break;
+    case MST_ACCOUNTS_PUBLISH: print_spending(k); break;
     case MST_ACCOUNTS_CREATE:
         mst_buf_text(&k->body, "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\","
                                "\"metadata\":{\"name\":\"" MST_ACCOUNTS_NAME "\"}}");
@@ -182,7 +225,7 @@ struct mst_accounts_request mst_bookkeeper_request(struct mst_bookkeeper *k, int
         print_patch(k);
         break;
     }
-    return (struct mst_accounts_request){ k->verb, mst_buf_span(&k->body) };
+    return (struct mst_accounts_request){ verb, mst_buf_span(&k->body) };
 }
 
 /* ---- answers ---- */
@@ -192,7 +235,11 @@ static mst_rc take_stored(struct mst_bookkeeper *k, const struct mst_value *conf
 {
     MST_AUTO(mst_accounts) stored = { .syms = k->engine->syms };
     struct mst_err why;
-    if (mst_accounts_read(config_map, now_ns, &stored, &why))
+    const bool was_damaged = k->damaged;
+    k->damaged = mst_accounts_read(config_map, now_ns, &stored, &why) != MST_OK;
+    if (k->damaged && !was_damaged)
+        k->publish_ns = now_ns;
+    if (k->damaged)
         return mst_fail(err, why.rc,
                         "the ConfigMap %s, so it is left as it is; the accounts are stored again "
                         "once it can be read or has been deleted",
@@ -224,6 +271,8 @@ static mst_rc take_success(struct mst_bookkeeper *k, struct mst_str body, int64_
     }
     mst_buf_set(&k->version, version);
     k->verb = MST_ACCOUNTS_PATCH;
+    k->damaged = false;
+    k->publish_ns = now_ns;
     k->due_ns = k->stored_ns + MST_ACCOUNTS_PERIOD_NS; /* also if an earlier leader has written */
     return MST_OK;
 }
@@ -249,6 +298,11 @@ mst_rc mst_bookkeeper_answer(struct mst_bookkeeper *k, int64_t now_ns,
 {
     mst_assert(k->in_flight);
     k->in_flight = false;
+    if (k->publishes) {
+        const bool done = answer->status / 100 == 2;
+        k->publish_ns = done ? INT64_MAX : now_ns + RETRY_NS;
+        return done ? MST_OK : mst_fail(err, MST_EIO, "%.*s", MST_ARG(answer->problem));
+    }
     if (take_answer(k, answer, now_ns, err) == MST_OK)
         return MST_OK;
     k->verb = MST_ACCOUNTS_GET; /* A write without an answer may have succeeded. */

@@ -1,8 +1,10 @@
 /*
  * bookkeeper.h - when a leader reads and writes the ConfigMap of the accounts, and with what.
  *
- * A driver sends the requests, one at a time. They are no effects, so neither a decision nor a
- * recording depends on them. A leader reads once, and again only after a write has not succeeded.
+ * A driver sends the requests, one at a time. They are no effects, so no recording depends on them.
+ * A leader reads once, and again only after a write has not succeeded. If a queue has an
+ * allocation, the leader publishes the spending (teams/allocation.h) of what is then stored. Only
+ * its echo in the watch bears on decisions.
  *
  * Invariants: each write is conditional on the version that the accounts in memory come from.
  *             A late write thus fails, or makes the next one fail. The entries since the last
@@ -18,8 +20,9 @@ struct mst_bookkeeper;
 
 typedef enum {
     MST_ACCOUNTS_GET,
-    MST_ACCOUNTS_CREATE, /* a server-side apply, which leaves an existing ConfigMap as it is */
-    MST_ACCOUNTS_PATCH,  /* a merge patch, whose answer needs only the metadata */
+    MST_ACCOUNTS_CREATE,  /* a server-side apply, which leaves an existing ConfigMap as it is */
+    MST_ACCOUNTS_PATCH,   /* a merge patch, whose answer needs only the metadata */
+    MST_ACCOUNTS_PUBLISH, /* an apply of MST_QUEUE_USAGE_NAME, by a field manager of its own */
 } mst_accounts_verb;
 
 struct mst_accounts_request {

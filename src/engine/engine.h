@@ -26,8 +26,9 @@ struct mst_engine_options {
     struct mst_syms *syms;
     bool random_ties; /* draw ties from a generator seeded with `seed` instead of lowest name */
     uint64_t seed;
-    bool live;      /* The cluster is real, so other schedulers may bind their pods at any time. */
-    bool rehearses; /* The driver answers MST_EFFECT_REHEARSAL, and paces those that repeat. */
+    bool live;       /* The cluster is real, so other schedulers may bind their pods at any time. */
+    bool rehearses;  /* The driver answers MST_EFFECT_REHEARSAL, and paces those that repeat. */
+    bool keeps_runs; /* even without a log and statistics; see run_accounts.h */
     const struct mst_log *log; /* NULL: silent */
     /* Counted in and never read by the engine (stats.h); the host's. NULL: nothing is counted. */
     struct mst_stats *stats;

@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#include "api/queue_objects.h"
 #include "codec/doc.h"
 
 static const struct mst_value *parse(struct mst_str text, struct mst_arena *arena)
@@ -35,6 +36,7 @@ void accounts_server_done(struct accounts_server *server)
     accounts_server_delete(server);
     mst_vec_done(&server->data);
     mst_buf_done(&server->answer);
+    mst_buf_done(&server->spending);
 }
 
 int accounts_server_patch(struct accounts_server *server, struct mst_str text)
@@ -99,6 +101,13 @@ static int carry_out(struct accounts_server *server, struct mst_accounts_request
         server->exists = true;
         return 200;
     }
+    if (request.verb == MST_ACCOUNTS_PUBLISH) {
+        MST_AUTO(mst_arena) arena = { 0 };
+        const struct mst_value *data = mst_value_get(parse(request.body, &arena), "data");
+        mst_buf_set(&server->spending, mst_value_str(mst_value_get(data, MST_QUEUE_SPENDING_KEY)));
+        server->publications++;
+        return 200;
+    }
     const int status = accounts_server_patch(server, request.body);
     server->writes += status == 200;
     return status;
@@ -110,8 +119,8 @@ struct mst_accounts_answer accounts_server_answer(struct accounts_server *server
     const int status = carry_out(server, request);
     if (status != 200)
         return (struct mst_accounts_answer){ status, .problem = MST_STR("the server says no") };
-    return (struct mst_accounts_answer){ 200, .body = print(server,
-                                                            request.verb != MST_ACCOUNTS_PATCH) };
+    return (struct mst_accounts_answer){ 200,
+                                         .body = print(server, request.verb < MST_ACCOUNTS_PATCH) };
 }
 
 void accounts_server_serve(struct accounts_server *server, struct mst_bookkeeper *keeper,

@@ -16,10 +16,12 @@ struct accounts_server {
     bool exists;
     uint32_t version;
     MST_VEC(struct accounts_key) data;
-    int refusals[MST_ACCOUNTS_PATCH + 1]; /* a status for each verb; 0: none */
-    uint32_t reads, writes, failures;     /* The last are those that the bookkeeper has reported. */
-    struct mst_err failure;               /* the latest of them */
+    int refusals[MST_ACCOUNTS_PUBLISH + 1]; /* a status for each verb; 0: none */
+    uint32_t reads, writes, failures; /* The last are those that the bookkeeper has reported. */
+    struct mst_err failure;           /* the latest of them */
     struct mst_buf answer;
+    struct mst_buf spending; /* as it was last published */
+    uint32_t publications;
 };
 
 void accounts_server_done(struct accounts_server *server);

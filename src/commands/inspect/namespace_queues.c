@@ -135,7 +135,7 @@ static void put_queue(const struct mst_share_report *report, const struct mst_sh
     put_unless(w, "closed", team->closed, 0);
     put_unless(w, "invalid", team->invalid.n > 0, 0);
     put_unless(w, "weight", team->weight, MST_TEAM_WEIGHT_ONE);
-    put_unless(w, "priority", team->priority, 0);
+    put_unless(w, "priority", team->own_priority, 0);
     put_unless(w, "minRuntimeNs", team->min_runtime_ns, 0);
     put_unless(w, "maxRuntimeNs", team->max_runtime_ns, 0);
     if (team->max_running_jobs.set)
@@ -236,7 +236,8 @@ static struct mst_team *read_team(struct reader *r, const struct mst_value *v)
     team->closed = up_to(r, v, "closed", 1);
     team->invalid = up_to(r, v, "invalid", 1) ? MST_STR(INVALID) : MST_STR_NONE;
     team->weight = number(r, v, "weight", (struct range){ MST_TEAM_WEIGHT_ONE, 0, INT64_MAX });
-    team->priority = (int32_t)number(r, v, "priority", (struct range){ 0, INT32_MIN, INT32_MAX });
+    team->priority = team->own_priority =
+        (int32_t)number(r, v, "priority", (struct range){ 0, INT32_MIN, INT32_MAX });
     team->min_runtime_ns = up_to(r, v, "minRuntimeNs", MST_DURATION_MAX_NS);
     team->max_runtime_ns = up_to(r, v, "maxRuntimeNs", MST_DURATION_MAX_NS);
     team->max_running_jobs.set = mst_value_get(v, "maxRunningJobs") != NULL;

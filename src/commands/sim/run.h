@@ -69,6 +69,9 @@ struct mst_run {
     struct mst_clock clock;
     struct mst_apiserver server;
     struct mst_engine *engine;
+    struct mst_sim_spending *spending; /* spending.h; NULL without allocations */
+    uint64_t tree_seen;                /* the generation of the team queues at the last look */
+    uint32_t renewal_binds;            /* bind_count, plus 1, when an allocation last renewed */
     struct mst_effects effects;
     struct mst_map entities; /* "PodGroup/ns/name" -> index */
     MST_VEC(struct mst_run_entity) entity_list;

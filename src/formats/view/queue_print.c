@@ -94,7 +94,7 @@ static void add_jobs(struct printer *p, const struct mst_share_queue *q)
     if (p->wide && q->team->depth) {
         mst_table_addf(table, MST_STYLE_PLAIN, "%.10g",
                        (double)q->team->weight / MST_TEAM_WEIGHT_ONE);
-        mst_table_addf(table, MST_STYLE_PLAIN, "%d", q->team->priority);
+        mst_table_addf(table, MST_STYLE_PLAIN, "%d", q->team->own_priority);
     }
     if (p->timed && q->team->depth) {
         add_duration(p, q->team->min_runtime_ns);
@@ -297,7 +297,7 @@ static void queue_json(const struct mst_share_report *report, const struct mst_s
     mst_jw_put_nonempty(w, "ignored", q->team->ignored);
     mst_jw_key(w, "weight");
     mst_jw_raw(w, mst_buf_span(&weight));
-    mst_jw_put_int(w, "priority", q->team->priority);
+    mst_jw_put_int(w, "priority", q->team->own_priority);
     if (q->team->min_runtime_ns)
         mst_jw_put_int(w, "minRuntimeSeconds", q->team->min_runtime_ns / MST_NS_PER_S);
     if (q->team->max_runtime_ns)

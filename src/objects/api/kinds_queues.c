@@ -21,10 +21,10 @@ bool mst_config_map_is_read(const struct mst_value *manifest)
 
 /* Those from schedulerNames on keep installation.h working on a redacted snapshot. */
 SELECT(data, KEEP(MST_QUEUES_KEY), KEEP(MST_QUEUE_USAGE_KEY), KEEP(MST_QUEUE_ARGS_KEY),
-       KEEP(MST_QUEUES_VALID_KEY), KEEP("schedulerNames"), KEEP("dedicatedNodes"),
-       KEEP("adoptNamespaces"), KEEP("surviveEvictions"), KEEP("evictions"), KEEP("plugins"),
-       KEEP("pluginConfig"), KEEP("schedulerConfig"), KEEP("featureGates"), KEEP("profile"),
-       KEEP("schedulerNamespace"));
+       KEEP(MST_QUEUES_VALID_KEY), KEEP(MST_QUEUE_SPENDING_KEY), KEEP("schedulerNames"),
+       KEEP("dedicatedNodes"), KEEP("adoptNamespaces"), KEEP("surviveEvictions"), KEEP("evictions"),
+       KEEP("plugins"), KEEP("pluginConfig"), KEEP("schedulerConfig"), KEEP("featureGates"),
+       KEEP("profile"), KEEP("schedulerNamespace"));
 SELECT(volcano_spec, KEEP("parent"), KEEP("capability"), KEEP("deserved"), KEEP("guarantee"),
        KEEP("weight"), KEEP("priority"), KEEP("reclaimable"), KEEP("dequeueStrategy"), KEEP("type"),
        PRESENCE("affinity"), PRESENCE("extendClusters"));

@@ -13,6 +13,7 @@
 #define MST_QUEUE_USAGE_NAME "muster-queue-usage"
 #define MST_QUEUE_USAGE_KEY "usage.json"
 #define MST_QUEUES_VALID_KEY "last-valid.yaml" /* a copy of the document in force */
+#define MST_QUEUE_SPENDING_KEY "spending.json" /* see teams/allocation.h */
 #define MST_QUEUE_ARGS_KEY "args"              /* the leader's argument `queues`, as JSON */
 
 /* Whether the manifest of a ConfigMap is one of the two. */

@@ -137,17 +137,22 @@ static void add_team(const struct builder *b, uint32_t draft, uint32_t parent)
         .depth = above->depth + 1,
         .weight = d->weight,
         .priority = d->priority,
+        .own_priority = d->priority,
+        .allocation_s = d->allocation_s,
+        .closes_when_spent = d->closes_when_spent,
         .min_runtime_ns = d->min_runtime_ns.set ? d->min_runtime_ns.value : above->min_runtime_ns,
         .max_runtime_ns = d->max_runtime_ns.set ? d->max_runtime_ns.value : above->max_runtime_ns,
         .max_running_jobs = d->max_running_jobs,
         .leaf = b->nodes[draft].first_child == MST_TEAM_NONE,
         .reclaimable = !d->protected_,
         .closed = d->closed || above->closed,
+        .declared_closed = d->closed || above->closed,
         .any_namespace = d->lists_namespaces ? d->any_namespace : above->any_namespace,
         .namespaces = above->namespaces,
         .ignored = mst_arena_str(&tree->arena, d->ignored),
     };
     tree->has_time_limits |= team->max_runtime_ns > 0;
+    tree->has_allocations |= team->allocation_s.set;
     if (team->max_runtime_ns && team->max_runtime_ns < team->min_runtime_ns &&
         (d->max_runtime_ns.set || d->min_runtime_ns.set))
         mst_team_fault(b->drafts, &b->drafts->list.v[draft], d->at,

@@ -10,9 +10,9 @@
 #include "teams/draft.h"
 
 static const char *const FIELDS[] = {
-    "name",   "parent",     "guarantee",  "unlent",         "limit",
-    "weight", "priority",   "maxRuntime", "minRuntime",     "reclaimable",
-    "closed", "namespaces", "pools",      "maxRunningJobs", "userLimit",
+    "name",     "parent",         "guarantee",  "unlent",      "limit",     "weight",
+    "priority", "maxRuntime",     "minRuntime", "reclaimable", "closed",    "namespaces",
+    "pools",    "maxRunningJobs", "userLimit",  "allocation",  "whenSpent",
 };
 
 static void check_field(struct mst_team_drafts *drafts, struct mst_team_draft *draft,
@@ -37,7 +37,7 @@ static void check_field(struct mst_team_drafts *drafts, struct mst_team_draft *d
             drafts, draft, key,
             "unknown field %s; a queue has name, parent, guarantee, unlent, limit, userLimit, "
             "weight, priority, minRuntime, maxRuntime, maxRunningJobs, reclaimable, "
-            "closed, namespaces and pools",
+            "closed, allocation, whenSpent, namespaces and pools",
             mst_team_quote(drafts, name));
 }
 
@@ -82,6 +82,8 @@ static void read_queue(struct mst_team_drafts *drafts, const struct mst_value *q
     (void)mst_team_read_min_runtime(mst_team_input_at(drafts, draft, "minRuntime"));
     mst_team_read_max_runtime(mst_team_input_at(drafts, draft, "maxRuntime"));
     mst_team_read_max_running_jobs(mst_team_input_at(drafts, draft, "maxRunningJobs"));
+    mst_team_read_allocation(mst_team_input_at(drafts, draft, "allocation"),
+                             mst_team_input_at(drafts, draft, "whenSpent"));
     (void)mst_team_read_bool(mst_team_input_at(drafts, draft, "reclaimable"), &reclaimable);
     (void)mst_team_read_bool(mst_team_input_at(drafts, draft, "closed"), &draft->closed);
     read_namespaces(mst_team_input_at(drafts, draft, "namespaces"));

@@ -7,6 +7,7 @@
 #include "api/names.h"
 #include "base/time_text.h"
 #include "codec/json.h"
+#include "teams/allocation.h"
 #include "teams/near_misses.h"
 
 #include <stdarg.h>
@@ -183,6 +184,25 @@ void mst_team_read_max_running_jobs(struct mst_team_input in)
     if (mst_team_expect(in, mst_value_int(&number, &n) && n >= 0 && n <= INT32_MAX,
                         "an integer from 0 to 2147483647 (omit it for no cap)"))
         in.draft->max_running_jobs = (struct mst_opt_int){ n, true };
+}
+
+void mst_team_read_allocation(struct mst_team_input hours, struct mst_team_input when_spent)
+{
+    double n;
+    if (is_given(hours) &&
+        mst_team_expect(hours, mst_plain_number(hours.value, 1e10, &n),
+                        "a number of GPU hours from 0 to 10000000000, such as 50000"))
+        hours.draft->allocation_s = (struct mst_opt_int){ (int64_t)(n * 3600 + 0.5), true };
+    if (!is_given(when_spent))
+        return;
+    const struct mst_str text = mst_value_text(when_spent.value, "");
+    hours.draft->closes_when_spent = mst_str_is(text, "Close");
+    if (mst_team_expect(when_spent, hours.draft->closes_when_spent || mst_str_is(text, "GoLast"),
+                        "GoLast or Close") &&
+        !is_given(hours))
+        mst_team_fault(hours.drafts, hours.draft, when_spent.value,
+                       "%s: needs an allocation in the same queue, and is not inherited",
+                       when_spent.field);
 }
 
 bool mst_team_read_quantity(struct mst_team_input in, struct mst_quantity *out)

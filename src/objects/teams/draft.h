@@ -22,8 +22,8 @@ struct mst_team_draft {
     MST_VEC(struct mst_team_entry) entries;
     int64_t weight;
     int32_t priority;
-    struct mst_opt_int min_runtime_ns, max_runtime_ns, max_running_jobs;
-    bool protected_, closed;
+    struct mst_opt_int min_runtime_ns, max_runtime_ns, max_running_jobs, allocation_s;
+    bool protected_, closed, closes_when_spent;
     bool lists_namespaces, any_namespace;
     mst_sym_list namespaces;
     const struct mst_value *pools_at; /* It is NULL if the queue lists no pools. */
@@ -80,6 +80,7 @@ bool mst_team_read_weight(struct mst_team_input in, int64_t *out);
 bool mst_team_read_min_runtime(struct mst_team_input in);
 void mst_team_read_max_runtime(struct mst_team_input in);
 void mst_team_read_max_running_jobs(struct mst_team_input in);
+void mst_team_read_allocation(struct mst_team_input hours, struct mst_team_input when_spent);
 /* A quantity, which may be negative. */
 bool mst_team_read_quantity(struct mst_team_input in, struct mst_quantity *out);
 /* A map of resources to quantities. Unknown resources are faults in a document, else ignored. */

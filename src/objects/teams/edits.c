@@ -47,16 +47,18 @@ static bool same_list(mst_sym_list a, mst_sym_list b)
 
 static bool same_access(const struct mst_team *a, const struct mst_team *b)
 {
-    return a->closed == b->closed && a->invalid.n == b->invalid.n &&
+    return a->declared_closed == b->declared_closed && a->invalid.n == b->invalid.n &&
            a->any_namespace == b->any_namespace && same_list(a->namespaces, b->namespaces) &&
            a->lists_pools == b->lists_pools && same_list(a->pools, b->pools);
 }
 
 static bool same_rules(const struct mst_team *a, const struct mst_team *b)
 {
-    return a->weight == b->weight && a->priority == b->priority &&
-           a->reclaimable == b->reclaimable && a->min_runtime_ns == b->min_runtime_ns &&
-           a->max_runtime_ns == b->max_runtime_ns &&
+    return a->weight == b->weight && a->own_priority == b->own_priority &&
+           a->allocation_s.set == b->allocation_s.set &&
+           a->allocation_s.value == b->allocation_s.value &&
+           a->closes_when_spent == b->closes_when_spent && a->reclaimable == b->reclaimable &&
+           a->min_runtime_ns == b->min_runtime_ns && a->max_runtime_ns == b->max_runtime_ns &&
            a->max_running_jobs.set == b->max_running_jobs.set &&
            a->max_running_jobs.value == b->max_running_jobs.value;
 }
@@ -92,6 +94,15 @@ static struct mst_str finish(struct names *names)
     return names->count ? mst_buf_span(&names->text) : MST_STR("");
 }
 
+static void log_spending(const struct mst_log *log, struct version old, struct version now)
+{
+    if (!now.team || now.team->spent == (old.team && old.team->spent))
+        return;
+    mst_log(log, 0, now.team->spent ? "Allocation spent" : "Allocation available",
+            MST_KSTR("team", mst_sym_str(now.tree->syms, now.team->name)),
+            MST_KSTR("whenSpent", mst_str_of(now.team->closes_when_spent ? "Close" : "GoLast")));
+}
+
 void mst_team_edit_log(const struct mst_log *log, const struct mst_team_tree *before,
                        const struct mst_team_tree *after)
 {
@@ -101,6 +112,7 @@ void mst_team_edit_log(const struct mst_log *log, const struct mst_team_tree *be
     for (uint32_t i = MST_TEAM_ROOT + 1; i < after->teams.n; i++) {
         const struct version now = version_in(after, after->teams.v[i].name);
         const struct version old = version_in(before, after->teams.v[i].name);
+        log_spending(log, old, now);
         if (now.team && !old.team)
             add_name(&added, now);
         else if (now.team && !same_queue(old, now))

@@ -6,6 +6,7 @@
  */
 #include "api/api.h"
 #include "api/names.h"
+#include "teams/allocation.h"
 #include "teams/draft.h"
 
 /* What KAI's podgrouper writes for a pod that names no queue. */
@@ -177,7 +178,13 @@ struct mst_str mst_team_hold_text(const struct mst_team_tree *tree, struct mst_t
     case MST_TEAM_CLOSED: {
         const struct mst_team *teams = tree->teams.v;
         uint32_t top = choice.leaf;
-        while (teams[top].depth > 1 && teams[teams[top].parent].closed)
+        if (!teams[top].declared_closed)
+            return mst_arena_printf(arena,
+                                    "%.*s; ask for a larger allocation, or move the job to "
+                                    "another queue",
+                                    MST_ARG(mst_spent_text(tree, mst_spent_above(tree, top, true),
+                                                           &scratch.arena)));
+        while (teams[top].depth > 1 && teams[teams[top].parent].declared_closed)
             top = teams[top].parent;
         if (top == choice.leaf)
             return mst_arena_printf(arena, "queue %s is closed", queue);

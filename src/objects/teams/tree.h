@@ -22,6 +22,9 @@
 /* These annotations are the maxRuntime and the maxRunningJobs of such a Queue. */
 #define MST_ANN_TIME_LIMIT "scheduling.muster/max-runtime"
 #define MST_ANN_JOB_CAP "scheduling.muster/max-running-jobs"
+/* These are its allocation and its whenSpent. */
+#define MST_ANN_ALLOCATION "scheduling.muster/allocation"
+#define MST_ANN_WHEN_SPENT "scheduling.muster/when-spent"
 #define MST_TIME_LIMIT_MIN_NS (60 * MST_NS_PER_S)
 #define MST_LABEL_NODE_GROUP "volcano.sh/nodegroup-name"
 #define MST_LABEL_KAI_POOL "kai.scheduler/node-pool"
@@ -75,14 +78,19 @@ struct mst_team {
     uint32_t depth;
     struct mst_team_amounts *amounts; /* by index into the tree's resources */
     int64_t weight;                   /* for the resources that the tree does not name */
-    int32_t priority;
+    int32_t priority;     /* in force; while a queue goes last, all are renumbered (allocation.h) */
+    int32_t own_priority; /* as it is declared */
+    struct mst_opt_int allocation_s;     /* its own, in GPU seconds */
+    bool closes_when_spent;              /* Otherwise it goes last. */
+    bool spent;                          /* its own allocation */
     int64_t min_runtime_ns;              /* its own, or inherited */
     int64_t max_runtime_ns;              /* It is inherited too, and 0 if there is none. */
     struct mst_opt_int max_running_jobs; /* its own */
     bool leaf;
     bool implicit;           /* the leaf `default`, if nobody declared it */
     bool reclaimable;        /* its own */
-    bool closed;             /* it or an ancestor */
+    bool closed;             /* it or an ancestor, also by an allocation */
+    bool declared_closed;    /* likewise, but only by the field */
     bool any_namespace;      /* "*", or a foreign Queue that has no list */
     mst_sym_list namespaces; /* its own, or inherited; without "*" */
     bool lists_pools;        /* Otherwise it may use all nodes. */
@@ -94,7 +102,8 @@ struct mst_team {
 struct mst_team_tree {
     struct mst_syms *syms;
     MST_LIST(struct mst_team) teams;
-    bool has_time_limits;
+    bool has_time_limits, has_allocations;
+    int64_t renews_s; /* when the spent allocations renew; 0: none will */
     MST_LIST(struct mst_team_resource) resources; /* all that some team names, by name */
     mst_sym_list pools;                           /* Some team names each of these. */
     uint32_t pools_line;                          /* This line uses pools; it is 0 if none does. */

@@ -4,27 +4,14 @@
 #include "accounts/accounts.h"
 
 #include "base/sort.h"
-#include "base/time_text.h"
 #include "codec/json.h"
 
 enum {
-    DAY_S = 86400,
     GAPS_MAX = 12,
     RECENT_SLOTS = 1 << 14,
     SUMS_BYTES = 22,     /* what a row usually has besides its name */
     USER_BYTES_MIN = 40, /* With the budget of a month, this limits the number of users. */
 };
-
-int64_t mst_month_start(int64_t unix_s)
-{
-    const int64_t day_s = unix_s - (unix_s % DAY_S + DAY_S) % DAY_S;
-    return day_s - (mst_date_of(day_s).day - 1) * DAY_S;
-}
-
-int64_t mst_month_after(int64_t month_s)
-{
-    return mst_month_start(month_s + 31 * DAY_S);
-}
 
 void mst_account_sums_add(struct mst_account_sums *to, const struct mst_account_sums *more)
 {
@@ -45,6 +32,27 @@ struct mst_account_sums mst_team_row_total(const struct mst_team_row *team)
     MST_EACH_ITEM (user, team->users)
         mst_account_sums_add(&total, &(*user)->sums);
     return total;
+}
+
+struct mst_spending mst_accounts_spending(const struct mst_accounts *a,
+                                          const struct mst_allocation_terms *terms)
+{
+    const int64_t until_s = a->until_ns / MST_NS_PER_S;
+    const int64_t last_month_s = mst_month_start(mst_month_start(until_s) - 1);
+    struct mst_spending out = { .from_s = mst_period_at(terms, until_s).from_s,
+                                .recent_from_s = MST_MAX(last_month_s, a->since_ns / MST_NS_PER_S),
+                                .until_s = until_s };
+    MST_EACH_ITEM (month, a->months) {
+        const bool counts = (*month)->from_s >= out.from_s;
+        const bool is_recent = (*month)->from_s >= last_month_s;
+        MST_EACH_ITEM (team, (*month)->teams) {
+            struct mst_spent_row *row = mst_spending_row(&out, (*team)->name, MST_SYM_EMPTY);
+            const double seconds = mst_team_row_total(*team).gpu_seconds;
+            row->seconds += counts ? seconds : 0;
+            row->recent_seconds += is_recent ? seconds : 0;
+        }
+    }
+    return out;
 }
 
 /* ---- rows ---- */

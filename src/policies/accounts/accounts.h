@@ -2,7 +2,7 @@
  * accounts.h - what the users of each team have used in each of the last months of UTC.
  *
  * Owns:       its months, teams and users. Borrows the symbols.
- * Invariants: no decision reads the accounts. Leaving out a user never changes a team's total.
+ * Invariants: decisions read only mst_accounts_spending. Leaving out a user never changes a team's total.
  * Not here:   what is counted (entries.h), and how it is stored (accounts_format.h).
  */
 #ifndef MST_ACCOUNTS_H
@@ -11,6 +11,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/sym.h"
+#include "teams/allocation.h"
 
 enum {
     MST_ACCOUNTS_MONTHS = 13,
@@ -36,12 +37,23 @@ struct mst_user_row {
     int64_t month_s;
 };
 
+/* The model is the node's pool where the site has pools. */
+struct mst_model_seconds {
+    mst_sym model;
+    double gpu_seconds;
+};
+typedef MST_VEC(struct mst_model_seconds) mst_models_seconds;
+
 /* The name MST_SYM_EMPTY stands for the teams that a stored month had no room for. */
 struct mst_team_row {
     mst_sym name;
     uint32_t bytes, users_bytes;
     MST_VEC(struct mst_user_row *) users; /* the largest first, as of the last ranking */
     struct mst_account_sums others;       /* of the users without a row */
+    mst_models_seconds models; /* only known ones; the rest of the total is of an unknown model */
+    int64_t waited_jobs;       /* whose first start was in the month */
+    double wait_seconds;       /* of those jobs together */
+    double lost_gpu_seconds;   /* of the pods that were evicted in the month, since their binding */
 };
 
 struct mst_month_account {
@@ -49,7 +61,9 @@ struct mst_month_account {
     bool changed;          /* since it was read or stored */
     struct mst_buf closed; /* the stored text, in place of rows, of a month that cannot change */
     MST_VEC(struct mst_team_row *) teams;
-    struct mst_map by_name; /* teams by their symbol, and users by both symbols */
+    int64_t detailed_s; /* So much of its time has models, waits, losses and the capacity. */
+    mst_models_seconds capacity; /* in that time; MST_SYM_EMPTY is the unknown model */
+    struct mst_map by_name;      /* teams by their symbol, and users by both symbols */
 };
 
 /* Of the jobs that ran in this time, those that also ended in it are missing. */
@@ -71,9 +85,9 @@ struct mst_accounts {
 
 void mst_accounts_done(struct mst_accounts *a);
 
-/* Returns the first second of the month of UTC. */
-int64_t mst_month_start(int64_t unix_s);
-int64_t mst_month_after(int64_t month_s);
+/* Returns what the teams have used in the period in which the accounts end, and lately. */
+struct mst_spending mst_accounts_spending(const struct mst_accounts *a,
+                                          const struct mst_allocation_terms *terms);
 
 /* Field by field. */
 void mst_account_sums_add(struct mst_account_sums *to, const struct mst_account_sums *more);

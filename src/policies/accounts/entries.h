@@ -20,9 +20,10 @@ struct mst_run_entry {
     int64_t at_ns, until_ns;
     double gpu_seconds;
     mst_sym team, user;
-    uint32_t job; /* a hash of its workload; 0: each of its runs is a job */
-    uint8_t kind; /* an mst_run_entry_kind */
-    bool is_job;  /* A run that goes on counts as a job in each month that it enters. */
+    mst_sym model; /* of a run that went on, as in mst_model_seconds; MST_SYM_NONE: unknown */
+    uint32_t job;  /* a hash of its workload; 0: each of its runs is a job */
+    uint8_t kind;  /* an mst_run_entry_kind */
+    bool is_job;   /* A run that goes on counts as a job in each month that it enters. */
 };
 
 /*

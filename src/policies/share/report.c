@@ -76,6 +76,21 @@ static void count_stopped(const struct mst_share *s, uint32_t team, struct mst_s
     }
 }
 
+static void add_allocations(const struct mst_share *s, struct mst_share_report *report,
+                            struct mst_arena *arena)
+{
+    const struct mst_team_tree *tree = s->ledger.tree;
+    const struct mst_allocation_state *state = mst_team_store_allocations(s->store);
+    const struct mst_allocation_use *uses = mst_allocation_uses(tree, state, arena);
+    report->period = state->period;
+    report->counted_s = state->spending.until_s;
+    for (uint32_t team = 0; team < report->queues.n; team++) {
+        report->queues.v[team].spent_s = uses[team].seconds;
+        report->queues.v[team].runs_out_s =
+            mst_allocation_end(&tree->teams.v[team], uses[team], state);
+    }
+}
+
 struct mst_share_report mst_share_report(struct mst_engine *engine, struct mst_arena *arena)
 {
     struct mst_share *s = engine->share;
@@ -104,6 +119,8 @@ struct mst_share_report mst_share_report(struct mst_engine *engine, struct mst_a
         parent->pending_jobs += queue->pending_jobs;
         parent->stopped_jobs += queue->stopped_jobs;
     }
+    if (l->tree->has_allocations)
+        add_allocations(s, &out, arena);
     return out;
 }
 

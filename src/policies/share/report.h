@@ -39,12 +39,16 @@ struct mst_share_queue {
     uint32_t stopped_jobs;   /* the pending ones that a queue stops, but not by a cap */
     uint64_t reclaimed_pods; /* evicted for other queues since the engine began */
     double history;          /* its recent fraction of the cluster; 0 without usageHalfLife */
+    double spent_s;          /* weighted GPU seconds in the period of allocations */
+    int64_t runs_out_s;      /* see mst_allocation_end */
 };
 
 struct mst_share_report {
     struct mst_str error; /* see mst_team_store_error */
     MST_LIST(struct mst_share_resource) resources;
     MST_LIST(struct mst_share_queue) queues; /* by team, so the cluster is first; none: no tree */
+    struct mst_period period;                /* of allocations; zero if no queue has one */
+    int64_t counted_s; /* until when `spent_s` counts; 0: the accounts are not known */
 };
 /* Empty if queues are off. `team` is valid until the next event. */
 struct mst_share_report mst_share_report(struct mst_engine *engine, struct mst_arena *arena);

@@ -5,7 +5,7 @@
 #define MST_QUEUE_ARGS_H
 
 #include "config/config.h"
-#include "teams/tree.h"
+#include "teams/allocation.h"
 
 struct mst_args_reader;
 
@@ -22,7 +22,8 @@ struct mst_queue_args {
     struct mst_str pool_label;                 /* It is empty if there are no pools. */
     const struct mst_value *exempt_namespaces; /* It is a list of names, or NULL. */
     const struct mst_value *exempt_schedulers; /* So is this. */
-    uint32_t resource_count;                   /* 0: the default */
+    struct mst_allocation_terms allocations;
+    uint32_t resource_count; /* 0: the default */
     /* The shared resources, borrowed from the configuration. */
     struct mst_str resources[MST_TEAM_RESOURCES_MAX];
 };

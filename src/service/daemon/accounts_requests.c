@@ -6,6 +6,7 @@
 #include <event2/event.h>
 
 #include "accounts/accounts_format.h"
+#include "api/queue_objects.h"
 #include "engine/bookkeeper.h"
 #include "writer/writer.h"
 
@@ -19,6 +20,7 @@ struct mst_accounts_requests {
     struct event *timer;
     int64_t armed_ns; /* what the timer is set for; INT64_MAX: nothing */
     struct mst_request_handle *in_flight;
+    const char *name; /* of its ConfigMap */
 };
 
 void mst_accounts_requests_poll(struct mst_accounts_requests *r)
@@ -42,7 +44,7 @@ static void on_reply(void *ctx, const struct mst_reply *reply)
     const struct mst_effect about = { .kind = MST_EFFECT_WRITE,
                                       .object_kind = MST_KIND_CONFIG_MAP,
                                       .ns = r->options.ns,
-                                      .name = MST_STR(MST_ACCOUNTS_NAME) };
+                                      .name = mst_str_of(r->name) };
     struct mst_err err;
     r->in_flight = NULL;
     if (mst_bookkeeper_answer(r->keeper, r->options.now_ns(r->options.ctx), &answer, &err))
@@ -58,13 +60,18 @@ static void send_request(struct mst_accounts_requests *r, struct mst_accounts_re
                                      .timeout_ms = TIMEOUT_MS,
                                      .done = on_reply,
                                      .ctx = r };
-    mst_buf_printf(&path, "/api/v1/namespaces/%.*s/configmaps/" MST_ACCOUNTS_NAME,
-                   MST_ARG(r->options.ns));
+    r->name = request.verb == MST_ACCOUNTS_PUBLISH ? MST_QUEUE_USAGE_NAME : MST_ACCOUNTS_NAME;
+    mst_buf_printf(&path, "/api/v1/namespaces/%.*s/configmaps/%s", MST_ARG(r->options.ns), r->name);
     switch (request.verb) {
     case MST_ACCOUNTS_GET: spec.method = MST_GET; break;
     case MST_ACCOUNTS_CREATE: /* A Role can limit an apply to one name, but not a POST. */
         mst_buf_text(&path, "?fieldManager=muster&force=true");
         spec.type = "application/apply-patch+yaml";
+        break;
+    case MST_ACCOUNTS_PUBLISH:
+        mst_buf_text(&path, "?fieldManager=muster-accounts&force=true");
+        spec.type = "application/apply-patch+yaml";
+        spec.accept = ONLY_METADATA;
         break;
     case MST_ACCOUNTS_PATCH:
         spec.type = "application/merge-patch+json";

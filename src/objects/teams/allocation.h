@@ -1,0 +1,105 @@
+/*
+ * allocation.h - allocations of GPU hours: their periods, what the teams have spent, and the edits
+ * of the tree that follow from that.
+ *
+ * The leader derives the spending from the accounts that it has stored, and publishes it as the key
+ * MST_QUEUE_SPENDING_KEY, from which every scheduler and command then decides:
+ *
+ *     {"from":TIME,"recentFrom":TIME,"until":TIME,"teams":{"TEAM":{"POOL":[SECONDS,RECENT]}}}
+ *
+ * A TIME is in Unix seconds. SECONDS are GPU seconds since `from`, when the period began, and
+ * RECENT those since `recentFrom`. A POOL may be a GPU model instead, and is "" if it is unknown.
+ *
+ * Invariants: a spent queue differs from an unspent one only in `closed` or `priority`.
+ */
+#ifndef MST_TEAMS_ALLOCATION_H
+#define MST_TEAMS_ALLOCATION_H
+
+#include "codec/json.h"
+#include "teams/tree.h"
+
+/* Returns the first second of the month of UTC. */
+int64_t mst_month_start(int64_t unix_s);
+int64_t mst_month_after(int64_t month_s);
+
+/* ---- periods ---- */
+
+typedef enum : uint8_t { MST_PERIOD_YEAR, MST_PERIOD_QUARTER, MST_PERIOD_MONTH } mst_period_kind;
+
+/* Zero-initialised, they are the defaults. */
+struct mst_allocation_terms {
+    mst_period_kind period;
+    uint8_t first_month;                  /* of the year; 0: January */
+    const struct mst_value *pool_weights; /* an object of numbers, or NULL */
+};
+
+/* The end is not part of it. */
+struct mst_period {
+    int64_t from_s, until_s;
+};
+
+struct mst_period mst_period_at(const struct mst_allocation_terms *terms, int64_t unix_s);
+/* Returns false unless the value is a number from 0 to `max`. It may be a string, as in "1.5". */
+bool mst_plain_number(const struct mst_value *value, double max, double *out);
+constexpr double MST_POOL_WEIGHT_MAX = 1000;
+/* Returns 1 for a pool that the terms do not name. */
+double mst_pool_weight(const struct mst_allocation_terms *terms, struct mst_str pool);
+
+/* ---- spending ---- */
+
+struct mst_spent_row {
+    mst_sym team, pool;
+    double seconds, recent_seconds;
+};
+
+/* Zero-initialised, it is unknown, and nothing is spent. */
+struct mst_spending {
+    int64_t from_s, recent_from_s, until_s;
+    MST_VEC(struct mst_spent_row) rows;
+    struct mst_map places; /* in `rows`, by team and pool */
+};
+
+void mst_spending_done(struct mst_spending *spending);
+/* Adds the row if it is missing. The pointer is valid until the next call. */
+struct mst_spent_row *mst_spending_row(struct mst_spending *spending, mst_sym team, mst_sym pool);
+/* Replaces `out`, which is unknown if the text is absent or damaged. */
+void mst_spending_read(struct mst_syms *syms, struct mst_str text, struct mst_spending *out);
+void mst_spending_write(const struct mst_syms *syms, const struct mst_spending *spending,
+                        struct mst_buf *out);
+
+/* ---- queues ---- */
+
+/* What a queue and those below it have used in the period, in weighted GPU seconds. */
+struct mst_allocation_use {
+    double seconds;
+    double rate; /* in each second, lately */
+};
+
+/* All that decides which queues are spent. */
+struct mst_allocation_state {
+    struct mst_allocation_terms terms;
+    struct mst_spending spending;
+    struct mst_period period; /* the present one */
+};
+
+/* Returns one for each team. Spending of another period counts only for the rate. O(rows). */
+struct mst_allocation_use *mst_allocation_uses(const struct mst_team_tree *tree,
+                                               const struct mst_allocation_state *state,
+                                               struct mst_arena *arena);
+/* Returns when the allocation runs out at the recent rate; 0 if it is spent, or lasts. */
+int64_t mst_allocation_end(const struct mst_team *team, struct mst_allocation_use use,
+                           const struct mst_allocation_state *state);
+
+/* Marks the spent queues of a new tree, and closes them or lowers their priority. */
+void mst_allocations_apply(struct mst_team_tree *tree, const struct mst_allocation_state *state);
+/* Returns whether that would now give the same result. */
+bool mst_allocations_hold(const struct mst_team_tree *tree,
+                          const struct mst_allocation_state *state);
+
+/* Returns the topmost queue on the leaf's path that is spent in this way, or MST_TEAM_NONE. */
+uint32_t mst_spent_above(const struct mst_team_tree *tree, uint32_t leaf, bool closes);
+/* For a spent queue: `queue "a" has spent its allocation of 9 GPU hours, which renews on DATE`. */
+struct mst_str mst_spent_text(const struct mst_team_tree *tree, uint32_t team,
+                              struct mst_arena *arena);
+
+#endif
