@@ -158,7 +158,8 @@ static void note_written(struct mst_bookkeeper *k)
 static int64_t publication_due(const struct mst_bookkeeper *k)
 {
     const bool is_stored = k->verb == MST_ACCOUNTS_PATCH && k->stored_ns;
-    const bool wanted = mst_team_store_allocates(mst_share_store(k->engine));
+    const struct mst_team_tree *tree = mst_team_store_last_tree(mst_share_store(k->engine));
+    const bool wanted = tree && tree->has_allocations;
     return wanted && k->state == WORKS && (is_stored || k->damaged) ? k->publish_ns : INT64_MAX;
 }
 

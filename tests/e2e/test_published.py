@@ -99,9 +99,11 @@ def published_answers(env):
         assert {row["name"]: row.get("source") for row in later["items"]} == {"first": None, "second": "events"}, later
         assert essence(jobs("-A")[0]) == essence(listed)
 
+        checksum = env.api.get(f"{MAPS}/{NAMES[5]}")["data"]["checksum"]
         env.api.patch(f"{MAPS}/{NAMES[5]}", {"data": {"checksum": "0"}})
         whole, hint = jobs("-A")
         assert "second" in [row["name"] for row in whole["items"]] and "are damaged" in hint, (whole, hint)
+        env.api.patch(f"{MAPS}/{NAMES[5]}", {"data": {"checksum": checksum}})
 
         for name in NAMES:  # This stands for the ten minutes after which the answers lapse.
             env.api.patch(f"{MAPS}/{name}", {"data": {"time": "2020-01-01T00:00:00Z"}})

@@ -3,11 +3,14 @@
  */
 #include "analysis/job_objects.h"
 
+#include "analysis/accounting.h"
 #include "api/gpu_names.h"
 #include "api/names.h"
 #include "api/unmodelled.h"
 #include "cluster/movable.h"
 #include "codec/json.h"
+#include "config/queue_args.h"
+#include "sim/spending.h"
 #include "trace/gpu_models.h"
 
 #define USUAL_GPU "nvidia.com/gpu"
@@ -109,6 +112,21 @@ static void check_classes(struct mst_job_maker *maker, struct mst_diags *diags)
     }
 }
 
+/* Allocations go by the calendar, so the replay needs the history's dates, or a whole period. */
+static void set_calendar(const struct mst_trace *trace, struct mst_scenario *scenario,
+                         const struct mst_config *config)
+{
+    constexpr int64_t LATEST_S = 4102444800; /* 2100 leaves the clock room for any replay. */
+    const struct mst_allocation_terms terms = mst_config_queues(config).allocations;
+    const int64_t origin_s = trace->origin_ms / 1000;
+    if (!mst_scenario_has_allocations(scenario, config))
+        return;
+    if (mst_trace_has_dates(trace) && origin_s > 0 && origin_s < LATEST_S)
+        scenario->start_s = origin_s;
+    else
+        scenario->start_s = mst_period_at(&terms, scenario->start_s).from_s;
+}
+
 bool mst_job_maker_init(struct mst_job_maker *maker, const struct mst_trace *trace,
                         struct mst_scenario *scenario, const struct mst_config *config,
                         struct mst_diags *diags)
@@ -149,6 +167,7 @@ bool mst_job_maker_init(struct mst_job_maker *maker, const struct mst_trace *tra
                         "column %.*s: not the name of an extended resource; title it gpus",
                         MST_ARG(gpu));
     check_classes(maker, diags);
+    set_calendar(trace, scenario, config);
     maker->teams = mst_job_teams_add(trace, scenario, config);
     return diags->error_count == errors;
 }

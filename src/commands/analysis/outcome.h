@@ -40,6 +40,13 @@ struct mst_team_costs {
     uint32_t above_guarantee; /* the jobs that exceed the team's guarantee by themselves */
 };
 
+/* A queue that has an allocation. */
+struct mst_allocation_outcome {
+    struct mst_str queue;
+    double hours, peak_hours; /* the second is the most that it has used in one period */
+    int64_t spent_ms;         /* when it was first spent; negative: never */
+};
+
 struct mst_unfit_job {
     uint32_t job;
     struct mst_str reason;
@@ -92,6 +99,7 @@ struct mst_outcome {
     bool has_queues;                     /* Without queues, no debt is measured. */
     struct mst_team_costs *costs;        /* by the trace's team; NULL for a history */
     MST_VEC(struct mst_str) warnings;    /* see guarantees.h */
+    MST_LIST(struct mst_allocation_outcome) allocations;
     struct mst_str compact_key; /* The next two are measured at this level, if there is one. */
     double multi_node_gpu_hours, compact_gpu_hours;
     struct mst_wait_summary waits;

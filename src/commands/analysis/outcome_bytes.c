@@ -46,6 +46,7 @@ static void carry_parts(struct carrier *c, const struct mst_trace *trace, struct
     CARRY(c, o->model_nodes, trace->models.list.n, c->arena);
     CARRY(c, o->costs, trace->teams.list.n, c->arena);
     CARRY(c, o->waits.teams, trace->teams.list.n, c->arena);
+    CARRY(c, o->allocations.v, o->allocations.n, c->arena);
     CARRY(c, o->waits_ms, trace->jobs.n, NULL);
     CARRY(c, o->warnings.v, o->warnings.n, NULL);
     CARRY(c, o->unfit.v, o->unfit.n, NULL);
@@ -55,6 +56,8 @@ static void carry_parts(struct carrier *c, const struct mst_trace *trace, struct
     carry_text(c, &o->compact_key);
     MST_EACH_ITEM (warning, o->warnings)
         carry_text(c, warning);
+    MST_EACH_ITEM (allocation, o->allocations)
+        carry_text(c, &allocation->queue);
     MST_EACH_ITEM (job, o->unfit)
         carry_text(c, &job->reason);
 }

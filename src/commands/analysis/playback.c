@@ -13,6 +13,7 @@
 #include "config/queue_args.h"
 #include "share/report.h"
 #include "sim/apiserver.h"
+#include "sim/spending.h"
 
 #define TERMINATION_NS (60 * MST_NS_PER_S) /* A recorded run time includes the grace period. */
 
@@ -548,6 +549,21 @@ static void count_other_gpus(struct playback *p)
     }
 }
 
+static void note_allocations(struct playback *p)
+{
+    struct mst_outcome *out = p->out;
+    const mst_allocation_fates fates = mst_sim_spending_fates(p->run.spending);
+    if (!fates.n)
+        return;
+    out->allocations.v = MST_NEW_N(&out->arena, struct mst_allocation_outcome, fates.n);
+    MST_EACH_ITEM (fate, fates)
+        out->allocations.v[out->allocations.n++] = (struct mst_allocation_outcome){
+            mst_arena_str(&out->arena, mst_sym_str(p->run.server.syms, fate->queue)),
+            (double)fate->allocation_s / 3600, fate->peak_s / 3600,
+            fate->spent_ns ? to_ms(fate->spent_ns - p->run.clock.start_ns) : -1
+        };
+}
+
 static void conclude(struct playback *p)
 {
     struct mst_outcome *out = p->out;
@@ -586,6 +602,7 @@ static void conclude(struct playback *p)
     out->gangs = p->options->maker->gangs;
     out->gpu_resource = mst_arena_str(&out->arena, p->options->maker->resources[MST_TRACE_GPUS]);
     count_other_gpus(p);
+    note_allocations(p);
     count_late(p, true);
     if (out->has_queues)
         mst_guarantees_review(p->options->maker, p->run.engine, out);

@@ -145,6 +145,22 @@ static void put_costs(struct mst_json_writer *w, const struct mst_trace *trace,
     mst_jw_object_end(w);
 }
 
+static void put_allocations(struct mst_json_writer *w, const struct mst_outcome *run)
+{
+    if (!run->allocations.n)
+        return;
+    mst_jw_put_object(w, "allocations");
+    MST_EACH_ITEM (a, run->allocations) {
+        mst_jw_key_str(w, a->queue);
+        mst_jw_object_begin(w);
+        put_real(w, "gpuHours", a->hours);
+        put_real(w, "mostUsedGPUHours", a->peak_hours);
+        put_real(w, "firstSpentSeconds", a->spent_ms < 0 ? NAN : (double)a->spent_ms / 1e3);
+        mst_jw_object_end(w);
+    }
+    mst_jw_object_end(w);
+}
+
 static void put_run(struct mst_json_writer *w, const struct mst_trace *trace,
                     const struct mst_goal *goal, const struct mst_outcome *run)
 {
@@ -181,6 +197,7 @@ static void put_run(struct mst_json_writer *w, const struct mst_trace *trace,
         put_real(w, "checkpointIntervalSeconds", (double)run->checkpoint_ms / 1e3);
     put_real(w, "owedGPUHours", run->has_queues ? run->owed_gpu_hours : NAN);
     put_costs(w, trace, run);
+    put_allocations(w, run);
     if (run->compact_key.n) {
         put_text(w, "compactLevel", run->compact_key);
         put_real(w, "compactShare", mst_outcome_compact_share(run));

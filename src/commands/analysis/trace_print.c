@@ -427,6 +427,35 @@ static void add_costs(const struct builder *b)
              count);
 }
 
+static void add_allocations(const struct builder *b)
+{
+    static const struct mst_column columns[] = {
+        { "RUN", false, 0 },
+        { "QUEUE", false, 0 },
+        { "ALLOCATION", true, 0 },
+        { "MOST USED IN A PERIOD", true, 0 },
+        { "FIRST SPENT AFTER", true, 0 },
+    };
+    struct mst_table *table = NULL;
+    for (uint32_t i = 0; i < b->report->run_count; i++) {
+        const struct mst_outcome *run = &b->report->runs[i];
+        if (run->brief || !run->allocations.n)
+            continue;
+        if (!table)
+            table = add_section(b->view, "Allocations, in GPU hours", columns, MST_COUNT(columns));
+        MST_EACH_ITEM (a, run->allocations) {
+            mst_table_add(table, MST_STYLE_PLAIN,
+                          a == run->allocations.v ? b->view->labels[i] : MST_STR(" "));
+            mst_table_add(table, MST_STYLE_PLAIN, a->queue);
+            mst_table_addf(table, MST_STYLE_PLAIN, "%.1f", a->hours);
+            mst_table_addf(table, MST_STYLE_PLAIN, "%.1f", a->peak_hours);
+            mst_table_add(table, MST_STYLE_PLAIN,
+                          a->spent_ms < 0 ? MST_STR_NONE
+                                          : mst_trace_time_text(&b->view->arena, a->spent_ms));
+        }
+    }
+}
+
 /* ---- the whole ---- */
 
 static void add_unfit(const struct builder *b)
@@ -486,6 +515,7 @@ void mst_trace_view_init(struct mst_trace_view *view, const struct mst_trace_rep
         add_waits(&b, table, mst_str_of(mst_trace_size_name(i)), false, i);
     add_teams(&b);
     add_costs(&b);
+    add_allocations(&b);
     add_unfit(&b);
     mst_verdict_add(view, report);
 }

@@ -40,7 +40,7 @@ struct mst_trace_view {
     MST_VEC(struct mst_verdict_line) verdict;
     struct mst_str *labels;        /* of the runs, then "recorded"; a long one becomes a number */
     MST_VEC(struct mst_str) notes; /* how the file was read, and what limits the figures */
-    struct mst_trace_section sections[5];
+    struct mst_trace_section sections[6];
     uint32_t section_count;
     struct mst_arena arena;
 };

@@ -70,7 +70,7 @@ struct mst_run {
     struct mst_apiserver server;
     struct mst_engine *engine;
     struct mst_sim_spending *spending; /* spending.h; NULL without allocations */
-    uint64_t tree_seen;                /* the generation of the team queues at the last look */
+    const void *tree_seen;             /* the team queues at the last look */
     uint32_t renewal_binds;            /* bind_count, plus 1, when an allocation last renewed */
     struct mst_effects effects;
     struct mst_map entities; /* "PodGroup/ns/name" -> index */

@@ -17,7 +17,11 @@ struct mst_sim_spending {
     struct mst_apiserver *server;
     struct mst_run_entries *entries;
     int64_t due_ns;
-    struct mst_buf text; /* of the last count */
+    struct mst_allocation_state last; /* count */
+    int64_t told_s;                   /* `until_s` of the spending that the engine has */
+    MST_VEC(struct mst_allocation_fate) fates;
+    struct mst_map fate_of; /* by queue */
+    bool counted;
     struct mst_arena scratch;
 };
 
@@ -51,8 +55,6 @@ struct mst_sim_spending *mst_sim_spending_new(struct mst_engine *engine,
         return nullptr;
     struct mst_sim_spending *s = mst_calloc(1, sizeof(*s));
     *s = (struct mst_sim_spending){ engine, server, entries, .due_ns = server->clock->start_ns };
-    if (mst_queue_map_find(server->scenario, MST_QUEUE_USAGE_NAME)) /* It holds for now. */
-        s->due_ns += MST_ACCOUNTS_PERIOD_NS;
     return s;
 }
 
@@ -60,7 +62,9 @@ void mst_sim_spending_free(struct mst_sim_spending *s)
 {
     if (!s)
         return;
-    mst_buf_done(&s->text);
+    mst_spending_done(&s->last.spending);
+    mst_vec_done(&s->fates);
+    mst_map_done(&s->fate_of);
     mst_arena_done(&s->scratch);
     mst_free(s);
 }
@@ -79,35 +83,71 @@ static double seconds_after(const struct mst_run_entry *e, int64_t from_s)
                          : 0;
 }
 
-static void write_count(struct mst_sim_spending *s, int64_t now_ns)
+static void note_fates(struct mst_sim_spending *s, const struct mst_allocation_state *state)
 {
-    const struct mst_allocation_state *state =
-        mst_team_store_allocations(mst_share_store(s->engine));
-    const struct mst_spending *last = &state->spending;
-    const int64_t start_s = s->server->clock->start_ns / MST_NS_PER_S;
-    const int64_t counted_s = last->until_s ? last->until_s : start_s;
-    MST_AUTO(mst_spending) next = {
-        .from_s = mst_period_at(&state->terms, now_ns / MST_NS_PER_S).from_s,
-        .recent_from_s = last->until_s ? last->recent_from_s : start_s,
-        .until_s = now_ns / MST_NS_PER_S,
-    };
-    MST_EACH_ITEM (row, last->rows) {
-        struct mst_spent_row *kept = mst_spending_row(&next, row->team, row->pool);
-        kept->seconds = last->from_s == next.from_s ? row->seconds : 0;
-        kept->recent_seconds = row->recent_seconds;
+    const struct mst_team_tree *tree = mst_team_store_last_tree(mst_share_store(s->engine));
+    if (!tree)
+        return;
+    const struct mst_allocation_use *uses = mst_allocation_uses(tree, state, &s->scratch);
+    for (uint32_t i = 0; i < tree->teams.n; i++) {
+        const struct mst_team *team = &tree->teams.v[i];
+        uint64_t at = s->fates.n;
+        if (!team->allocation_s.set)
+            continue;
+        if (!mst_map_get(&s->fate_of, MST_KEY(team->name), &at)) {
+            mst_map_set(&s->fate_of, MST_KEY(team->name), at);
+            mst_vec_push(&s->fates, (struct mst_allocation_fate){ .queue = team->name });
+        }
+        struct mst_allocation_fate *fate = &s->fates.v[at];
+        fate->allocation_s = team->allocation_s.value;
+        fate->peak_s = MST_MAX(fate->peak_s, uses[i].seconds);
+        if (!fate->spent_ns && mst_allocation_is_spent(team, uses[i], state))
+            fate->spent_ns = s->server->clock->now_ns;
     }
+}
+
+/* Returns whether the input has brought a spending. A replay may begin before that one's time. */
+static bool adopt_given(struct mst_sim_spending *s)
+{
+    const struct mst_allocation_state *given =
+        mst_team_store_allocations(mst_share_store(s->engine));
+    const int64_t ahead_ns = given->spending.until_s * MST_NS_PER_S - s->server->clock->now_ns;
+    const bool is_new = given->spending.until_s != s->told_s;
+    s->last.terms = given->terms;
+    s->told_s = given->spending.until_s;
+    if (!is_new || !s->told_s || ahead_ns > MST_ACCOUNTS_SILENCE_NS)
+        return false;
+    MST_AUTO(mst_buf) text = {};
+    mst_spending_write(s->engine->syms, &given->spending, &text);
+    mst_spending_read(s->engine->syms, mst_buf_span(&text), &s->last.spending);
+    return true;
+}
+
+static void add_entries(struct mst_sim_spending *s)
+{
+    struct mst_spending *sum = &s->last.spending;
+    const int64_t now_ns = s->server->clock->now_ns;
+    if (!sum->until_s)
+        sum->until_s = sum->recent_from_s = s->server->clock->start_ns / MST_NS_PER_S;
+    s->last.period = mst_period_at(&s->last.terms, now_ns / MST_NS_PER_S);
+    if (sum->from_s != s->last.period.from_s)
+        MST_EACH_ITEM (row, sum->rows)
+            row->seconds = 0;
+    sum->from_s = s->last.period.from_s;
     if (s->entries->began_ns)
         mst_runs_enter_all(s->engine, now_ns);
     MST_EACH_ITEM (e, s->entries->list) {
         if (e->kind != MST_RUN_WENT_ON)
             continue;
         struct mst_spent_row *row =
-            mst_spending_row(&next, e->team, e->model ? e->model : MST_SYM_EMPTY);
-        row->seconds += seconds_after(e, MST_MAX(counted_s, next.from_s));
-        row->recent_seconds += seconds_after(e, counted_s);
+            mst_spending_row(sum, e->team, e->model ? e->model : MST_SYM_EMPTY);
+        row->seconds += seconds_after(e, MST_MAX(sum->until_s, sum->from_s));
+        row->recent_seconds += seconds_after(e, sum->until_s);
     }
-    s->entries->list.n = s->text.n = 0;
-    mst_spending_write(s->engine->syms, &next, &s->text);
+    s->entries->list.n = 0;
+    sum->until_s = now_ns / MST_NS_PER_S;
+    mst_arena_reset(&s->scratch);
+    note_fates(s, &s->last);
 }
 
 /* ---- the ConfigMap ---- */
@@ -134,8 +174,10 @@ static struct mst_object *object_of(const struct mst_sim_spending *s, struct mst
     const struct mst_scenario_doc *given =
         mst_queue_map_find(s->server->scenario, MST_QUEUE_USAGE_NAME);
     struct mst_doc *map = given ? mst_doc_of(arena, given->object.source) : new_map(s, arena);
+    MST_AUTO(mst_buf) text = {};
+    mst_spending_write(s->engine->syms, &s->last.spending, &text);
     mst_doc_set_str(arena, mst_doc_at(arena, map, "data", MST_OBJECT), MST_QUEUE_SPENDING_KEY,
-                    mst_arena_str(arena, mst_buf_span(&s->text)));
+                    mst_arena_str(arena, mst_buf_span(&text)));
     MST_AUTO(mst_diags) diags = {};
     struct mst_api api = s->server->scenario->api;
     api.diags = &diags;
@@ -147,24 +189,51 @@ static struct mst_object *object_of(const struct mst_sim_spending *s, struct mst
     return object;
 }
 
-/* The server would keep each of a year's 100,000 versions, so they pass it by. */
-void mst_sim_spending_count(struct mst_sim_spending *s)
+/* The server would keep each version, so they pass it by. */
+void mst_sim_spending_tell(struct mst_sim_spending *s)
 {
-    struct mst_apiserver *server = s->server;
-    write_count(s, server->clock->now_ns);
-    while (s->due_ns <= server->clock->now_ns)
+    if (!s || s->last.spending.until_s <= s->told_s)
+        return;
+    MST_AUTO(mst_arena) arena = {};
+    s->told_s = s->last.spending.until_s;
+    s->server->watcher(s->server->watcher_ctx,
+                       &(struct mst_event){ MST_EVENT_SET, .object = object_of(s, &arena) });
+}
+
+bool mst_sim_spending_count(struct mst_sim_spending *s)
+{
+    const bool is_first = !s->counted;
+    const bool is_given = adopt_given(s) || !s->told_s;
+    s->counted = true;
+    while (s->due_ns <= s->server->clock->now_ns)
         s->due_ns += MST_ACCOUNTS_PERIOD_NS;
-    mst_arena_reset(&s->scratch);
-    server->watcher(server->watcher_ctx,
-                    &(struct mst_event){ MST_EVENT_SET, .object = object_of(s, &s->scratch) });
+    /* At first the input's own state holds, even if that has no spending. */
+    if (is_first && is_given && mst_queue_map_find(s->server->scenario, MST_QUEUE_USAGE_NAME))
+        return false;
+    add_entries(s);
+    const struct mst_team_tree *tree = mst_team_store_last_tree(mst_share_store(s->engine));
+    if (!is_first && (!tree || mst_allocations_hold(tree, &s->last)))
+        return false;
+    s->told_s = 0;
+    mst_sim_spending_tell(s);
+    return true;
+}
+
+mst_allocation_fates mst_sim_spending_fates(struct mst_sim_spending *s)
+{
+    if (!s)
+        return (mst_allocation_fates){};
+    add_entries(s);
+    return (mst_allocation_fates){ s->fates.v, s->fates.n };
 }
 
 void mst_sim_spending_store(struct mst_sim_spending *s)
 {
-    if (!s || !s->text.n)
+    if (!s || !s->last.period.until_s)
         return;
     const struct mst_scenario *scenario = s->server->scenario;
     const struct mst_scenario_doc *given = mst_queue_map_find(scenario, MST_QUEUE_USAGE_NAME);
+    mst_sim_spending_tell(s);
     (void)mst_apiserver_add(s->server, object_of(s, &s->server->arena),
                             given ? (uint32_t)(given - scenario->docs.v) : 0);
 }

@@ -1,9 +1,10 @@
 /*
  * spending.h - what a leader's accounts would tell the simulated scheduler, every five minutes.
  *
- * The count goes on from the spending that the input has, or else from zero.
+ * The count goes on from the spending that the input has, or else from zero. Any event can move
+ * a timer of the engine by a second, so the engine gets only the counts that matter.
  *
- * Owns: the text of the last count. Borrows the engine and the server.
+ * Owns: the last count. Borrows the engine and the server.
  */
 #ifndef MST_SIM_SPENDING_H
 #define MST_SIM_SPENDING_H
@@ -23,8 +24,21 @@ void mst_sim_spending_free(struct mst_sim_spending *spending);
 
 /* Returns when the next count is due, or MST_NEVER. A run does not go on for it. */
 int64_t mst_sim_spending_due(const struct mst_sim_spending *spending);
-/* Counts until now, and tells the server's watcher. */
-void mst_sim_spending_count(struct mst_sim_spending *spending);
+/* Counts until now. If that changes the queues, it tells the server's watcher and returns true. */
+bool mst_sim_spending_count(struct mst_sim_spending *spending);
+/* Tells the watcher of the last count in any case, as must happen before the queues are edited. */
+void mst_sim_spending_tell(struct mst_sim_spending *spending);
+/* How a queue has fared with its allocation. */
+struct mst_allocation_fate {
+    mst_sym queue;
+    double peak_s;    /* the most that it has used in one period */
+    int64_t spent_ns; /* when it was first spent; 0: never */
+    int64_t allocation_s;
+};
+typedef MST_LIST(const struct mst_allocation_fate) mst_allocation_fates;
+/* For the end of a run: this counts until now, and no count may follow. */
+mst_allocation_fates mst_sim_spending_fates(struct mst_sim_spending *spending);
+
 /* Leaves the last count among the server's objects, where a dump finds it. */
 void mst_sim_spending_store(struct mst_sim_spending *spending);
 

@@ -201,10 +201,10 @@ struct mst_allocation_use *mst_allocation_uses(const struct mst_team_tree *tree,
     return uses;
 }
 
-/* Without accounts that can be trusted, no team loses anything. */
-static bool is_spent(const struct mst_team *team, struct mst_allocation_use use,
-                     const struct mst_allocation_state *state)
+bool mst_allocation_is_spent(const struct mst_team *team, struct mst_allocation_use use,
+                             const struct mst_allocation_state *state)
 {
+    /* Without accounts that can be trusted, no team loses anything. */
     return team->allocation_s.set && state->spending.until_s &&
            use.seconds >= (double)team->allocation_s.value;
 }
@@ -252,7 +252,7 @@ void mst_allocations_apply(struct mst_team_tree *tree, const struct mst_allocati
     bool reorders = false;
     for (uint32_t i = MST_TEAM_ROOT + 1; i < tree->teams.n; i++) {
         struct mst_team *team = &tree->teams.v[i];
-        team->spent = is_spent(team, uses[i], state);
+        team->spent = mst_allocation_is_spent(team, uses[i], state);
         team->closed |= tree->teams.v[team->parent].closed;
         team->closed |= team->spent && team->closes_when_spent;
         reorders |= team->spent && !team->closes_when_spent;
@@ -271,7 +271,7 @@ bool mst_allocations_hold(const struct mst_team_tree *tree,
     MST_AUTO(mst_arena) arena = {};
     const struct mst_allocation_use *uses = mst_allocation_uses(tree, state, &arena);
     for (uint32_t i = MST_TEAM_ROOT + 1; i < tree->teams.n; i++)
-        if (tree->teams.v[i].spent != is_spent(&tree->teams.v[i], uses[i], state))
+        if (tree->teams.v[i].spent != mst_allocation_is_spent(&tree->teams.v[i], uses[i], state))
             return false;
     return !tree->renews_s || tree->renews_s == state->period.until_s;
 }

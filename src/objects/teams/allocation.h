@@ -86,6 +86,8 @@ struct mst_allocation_state {
 struct mst_allocation_use *mst_allocation_uses(const struct mst_team_tree *tree,
                                                const struct mst_allocation_state *state,
                                                struct mst_arena *arena);
+bool mst_allocation_is_spent(const struct mst_team *team, struct mst_allocation_use use,
+                             const struct mst_allocation_state *state);
 /* Returns when the allocation runs out at the recent rate; 0 if it is spent, or lasts. */
 int64_t mst_allocation_end(const struct mst_team *team, struct mst_allocation_use use,
                            const struct mst_allocation_state *state);

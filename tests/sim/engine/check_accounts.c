@@ -137,6 +137,9 @@ static void serve(struct sim *s)
             sim_fail(s, "a leader cannot go on with the accounts: %s", err.text);
         if (request.verb == MST_ACCOUNTS_PATCH && answer.status == 200)
             compare(s);
+        if (request.verb == MST_ACCOUNTS_PUBLISH && a->server.publications)
+            s->world.queues.spending.stored =
+                mst_arena_str(&s->world.arena, mst_buf_span(&a->server.spending));
     }
 }
 

@@ -156,7 +156,7 @@ static bool has_new_node(const struct sim *s, const struct sim_pod *victim)
         const bool is_peer = p->live && p->group != SIM_NONE && victim->group != SIM_NONE &&
                              sim_job_of(w, p->group) == sim_job_of(w, victim->group);
         const int node = sim_node_of(s, (int)(p - w->pods));
-        if ((p == victim || is_peer) && node != SIM_NONE && w->nodes[node].created_s > SIM_START_S)
+        if ((p == victim || is_peer) && node != SIM_NONE && w->nodes[node].created_s > s->began_s)
             return true;
     }
     return false;

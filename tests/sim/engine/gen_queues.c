@@ -152,6 +152,7 @@ static void print_queue(struct sim_world *w, int i, struct mst_buf *out)
         mst_buf_printf(out, ", maxRuntime: %ds", q->max_runtime_s);
     if (q->min_runtime_s != SIM_NONE)
         mst_buf_printf(out, ", minRuntime: %ds", q->min_runtime_s);
+    sim_allocation_print(w, i, out);
     mst_buf_printf(out, "%s%s%s}\\n", q->irreclaimable ? ", reclaimable: false" : "",
                    q->closed ? ", closed: true" : "", namespaces[q->access]);
 }
@@ -361,10 +362,11 @@ static void configure(struct sim *s, struct mst_buf *args)
     /* A hash in place of a draw leaves each seed the rest of its world. */
     all->protects_covered = mst_hash(&s->o.seed, sizeof(s->o.seed)) % 2;
     mst_buf_printf(args,
-                   "trustNonPreemptible: true, queues: {poolLabel: zone, reclaim: %s%s%s%s}, ",
+                   "trustNonPreemptible: true, queues: {poolLabel: zone, reclaim: %s%s%s%s%s}, ",
                    modes[all->reclaim], all->configured ? ", resources: [cpu]" : "",
                    sim_chance(w, 20) ? ", usageHalfLife: 2m" : "",
-                   all->protects_covered ? "" : ", protectCovered: false");
+                   all->protects_covered ? "" : ", protectCovered: false",
+                   all->spending.on ? ", allocationPeriod: Month, poolWeights: {z0: 2}" : "");
 }
 
 static void design(struct sim *s, struct sim_extras *extras)
@@ -406,13 +408,20 @@ static void begin(struct sim *s)
     design_groups(w);
 }
 
-static void send_history(struct sim *s)
+void sim_send_usage(struct sim *s)
 {
     struct sim_world *w = &s->world;
     const struct mst_value *body = sim_parse(w, w->queues.history);
     struct mst_object *o = sim_object(
         w, "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'muster-queue-usage'}}");
-    o->u.foreign.spec = mst_value_get(body, "data");
+    struct mst_doc *data = mst_doc_of(&w->event, mst_value_get(body, "data"));
+    struct sim_spending *spending = &w->queues.spending;
+    if (spending->stored.p)
+        mst_doc_set_str(&w->event, data, "spending.json", spending->stored);
+    o->u.foreign.spec = mst_doc_tape(data, &w->event);
+    spending->seen = spending->stored;
+    if (spending->on && w->queues.in_force)
+        sim_review_allocations(s);
     const struct mst_str copy = data_of(o, "last-valid.yaml");
     const struct sim_queues *all = &w->queues;
     for (uint32_t i = 0; all->fault && !all->in_force && i < all->versions.n; i++)
@@ -426,11 +435,12 @@ static void list(struct sim *s)
 {
     struct sim_queues *all = &s->world.queues;
     all->in_force = false;
+    all->spending.seen = MST_STR_NONE;
     send_namespace(s);
     if (!all->deleted)
         send_document(s);
     if (all->history.n)
-        send_history(s);
+        sim_send_usage(s);
 }
 
 /* Gangs get their missing members, so that more of them run. */
@@ -494,7 +504,7 @@ static const char *write(struct sim *s, const struct sim_write *write)
 {
     s->world.queues.history = write->payload.json.body;
     s->counts[SIM_COUNT_HISTORY] += strstr(write->payload.json.body.p, "usage.json") != NULL;
-    send_history(s);
+    sim_send_usage(s);
     return NULL;
 }
 

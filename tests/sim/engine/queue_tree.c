@@ -26,6 +26,7 @@ void sim_queues_enforce(struct sim_world *w, const struct sim_queue *declared)
     memcpy(all->v, declared, SIM_CLUSTER * sizeof(*declared));
     all->v[SIM_CLUSTER] = (struct sim_queue){ .path = 1u << SIM_CLUSTER };
     all->in_force = true;
+    sim_allocations_apply(w);
     for (int i = SIM_CLUSTER; i-- > 0;)
         inherit(&all->v[i], i, &all->v[all->v[i].parent]);
     for (int i = 0; i < SIM_CLUSTER; i++) {

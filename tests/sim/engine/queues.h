@@ -113,4 +113,10 @@ uint64_t sim_candidates_for(const struct sim *s, int pod, struct sim_range claim
 /* Returns whether the job of the pod is past its time limit (turns.c). */
 bool sim_has_expired(const struct sim *s, int pod);
 
+/* gen_allocations.c: edits the queues in force as an administrator would. */
+void sim_allocations_apply(struct sim_world *w);
+void sim_allocation_print(const struct sim_world *w, int queue, struct mst_buf *out);
+/* gen_queues.c: sends the ConfigMap muster-queue-usage, which must exist. */
+void sim_send_usage(struct sim *s);
+
 #endif

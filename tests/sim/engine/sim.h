@@ -252,6 +252,7 @@ struct sim {
     unsigned switched_off;
     struct mst_effects out;
     int64_t now;
+    int64_t began_s;
     uint64_t steps;
     bool random_ties;
     bool forbidden; /* budgets and Services cannot be listed */
@@ -398,6 +399,9 @@ struct sim_check {
 void sim_accounts_begin(struct sim *s);
 void sim_accounts_end(struct sim *s);
 void sim_accounts_free(struct sim_accounts *accounts);
+/* gen_allocations.c: before the engine learns of another spending, or of a later time. */
+void sim_review_allocations(struct sim *s);
+void sim_allocations_follow_clock(struct sim *s);
 
 #define SIM_FEATURE(name) extern const struct sim_feature sim_feature_##name;
 #include "features.def"

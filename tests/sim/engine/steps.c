@@ -93,6 +93,7 @@ void sim_wait(struct sim *s, int64_t ns)
         if (s->o.prying)
             step_early(s, next);
         s->now = next;
+        sim_allocations_follow_clock(s);
         sim_trace(s, "  at %.3f\n", (double)(s->now % (100000 * SIM_SECOND)) / 1e9);
         settle(s);
     }

@@ -297,6 +297,17 @@ struct sim_queue_version {
     struct sim_queue declared[SIM_CLUSTER];
 };
 
+/* What the scheduler has been told that the queues have used, and what follows from that. */
+struct sim_spending {
+    bool on;
+    int64_t allocation_s[SIM_CLUSTER]; /* SIM_NONE: the queue has none */
+    bool closes[SIM_CLUSTER];
+    struct mst_str stored, seen;            /* the key spending.json */
+    int64_t period_s;                       /* when the present one began */
+    unsigned spent;                         /* queues, a bit each */
+    struct sim_queue declared[SIM_CLUSTER]; /* in force, without the effect of allocations */
+};
+
 struct sim_queues {
     bool on, recreates;
     const char *pools; /* Each queue lists the zones with these digits, unless it is NULL. */
@@ -322,6 +333,7 @@ struct sim_queues {
     unsigned lost, reversed; /* These leaves may have lost pods; and then evicted some. */
     int64_t evicted_ns;      /* when the last victim was chosen */
     struct mst_str history;  /* the stored ConfigMap, in JSON */
+    struct sim_spending spending;
 };
 
 enum sim_placeholders { SIM_NEVER, SIM_ALWAYS, SIM_WITHIN_QUOTA };
