@@ -3,6 +3,7 @@ import contextlib
 import copy
 import itertools
 import json
+import subprocess
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,7 +13,7 @@ from harness.autoscaling import CRDS
 from harness.charts import ADOPT, plain_pod, rendered
 from harness.env import PODS
 from harness.tap import test
-from test_adoption import begin, muster
+from test_adoption import begin
 
 USER, GROUP = "scheduling.muster/user", "researchers"
 ALICE, NAMED = "alice@example.com", "alice_at_example.com"
@@ -99,7 +100,10 @@ def users_apply(env) -> None:
             if kind == "CronJob":
                 env.plane.kubectl("-n", env.ns, "create", "job", f"w{i:02}", f"--from={name}")  # as its controller
             assert user_of_pod(env, f"w{i:02}") == NAMED, name
-        jobs = json.loads(muster(env, "jobs", "-n", env.ns, "-o", "json"))["items"]
+        done = subprocess.run([env.command[0], "jobs", "-n", env.ns, "-o", "json", "--kubeconfig", env.plane.kubeconfig],
+                              capture_output=True, text=True, check=False)  # A slow answer has a hint on stderr.
+        assert done.returncode == 0, done
+        jobs = json.loads(done.stdout)["items"]
         assert {job["user"] for job in jobs} == {NAMED}, jobs
 
 

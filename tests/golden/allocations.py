@@ -170,14 +170,14 @@ class Replays(Case):
         rows = [f"j{i},a,{at},3600,8" for i, at in enumerate(submits)]
         Path("jobs.csv").write_text("\n".join(["id,team,submit,duration,gpus", *rows]))
         Path("plain.yaml").write_text(json.dumps([team("a")]))
-        Path("close.yaml").write_text(json.dumps([closing("a", 4)]))
+        Path("close.yaml").write_text(json.dumps([closing("a", 3.9)]))
         return json.loads(muster("simulate", "--trace", "jobs.csv", "--nodes", f"1:{GPU}=8", "--queues", "plain.yaml",
                                  "--compare", "queues=close.yaml", "-o", "json", *flags))["runs"]
 
     def test_a_history_with_dates_keeps_its_calendar(self):
         plain, closed = self.replay(["2025-12-31T20:00:00Z", "2025-12-31T22:00:00Z"])
         self.assertNotIn("allocations", plain)
-        self.assertEqual(closed["allocations"], {"a": {"gpuHours": 4, "mostUsedGPUHours": 8, "firstSpentSeconds": 1800}})
+        self.assertEqual(closed["allocations"], {"a": {"gpuHours": 3.9, "mostUsedGPUHours": 8, "firstSpentSeconds": 1800}})
         self.assertEqual((plain["endSeconds"], closed["endSeconds"]), (3 * HOUR, 5 * HOUR))
 
     def test_one_without_dates_begins_with_a_period(self):

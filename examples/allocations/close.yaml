@@ -1,0 +1,2 @@
+- {name: llm, allocation: 300, whenSpent: Close}
+- {name: bio, allocation: 300, whenSpent: Close}

@@ -1,0 +1,2 @@
+- {name: llm, allocation: 300}
+- {name: bio, allocation: 300}

@@ -1,0 +1,2 @@
+- {name: llm}
+- {name: bio}
