@@ -86,6 +86,18 @@ class Close(Case):
             run = Run(nodes(1), pod("a/x", run=HOUR), pod("a/y", at=2 * HOUR), teams=[closing("a", 1)], queues=terms)
             self.assertIn(f"renews on {date}-01", run.text)
 
+    def test_a_renewal_that_starts_nothing_is_not_the_last(self):
+        jobs = pod("a/long", at=JULY - 10 * DAY, run=20 * DAY), pod("a/late", at=JULY + 5 * DAY)
+        run = Run(nodes(2), *jobs, teams=[closing("a", 100)], queues=MONTHLY, until=JULY + 40 * DAY)
+        self.expect(run, late=[JULY + 31 * DAY])
+
+    def test_only_a_job_that_its_allocation_holds_prolongs_a_run(self):
+        Run(nodes(1), pod("a/x", run=HOUR), pod("a/huge", gpus=9, at=2 * HOUR), teams=[team("a", allocation=1)])
+        log = subprocess.run([MUSTER, "simulate", "-f", "in.yaml", "--config", "config.yaml", "-v", "0"],
+                             capture_output=True, text=True, check=False).stderr
+        self.assertIn("Allocation spent", log)
+        self.assertNotIn("Allocation available", log)
+
     def test_a_run_without_a_limit_ends_although_a_job_can_never_start(self):
         Run(nodes(1), pod("a/endless"), pod("a/huge", gpus=9, at=HOUR), teams=[closing("a", 1)], queues=MONTHLY)
         self.assertIn("huge", muster("simulate", "-f", "in.yaml", "--config", "config.yaml"))
@@ -129,6 +141,11 @@ class Stored(Case):
         whole = spending(a=100)
         for text in "", "[]", whole[:-3], whole.replace("360000", "-360000"), whole.replace("[360000, 0]", "[[], 0]"):
             self.assertEqual(self.start(text), [0], text)
+
+    def test_a_deleted_config_map_opens_no_queue(self):
+        gone = usage(spending(a=100))
+        gone["metadata"]["annotations"] = {"simulate.muster/delete-at": "10s"}
+        self.expect(Run(nodes(1), gone, pod("a/x"), teams=[closing("a", 100)], until=HOUR), x=[])
 
     def test_a_dump_has_the_spending(self):
         run = Run(nodes(1), pod("a/x", run=HOUR), pod("a/late", at=2 * HOUR), teams=[closing("a", 1)], queues=MONTHLY)

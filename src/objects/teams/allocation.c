@@ -10,6 +10,7 @@
 
 constexpr int64_t DAY_S = 86400;
 constexpr int64_t NUMBER_MAX = 1'000'000'000'000'000; /* A double holds it exactly. */
+constexpr int64_t TIME_MAX_S = 7'000'000'000;         /* Its nanoseconds are in range. */
 
 int64_t mst_month_start(int64_t unix_s)
 {
@@ -121,7 +122,7 @@ static bool read_spending(struct mst_syms *syms, struct mst_str text, struct mst
     MST_EACH_MEMBER (name, teams)
         if (!read_team(syms, name, out))
             return false;
-    return out->until_s > 0;
+    return out->until_s > 0 && MST_MAX(out->from_s, out->until_s) <= TIME_MAX_S;
 }
 
 void mst_spending_read(struct mst_syms *syms, struct mst_str text, struct mst_spending *out)
