@@ -116,6 +116,12 @@ queues:
   # A node label such as nvidia.com/gpu.product, for amounts per pool (docs/teams.md).
   # Default: kai.scheduler/node-pool for KAI, else none.
   poolLabel: ""
+  # Year (the default), Quarter or Month: when the queues' allocations renew (docs/allocations.md).
+  allocationPeriod: ""
+  # The month in which their year begins, from 1 (the default) to 12.
+  allocationFirstMonth: null
+  # What an hour of a pool or GPU model counts against an allocation, as in {h100: 2}. Default: 1.
+  poolWeights: {}
   # Queues do not apply to the pods of these namespaces, such as that of a GPU driver.
   exemptNamespaces: []
   # Nor do they apply to the pods with these scheduler names.

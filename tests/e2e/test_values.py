@@ -31,6 +31,10 @@ def limiting(*resources: str) -> dict:
     return {"queues": {"poolLabel": "p", "list": [{"name": "a", "limit": dict.fromkeys(resources, 8)}]}}
 
 
+def allocating(queue: dict, **given: object) -> dict:
+    return {"queues": {"list": [{"name": "a"} | queue]} | given}
+
+
 UPSTREAM = {"profile": "upstream"}
 # Helm's error has the word.
 REFUSED = [
@@ -52,6 +56,15 @@ REFUSED = [
     ("maxPlaceholderTimeout", {"tenants": {"maxPlaceholderTimeout": "1d"}}),
     ("gpu", {"queues": {"list": [{"name": "a", "guarantee": {"gpu": 8}}]}}),
     ("maxRuntime", {"queues": {"list": [{"name": "a", "maxRuntime": "59s"}]}}),
+    *(("allocation", allocating({"allocation": hours})) for hours in (-1, "50k", "90m", True, [5], 10**10 + 1)),
+    ("whenSpent", allocating({"allocation": 5, "whenSpent": "close"})),
+    ("whenSpent", allocating({"whenSpent": "Close"})),
+    ("allocationPeriod", allocating({}, allocationPeriod="Week")),
+    *(("allocationFirstMonth", allocating({}, allocationFirstMonth=month)) for month in (0, 13, 1.5, "April")),
+    *(("poolWeights", allocating({}, poolWeights=weights))
+      for weights in ({"h100": -1}, {"h100": 1001}, {"h100": "2"}, [2])),
+    ("a b", allocating({}, poolWeights={"a b": 2})),
+    ("poolWeights", args("GangScheduling", queues={"poolWeights": {"h100": -1}})),
     ("postfilter", {"plugins": {"postfilter": {}}}),
     ("NodePort", {"plugins": {"filter": {"enabled": [{"name": "NodePort"}]}}}),
     ("QPS", {"config": {"clientConnection": {"QPS": 5}}}),
@@ -72,6 +85,9 @@ TAKEN = [
     disabling("NodeLabel", "NodeNumber", "NodeResourcesFitPlus"),
     UPSTREAM | disabling("DefaultPremption"),
     limiting(*OTHER_RESOURCES),
+    *(allocating({"allocation": hours, "whenSpent": "Close"}) for hours in (0, 0.5, 10**6, 1234567.5, 10**10)),
+    allocating({}, allocationPeriod="Quarter", allocationFirstMonth=12, poolWeights={"h100": 2.5, "t4": 0}),
+    args("GangScheduling", queues={"allocationPeriod": "Month", "allocationFirstMonth": 4, "poolWeights": {"x": 1000}}),
     {"mode": "replace-volcano", "queues": {"source": "None"}},
     UPSTREAM | args("GangScheduling", ignored=1, holdForRestart="1h"),
     {"scheduling": {"assumedRuntime": "2d", "horizon": "47h60m", "searchBudget": 0, "attemptBudget": 0}},

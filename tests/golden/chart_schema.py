@@ -17,7 +17,8 @@ SCHEMA = json.loads((ROOT / "deploy/values.schema.json").read_text())
 Place = Callable[[object], dict]
 # What a field needs beside it.
 BESIDE = {
-    "queues": {"source": "ConfigMap"}, "list": {"name": "a"}, "scoringStrategy": {"type": "MostAllocated"},
+    "queues": {"source": "ConfigMap"}, "list": {"name": "a", "allocation": 1},
+    "scoringStrategy": {"type": "MostAllocated"},
     "scheduling": {"assumedRuntime": "1s", "searchBudget": 0},
     "GangScheduling": {"assumedRuntime": "1s", "searchBudget": 0},
     "PodTopologySpread": {"defaultingType": "List"}, "config": {"podMaxBackoffSeconds": 100},
@@ -87,7 +88,8 @@ class Schema(unittest.TestCase):
                 self.assertIn("mistyped", complaint)
                 if path.endswith(".operator"):  # Its error lists no words, and each needs other values.
                     continue
-                offered = re.split(r"must be (?:one of )?|supported values:", complaint)[-1]
+                offered = re.split(r"must be (?:one of )?|supported values:|expected ", complaint)[-1]
+                offered = offered.partition(", got ")[0]
                 self.assertEqual(set(re.findall(r"\w+", offered)) - {"or"}, set(filter(None, words)))
                 for word in set(words) - {"RequestedToCapacityRatio"}:
                     self.assertEqual(errors(place(word)), "", word)
