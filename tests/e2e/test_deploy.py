@@ -174,8 +174,8 @@ def alert_series(env):
         raise Skip("includes muster's own metrics")
     env.namespace()
     with open(os.path.join(env.root, "tests", "alerts", "series.json")) as f:
-        # The others need queues, GPUs or a broken node; see test_night and test_refusals.
-        others = "queues_valid", "cards", "reserved", "closed"
+        # The others need queues, GPUs or a broken node; see test_night, test_refusals and test_metrics_queues.c.
+        others = "queues_valid", "cards", "reserved", "closed", "allocation", "allocation_used", "counted"
         wanted = {line for key, line in json.load(f).items() if key not in others}
     proxy = FaultProxy(env.plane, lambda method, path:
                        {"status": 403} if path.endswith("/denied/binding") or path.startswith("/api/v1/services")

@@ -69,6 +69,44 @@ static void test_amounts_follow_the_document(struct mst_test *t)
     stop(&w);
 }
 
+static void set_spending(struct world *w, const char *text)
+{
+    host_apply(w->h, mst_arena_printf(&w->h->arena,
+                                      "{apiVersion: v1, kind: ConfigMap, metadata: {name: "
+                                      "muster-queue-usage, namespace: kube-system}, data: "
+                                      "{spending.json: '%s'}}",
+                                      text)
+                         .p);
+    host_run(w->h);
+    print(w);
+}
+
+static void test_allocations(struct mst_test *t)
+{
+    struct world w;
+    start_limited(&w);
+    t_ok(t, !strstr(w.text.p, "allocation"));
+    set_queues(&w, "[{name: a, allocation: 2}, {name: b, allocation: 3}, {name: c}]");
+    has(t, &w, "\nmuster_queue_allocation_seconds{queue=\"a\"} 7200\n");
+    has(t, &w, "\nmuster_allocations_counted_timestamp_seconds 0\n");
+    t_ok(t, !strstr(w.text.p, "allocation_used_seconds{"));
+    const int64_t from_s = mst_team_store_allocations(mst_share_store(w.h->engine))->period.from_s;
+    set_spending(&w, mst_arena_printf(&w.h->arena,
+                                      "{\"from\":%lld,\"recentFrom\":0,\"until\":500,"
+                                      "\"teams\":{\"a\":{\"\":[7300,0]}}}",
+                                      (long long)from_s)
+                         .p);
+    has(t, &w, "\nmuster_queue_allocation_used_seconds{queue=\"a\"} 7300\n");
+    has(t, &w, "\nmuster_queue_allocation_spent{queue=\"a\"} 1\n");
+    has(t, &w, "\nmuster_queue_allocation_spent{queue=\"b\"} 0\n");
+    has(t, &w, "\nmuster_allocations_counted_timestamp_seconds 500\n");
+    t_ok(t, !strstr(w.text.p, "muster_queue_allocation_spent{queue=\"c\""));
+    set_spending(&w, "damaged");
+    has(t, &w, "\nmuster_queue_allocation_spent{queue=\"a\"} 0\n");
+    has(t, &w, "\nmuster_allocations_counted_timestamp_seconds 0\n");
+    stop(&w);
+}
+
 #define SECONDS(queue, resource, value)                                                            \
     "\nmuster_queue_usage_seconds_total{queue=\"" queue "\",resource=\"" resource "\"} " value "\n"
 #define AMD "amd.com/gpu"
@@ -289,6 +327,6 @@ static void test_job_series_are_bounded(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_plain_resource_beside_pools), T(test_waits_and_evictions),
               T(test_job_series_are_bounded), T(test_amounts_of_a_pool),
-              T(test_amounts_follow_the_document), T(test_gpu_seconds),
+              T(test_amounts_follow_the_document), T(test_gpu_seconds), T(test_allocations),
               T(test_absent_without_queues), T(test_series_are_bounded),
               T(test_scheduler_explains_a_limit), T(test_scheduler_awaits_no_pod_on_a_deleted_node))

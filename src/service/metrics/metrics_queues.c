@@ -14,11 +14,19 @@ enum {
     HELD,
     PENDING,
     RECLAIMED,
+    ALLOCATION,
+    ALLOCATION_USED,
+    ALLOCATION_SPENT,
     VALID,
     OMITTED,
+    COUNTED,
     FAMILIES
 };
-enum { PER_RESOURCE = PENDING, PER_QUEUE = VALID - PENDING };
+enum {
+    PER_RESOURCE = PENDING,
+    PER_QUEUE = ALLOCATION - PENDING,
+    PER_ALLOCATION = VALID - ALLOCATION
+};
 
 #define FAMILY(name_, type_, help_, ...)                                                           \
     {                                                                                              \
@@ -44,9 +52,21 @@ static const struct mst_metric_family families[FAMILIES] = {
     [PENDING] = FAMILY("queue_pending_jobs", GAUGE, "Pending jobs of a team queue.", "queue"),
     [RECLAIMED] = FAMILY("queue_reclaimed_pods_total", COUNTER,
                          "Pods of a leaf queue that were evicted for other queues.", "queue"),
+    [ALLOCATION] = FAMILY("queue_allocation_seconds", GAUGE,
+                          "The allocation of a team queue, in GPU seconds.", "queue"),
+    [ALLOCATION_USED] =
+        FAMILY("queue_allocation_used_seconds", GAUGE,
+               "Weighted GPU seconds that count against an allocation in this period.", "queue"),
+    [ALLOCATION_SPENT] = FAMILY("queue_allocation_spent", GAUGE,
+                                "1 while the allocation of a team queue is spent.", "queue"),
     [VALID] = FAMILY("queues_valid", GAUGE, "0 while team queues are missing or invalid.", NULL),
     [OMITTED] = FAMILY("queues_omitted", GAUGE,
                        "Team queues without series, because there are too many.", NULL),
+    [COUNTED] = { .name = "muster_allocations_counted_timestamp_seconds",
+                  .help = "Until when the use of allocations is counted; 0 while it is unknown.",
+                  .stability = "ALPHA",
+                  .type = MST_GAUGE,
+                  .when_used = true },
 };
 
 static void set(struct mst_metrics *m, uint32_t family, struct mst_label_values labels,
@@ -62,10 +82,21 @@ static bool is_metered(const struct mst_share_report *report, const struct mst_s
            q->amounts[r].usage_seconds > 0;
 }
 
+static void add_allocation(struct mst_metrics *m, const struct mst_share_report *report,
+                           const struct mst_share_queue *q)
+{
+    set(m, ALLOCATION, MST_LABEL_VALUES(q->name), (double)q->team->allocation_s.value);
+    set(m, ALLOCATION_SPENT, MST_LABEL_VALUES(q->name), q->team->spent);
+    if (report->counted_s)
+        set(m, ALLOCATION_USED, MST_LABEL_VALUES(q->name), q->spent_s);
+}
+
 static void add_queue(struct mst_metrics *m, const struct mst_share_report *report,
                       const struct mst_share_queue *q)
 {
     set(m, PENDING, MST_LABEL_VALUES(q->name), q->pending_jobs);
+    if (q->team->allocation_s.set)
+        add_allocation(m, report, q);
     if (q->team->leaf) /* a parent's sum falls when a child leaves */
         set(m, RECLAIMED, MST_LABEL_VALUES(q->name), (double)q->reclaimed_pods);
     for (uint32_t r = 0; r < report->resources.n; r++) {
@@ -98,7 +129,7 @@ void mst_queue_metrics_print(const struct mst_share_report *report, struct mst_b
     for (uint32_t i = MST_TEAM_ROOT + 1; i < report->queues.n; i++) {
         const struct mst_share_queue *q = &report->queues.v[i];
         valid &= !q->team->invalid.n;
-        series += PER_QUEUE;
+        series += PER_QUEUE + (q->team->allocation_s.set ? PER_ALLOCATION : 0);
         for (uint32_t r = 0; r < report->resources.n; r++)
             series +=
                 mst_share_concerns(report, q, r) ? PER_RESOURCE : 3 * is_metered(report, q, r);
@@ -109,6 +140,8 @@ void mst_queue_metrics_print(const struct mst_share_report *report, struct mst_b
     }
     set(m, VALID, (struct mst_label_values){ 0 }, valid);
     set(m, OMITTED, (struct mst_label_values){ 0 }, omitted);
+    if (report->period.until_s)
+        set(m, COUNTED, (struct mst_label_values){ 0 }, (double)report->counted_s);
     mst_metrics_print(m, out);
     mst_metrics_free(m);
 }
