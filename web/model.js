@@ -34,9 +34,11 @@
  *   was computed, and the cause that the job's row had then.
  *
  * @typedef {{usage: number, guarantee: number, borrowed?: number, share?: number, limit?: number}} QueueAmounts
+ * @typedef {{gpuHours: number, used?: number, left?: number, countedUntil?: string, runsOut?: string, renews?: string,
+ *   spent: boolean, whenSpent: "GoLast" | "Close"}} Allocation
  * @typedef {{
  *   name: string, depth: number, closed: boolean, implicit: boolean, runningJobs: number, pendingJobs: number,
- *   reclaimedPods: number, resources: Record<string, QueueAmounts>,
+ *   reclaimedPods: number, resources: Record<string, QueueAmounts>, allocation?: Allocation,
  * }} Queue
  * @typedef {{error?: string, capacity: Amounts, queues: Queue[]}} Queues `muster top queues -o json`
  * @typedef {{namespace: string, job: string, gpus?: number, expectedStart?: string, startsInSeconds?: number,

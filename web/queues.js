@@ -1,4 +1,4 @@
-// The table of teams: each queue's amounts of one resource, indented as the tree.
+// The table of teams: each queue's amounts of one resource, indented as the tree, and their allocations.
 
 const INDENT_PX = 14;
 
@@ -45,11 +45,44 @@ function queueRow(queue, counted, scale, reclaims) {
     ...(reclaims ? [el("td", "number", jobs(queue.reclaimedPods))] : []));
 }
 
+const WHEN_SPENT = { GoLast: "gets spare GPUs last", Close: "starts no new jobs" };
+
+/** The periods are in UTC. @param {string} time */
+function utcDate(time) {
+  return time.slice(0, "yyyy-mm-dd".length);
+}
+
+/** @param {string} name @param {Allocation} allocation */
+function allocationRow(name, { gpuHours, used, left, runsOut, spent, whenSpent }) {
+  /** @param {number | undefined} hours @param {string} style */
+  const cell = (hours, style = "") => el("td", `number ${style}`, hours === undefined ? "unknown" : formatNumber(hours));
+  const meter = used === undefined || !gpuHours ? ""
+    : queueMeter({ usage: used, guarantee: gpuHours }, Math.max(used, gpuHours));
+  const end = spent ? el("td", "bad", `spent: ${WHEN_SPENT[whenSpent]}`) : el("td", "date", runsOut ? utcDate(runsOut) : NOTHING);
+  return el("tr", "", el("td", "", name), el("td", "wide", meter), cell(used), cell(left), cell(gpuHours, "wide"), end,
+    el("td", "wide", WHEN_SPENT[whenSpent]));
+}
+
+/** @param {Queue[]} queues */
+function renderAllocations(queues) {
+  const all = queues.flatMap(({ name, allocation }) => (allocation ? [{ name, allocation }] : []));
+  byId("allocations").hidden = !all.length;
+  if (!all.length) return;
+  update(byId("allocation-rows"), all.map(({ name, allocation }) => allocationRow(name, allocation)));
+  const { countedUntil } = all[0].allocation;
+  const renews = all.map(({ allocation }) => allocation.renews).find(Boolean);
+  const source = countedUntil
+    ? `Counted until ${countedUntil.replace("T", " ").slice(0, "yyyy-mm-dd hh:mm".length)} UTC. Dates assume the recent rate.`
+    : "The scheduler's accounts are unknown, so no allocation counts as spent.";
+  update(byId("allocations-note"), [new Text(renews ? `They renew on ${utcDate(renews)}. ${source}` : source)]);
+}
+
 /** @param {Model} model */
 function renderQueues(model) {
   const teams = model.status.teamQueues;
   byId("queues").hidden = !teams;
   if (!teams) return;
+  renderAllocations(teams.queues);
   const resource = queueResource(model, teams);
   const shown = [resource, ...Object.keys(teams.capacity).filter((name) => name.startsWith(`${resource}@`))];
   const scale = teams.queues.flatMap((queue) => shown.map((name) => queueAmounts(queue, name)))

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { cluster, count, gang, inSight, job, manifest, node, open, pick, see, serve, storedAfter, texts } from "./support.js";
+import { cluster, count, gang, inSight, job, manifest, node, open, pick, rowsOf, see, serve, storedAfter, texts } from "./support.js";
 
 const ODD = "<img src=x onerror=alert(1)>\u001b[2J";
 
@@ -46,6 +46,34 @@ test("the shared view has the accounts, and its names stay text", async (t) => {
   await page.fill("#search", "cem");
   await page.selectOption("#month", "2026-06");
   assert.deepEqual((await rows()).map((row) => row.split(" ").slice(0, 2).join(" ")), ["b 47.8", "cem 47.8"]);
+});
+
+test("the shared view has what is left of each allocation, also on a phone", async (t) => {
+  const long = "computational-structural-biology";
+  const queues = [{ name: "a", allocation: 10, whenSpent: "Close" }, { name: long, allocation: 1000 },
+    { name: "idle", allocation: 2500000 }, { name: "free" }];
+  const map = (name, data) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "kube-system" }, data });
+  const usage = (text) => map("muster-queue-usage", { args: '{"source": "ConfigMap"}', "spending.json": text });
+  // The mock cluster has the real time. By this count, one team runs out in the year's second day.
+  const year = new Date().getUTCFullYear();
+  const from = Date.UTC(year) / 1000;
+  const teams = { a: { "": [16 * 3600, 0] }, [long]: { "": [400 * 3600, 400 * 3600] } };
+  const { flags, store } = await cluster(t, node("m"), map("muster-queues", { "queues.yaml": JSON.stringify(queues) }),
+    usage(JSON.stringify({ from, recentFrom: from - 86400, until: from, teams })));
+  const { url } = await serve(t, ...flags, "--shared");
+  for (const width of [390, 1280]) {
+    const page = await open(t, url, { viewport: { width, height: 835 } });
+    assert.deepEqual((await rowsOf(page, "#allocations thead", "#allocation-rows")).map((row) => Object.values(row).join("|")), [
+      "a||16|0|10|spent: starts no new jobs|starts no new jobs", `${long}||400|600|1,000|${year}-01-02|gets spare GPUs last`,
+      "idle||0|2,500,000|2,500,000|\u2013|gets spare GPUs last"]);
+    await see(page, "#allocations-note", `They renew on ${year + 1}-01-01. Counted until ${year}-01-01 00:00 UTC.`);
+    assert.ok(await page.locator("#allocations .scroll").evaluate((box) => box.scrollWidth <= box.clientWidth));
+    await page.locator("#queues").screenshot({ path: `build/ui/allocations-${width}.png` });
+  }
+  await store(usage(""));
+  const page = await open(t, (await serve(t, ...flags, "--shared")).url);
+  await see(page, "#allocations-note", "accounts are unknown");
+  assert.equal(await page.locator("#allocation-rows").getByText("unknown").count(), 6);
 });
 
 test("a slow explanation is called slow, and the page goes on", async (t) => {

@@ -51,10 +51,25 @@ static struct mst_published_job for_tenant(const struct mst_job_row *row,
 
 /* ---- digests ---- */
 
+/* The hours creep, and so are left out. */
+static uint64_t allocations_digest(const struct mst_share_report *report)
+{
+    uint64_t sum = 0;
+    MST_EACH_ITEM (q, report->queues) {
+        const struct mst_team *team = q->team;
+        if (!team->allocation_s.set)
+            continue;
+        const int64_t facts[] = { team->allocation_s.value, team->spent, team->closes_when_spent,
+                                  report->period.until_s, report->counted_s > 0 };
+        sum += mst_hash_mix(mst_hash_text(q->name), mst_hash(facts, sizeof(facts)));
+    }
+    return sum;
+}
+
 static int64_t jobs_digest(const struct mst_jobs_map *map)
 {
     MST_AUTO(mst_buf) text = { 0 };
-    uint64_t sum = mst_hash_text(map->user_label);
+    uint64_t sum = mst_hash_text(map->user_label) + allocations_digest(&map->queues.report);
     MST_EACH_ITEM (job, map->jobs) {
         struct mst_published_job steady = *job;
         steady.prospect =

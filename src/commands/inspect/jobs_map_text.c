@@ -244,6 +244,7 @@ static void print_teams(struct printer *p)
             mst_buf_char(p->out, '\n');
         }
     }
+    mst_queues_print_allocations(queues, (struct mst_queues_printing){ 0 }, p->out);
     print_hours(p);
 }
 

@@ -16,6 +16,8 @@
 constexpr uint32_t LEAVES_MAX = 8;
 constexpr uint32_t QUEUES_MAX = 1 + LEAVES_MAX * MST_TEAM_DEPTH_MAX;
 constexpr uint32_t RESOURCES_MAX = 256;
+constexpr int64_t TIME_MAX_S = INT64_MAX / MST_NS_PER_S;
+constexpr int64_t USED_MAX_S = INT64_MAX / 2; /* A double holds INT64_MAX only rounded up. */
 
 /* ---- selecting ---- */
 
@@ -123,6 +125,20 @@ static void put_amounts(const struct mst_share_amounts *a, struct mst_json_write
     mst_jw_object_end(w);
 }
 
+static void put_allocation(const struct mst_share_report *report, const struct mst_share_queue *q,
+                           struct mst_json_writer *w)
+{
+    mst_jw_put_object(w, "allocation");
+    put_unless(w, "seconds", q->team->allocation_s.value, 0);
+    put_unless(w, "used", (int64_t)MST_MIN(q->spent_s + 0.5, (double)USED_MAX_S), 0);
+    put_unless(w, "spent", q->team->spent, 0);
+    put_unless(w, "closes", q->team->closes_when_spent, 0);
+    put_unless(w, "runsOut", q->runs_out_s, 0);
+    put_unless(w, "renews", report->period.until_s, 0);
+    put_unless(w, "countedUntil", report->counted_s, 0);
+    mst_jw_object_end(w);
+}
+
 static void put_queue(const struct mst_share_report *report, const struct mst_share_queue *q,
                       struct mst_json_writer *w)
 {
@@ -143,6 +159,8 @@ static void put_queue(const struct mst_share_report *report, const struct mst_sh
     put_unless(w, "running", q->running_jobs, 0);
     put_unless(w, "pending", q->pending_jobs, 0);
     put_unless(w, "counted", q->counted_jobs, 0);
+    if (team->allocation_s.set)
+        put_allocation(report, q, w);
     mst_jw_put_array(w, "amounts");
     for (uint32_t r = 0; r < report->resources.n; r++)
         put_amounts(&q->amounts[r], w);
@@ -245,6 +263,20 @@ static struct mst_team *read_team(struct reader *r, const struct mst_value *v)
     return team;
 }
 
+static void read_allocation(struct reader *r, const struct mst_value *v, struct mst_team *team,
+                            struct mst_share_report *report)
+{
+    struct mst_share_queue *q = &report->queues.v[report->queues.n - 1];
+    r->damaged |= v->type != MST_OBJECT;
+    team->allocation_s = (struct mst_opt_int){ up_to(r, v, "seconds", INT64_MAX), true };
+    team->spent = up_to(r, v, "spent", 1);
+    team->closes_when_spent = up_to(r, v, "closes", 1);
+    q->spent_s = (double)up_to(r, v, "used", INT64_MAX);
+    q->runs_out_s = up_to(r, v, "runsOut", TIME_MAX_S);
+    report->period.until_s = up_to(r, v, "renews", TIME_MAX_S);
+    report->counted_s = up_to(r, v, "countedUntil", TIME_MAX_S);
+}
+
 /* The first queue is the cluster, and each other one follows its parent. */
 static void add_queue(struct reader *r, const struct mst_value *v, struct mst_share_report *report)
 {
@@ -262,6 +294,9 @@ static void add_queue(struct reader *r, const struct mst_value *v, struct mst_sh
     q->running_jobs = (uint32_t)up_to(r, v, "running", UINT32_MAX);
     q->pending_jobs = (uint32_t)up_to(r, v, "pending", UINT32_MAX);
     q->counted_jobs = (uint32_t)up_to(r, v, "counted", UINT32_MAX);
+    const struct mst_value *allocation = mst_value_get(v, "allocation");
+    if (allocation)
+        read_allocation(r, allocation, team, report);
     const struct mst_value *amounts = array(v, "amounts", count, count);
     r->damaged |= !amounts || team->depth > MST_TEAM_DEPTH_MAX;
     if (!amounts)

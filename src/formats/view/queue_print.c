@@ -5,6 +5,7 @@
 
 #include "base/time_text.h"
 #include "share/pools.h"
+#include "view/allocation_print.h"
 #include "view/explain_print.h"
 #include "view/forest.h"
 #include "view/table.h"
@@ -102,10 +103,19 @@ static void add_jobs(struct printer *p, const struct mst_share_queue *q)
     }
 }
 
+static const char *state_of(const struct mst_team *team)
+{
+    if (team->invalid.n)
+        return " (invalid)";
+    if (team->spent)
+        return team->closed ? " (spent, closed)" : " (spent)";
+    return team->closed ? " (closed)" : "";
+}
+
 static void add_queue(struct printer *p, const struct mst_share_queue *q, struct mst_str indent)
 {
     const struct mst_team *team = q->team;
-    const char *state = team->invalid.n ? " (invalid)" : team->closed ? " (closed)" : "";
+    const char *state = state_of(team);
     uint32_t rows = 0;
     mst_table_addf(&p->table, team->depth ? MST_STYLE_PLAIN : MST_STYLE_BOLD, "%.*s%.*s%s",
                    MST_ARG(indent), MST_ARG(team->depth ? q->name : MST_STR("(cluster)")), state);
@@ -162,6 +172,11 @@ static bool is_idle(const struct mst_share_queue *q)
     return !q->running_jobs && !q->pending_jobs && !q->reclaimed_pods;
 }
 
+static bool is_brief(const struct mst_share_report *report, struct mst_queues_printing how)
+{
+    return how.brief && !how.wide && report->queues.n > BRIEF_ABOVE;
+}
+
 /* The parent of a queue with jobs has jobs too, so no shown queue lacks its parent. */
 static uint32_t add_queues(struct printer *p, bool brief)
 {
@@ -200,8 +215,7 @@ static uint32_t print_table(const struct mst_share_report *report, struct mst_qu
         p.timed |= how.wide && (team->min_runtime_ns || team->max_runtime_ns);
     }
     set_columns(&p);
-    const uint32_t hidden =
-        add_queues(&p, how.brief && !how.wide && report->queues.n > BRIEF_ABOVE);
+    const uint32_t hidden = add_queues(&p, is_brief(report, how));
     if (!how.only_rows)
         add_queue(&p, &report->queues.v[MST_TEAM_ROOT], MST_STR(""));
     MST_AUTO(mst_buf) text = { 0 };
@@ -224,6 +238,18 @@ static void print_note(const char *title, struct mst_str queue, struct mst_str t
     mst_buf_printf(&line, "%s%.*s: %.*s", title, MST_ARG(queue), MST_ARG(text));
     mst_styled(out, colours, MST_STYLE_BAD, mst_buf_span(&line));
     mst_buf_char(out, '\n');
+}
+
+void mst_queues_print_allocations(const struct mst_queues_view *view,
+                                  struct mst_queues_printing how, struct mst_buf *out)
+{
+    const struct mst_share_report *report = &view->report;
+    MST_VEC(uint32_t) shown = { 0 };
+    for (uint32_t i = MST_TEAM_ROOT + 1; i < report->queues.n; i++)
+        if (!is_brief(report, how) || !is_idle(&report->queues.v[i]))
+            mst_vec_push(&shown, i);
+    mst_allocations_print(report, shown.v, shown.n, how.colours, out);
+    mst_vec_done(&shown);
 }
 
 void mst_queues_print(const struct mst_queues_view *view, struct mst_queues_printing how,
@@ -251,6 +277,7 @@ void mst_queues_print(const struct mst_queues_view *view, struct mst_queues_prin
             print_note("invalid queue ", q->name, q->team->invalid, how.colours, out);
         print_note("ignored in queue ", q->name, q->team->ignored, how.colours, out);
     }
+    mst_queues_print_allocations(view, how, out);
 }
 
 /* ---- JSON ---- */
@@ -309,6 +336,7 @@ static void queue_json(const struct mst_share_report *report, const struct mst_s
         mst_jw_put_int(w, "countedJobs", q->counted_jobs);
     }
     mst_jw_put_int(w, "reclaimedPods", (int64_t)q->reclaimed_pods);
+    mst_allocation_json(report, q, w);
     mst_jw_put_object(w, "resources");
     for (uint32_t r = 0; r < report->resources.n; r++) {
         mst_jw_key_str(w, report->resources.v[r].name);

@@ -26,9 +26,12 @@ struct mst_queues_printing {
     bool brief;     /* of many queues, only those that have jobs */
     bool only_rows; /* without the cluster's row, and without the lines below the table */
 };
-/* A row for each queue and resource, then the source and its error. Queues must be on. */
+/* A row for each queue and resource, the source, errors and allocations. Queues must be on. */
 void mst_queues_print(const struct mst_queues_view *view, struct mst_queues_printing how,
                       struct mst_buf *out);
+/* Prints only the last of those, after an empty line, or nothing. */
+void mst_queues_print_allocations(const struct mst_queues_view *view,
+                                  struct mst_queues_printing how, struct mst_buf *out);
 /* One object; whole units: thousandths of CPU, bytes, devices. Queues must be on. */
 void mst_queues_json(const struct mst_queues_view *view, struct mst_json_writer *w);
 
