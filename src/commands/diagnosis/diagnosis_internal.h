@@ -129,6 +129,9 @@ void mst_outlook_add_evicted(const struct mst_diagnosis *d, struct mst_arena *ar
 /* Adds to the cause of a job at its team's limit by which rule teammates get the room first. */
 void mst_note_order_at_limit(struct mst_diagnosis *d, const struct mst_start *start,
                              struct mst_arena *arena, struct mst_explanation *e);
+/* Adds to the cause that the job's queue will spend its allocation and close before the start. */
+void mst_note_running_out(struct mst_diagnosis *d, const struct mst_start *start,
+                          struct mst_arena *arena, struct mst_explanation *e);
 
 /* ---- sooner.c ---- */
 

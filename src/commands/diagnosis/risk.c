@@ -10,6 +10,7 @@
 #include "forecast/membership.h"
 #include "manifest/job_names.h"
 #include "share/ledger.h"
+#include "share/spent.h"
 
 /* On 500 full nodes, this budget and the second load together cost about as much as the first. */
 #define BRIEF_WORK (MST_FORECAST_WORK / 1600)
@@ -18,7 +19,7 @@
 struct mst_running_pod {
     bool runs;
     uint32_t root;
-    struct mst_str other_pool; /* see struct mst_risk_facts */
+    struct mst_str other_pool, spent; /* see struct mst_risk_facts */
     struct mst_hazards hazards;
 };
 
@@ -51,6 +52,13 @@ static struct mst_str other_pool_of(struct mst_diagnosis *d, uint32_t row)
     return MST_STR_NONE;
 }
 
+static struct mst_str spent_of(struct mst_diagnosis *d, uint32_t row)
+{
+    struct mst_engine *engine = d->options.run->engine;
+    return mst_goes_last_text(engine, mst_ledger_charge(mst_ledger_of(engine), row).leaf,
+                              MST_RIVAL_BORROWS, &d->running_arena);
+}
+
 void mst_find_running(struct mst_diagnosis *d)
 {
     const struct mst_cluster *c = d->cluster;
@@ -72,6 +80,8 @@ void mst_find_running(struct mst_diagnosis *d)
         };
         if (d->running.v[index].hazards.exposure.kind == MST_EXPOSED_BORROWED)
             d->running.v[index].other_pool = other_pool_of(d, row);
+        if (d->running.v[index].hazards.exposure.kind >= MST_EXPOSED_INHERITED)
+            d->running.v[index].spent = spent_of(d, row);
     }
     mst_hazard_survey_free(survey);
 }
@@ -280,6 +290,8 @@ struct mst_risk_facts mst_risk_facts_of(struct mst_diagnosis *d, mst_served_pods
         add_pod(&sum, &d->running.v[*index].hazards, &closing_nodes);
         if (!sum.other_pool.n)
             sum.other_pool = d->running.v[*index].other_pool;
+        if (!sum.spent.n)
+            sum.spent = d->running.v[*index].spent;
     }
     if (!sum.pods || !d->waiting_pods)
         return sum;

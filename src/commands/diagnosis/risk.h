@@ -22,6 +22,7 @@ struct mst_risk_facts {
     struct mst_hazards hazards;            /* the worst or earliest of each */
     struct mst_expected_eviction eviction; /* without `seconds` */
     struct mst_str other_pool; /* says that the guarantee is for other pools, or is absent */
+    struct mst_str spent;      /* names an allocation that adds to the risk, or is absent */
     int64_t looked_until_s, published_s; /* as in struct mst_risk */
     mst_team_change team_change;
     bool for_tenant; /* The reader lacks the rights that --fresh needs. */

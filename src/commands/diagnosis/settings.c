@@ -210,7 +210,9 @@ static void find_of_queues(const struct search *s)
     }
 }
 
-static void remove_from_queues(const struct search *s, const char *key, struct mst_object *object)
+/* With a name in `only`, the other queues of muster's ConfigMap stay as they are. */
+static void remove_from_queues(const struct search *s, const char *key, struct mst_str only,
+                               struct mst_object *object)
 {
     const struct mst_value *queues = queues_in(s, object);
     if (!queues)
@@ -221,14 +223,51 @@ static void remove_from_queues(const struct search *s, const char *key, struct m
         object->u.foreign.spec = mst_doc_tape(doc, s->arena);
         return;
     }
-    for (struct mst_doc *queue = doc->first; queue; queue = queue->next)
-        if (queue->type == MST_OBJECT)
+    for (struct mst_doc *queue = doc->first; queue; queue = queue->next) {
+        const struct mst_doc *name = queue->type == MST_OBJECT ? mst_doc_get(queue, "name") : NULL;
+        if (name && (!only.n || mst_str_eq(name->text, only)))
             mst_doc_remove(queue, key);
+    }
     MST_AUTO(mst_buf) text = { 0 };
     mst_doc_write(doc, &(struct mst_json_writer){ .out = &text });
     struct mst_doc *data = mst_doc_of(s->arena, object->u.foreign.spec);
     mst_doc_set_str(s->arena, data, MST_QUEUES_KEY, mst_arena_str(s->arena, mst_buf_span(&text)));
     object->u.foreign.spec = mst_doc_tape(data, s->arena);
+}
+
+/* ---- allocations ---- */
+
+/* One that closes the queue is the job's cause anyway. */
+static void find_allocations(const struct search *s)
+{
+    struct mst_engine *engine = s->d->options.run->engine;
+    const struct mst_team_tree *tree = mst_team_store_tree(mst_share_store(engine));
+    for (uint32_t at = mst_share_leaf_of(engine, s->job); at != MST_TEAM_NONE;
+         at = tree->teams.v[at].parent)
+        if (tree->teams.v[at].spent && !tree->teams.v[at].closes_when_spent)
+            mst_vec_push(s->found,
+                         (struct mst_setting){ MST_SETTING_OF_ALLOCATION, "allocation",
+                                               mst_spent_text(tree, at, s->arena),
+                                               .queue = SYM_STR(s->d, tree->teams.v[at].name) });
+}
+
+static void remove_allocation(const struct search *s, struct mst_str queue,
+                              struct mst_object *object)
+{
+    struct mst_meta *meta = &object->u.meta;
+    if (object->kind == MST_KIND_CONFIG_MAP) {
+        remove_from_queues(s, "allocation", queue, object);
+        remove_from_queues(s, "whenSpent", queue, object);
+    } else if (object->kind == s->d->scenario->queue_kind && mst_str_eq(meta->name, queue)) {
+        struct mst_annotation *kept =
+            MST_NEW_N(s->arena, struct mst_annotation, meta->annotations.n);
+        uint32_t n = 0;
+        MST_EACH_ITEM (note, meta->annotations)
+            if (!mst_word_in(note->key, MST_ANN_ALLOCATION " " MST_ANN_WHEN_SPENT))
+                kept[n++] = *note;
+        meta->annotations.v = kept;
+        meta->annotations.n = n;
+    }
 }
 
 /* ---- the scheduler's arguments ---- */
@@ -242,7 +281,9 @@ static const struct {
 };
 
 /* Without one of these, the input would mean something else, or nothing. */
-#define STRUCTURE "apiVersion kind queues source poolLabel resources countGPUs groups gangKinds"
+#define STRUCTURE                                                                                  \
+    "apiVersion kind queues source poolLabel resources countGPUs groups gangKinds "                \
+    "allocationPeriod allocationFirstMonth poolWeights"
 
 /* Without Reclaim in its list, a scheduler records reclaim: Never, so that nobody expects one. */
 static void lift_recorded_never(const struct search *s, struct mst_doc *args)
@@ -418,8 +459,10 @@ void mst_settings_find(struct mst_diagnosis *d, const struct mst_start *job,
     find_of_pods(&s);
     if (!has_arguments)
         return;
-    if (mst_share_is_on(d->options.run->engine))
+    if (mst_share_is_on(d->options.run->engine)) {
+        find_allocations(&s);
         find_of_queues(&s);
+    }
     MST_EACH_ITEM (profile, s.config->profiles) {
         find_in_section(&s, mst_cfg_gang_args(profile), "queues");
         find_in_section(&s, mst_cfg_gang_args(profile), "");
@@ -440,7 +483,11 @@ static void remove_setting(const void *ctx, struct mst_run_options *like, struct
     case MST_SETTING_OF_PODS: remove_from_pods(&s, r->setting->field); break;
     case MST_SETTING_OF_QUEUES:
         MST_EACH_ITEM (doc, like->scenario->docs)
-            remove_from_queues(&s, OF_QUEUES[r->setting->field].key, &doc->object);
+            remove_from_queues(&s, OF_QUEUES[r->setting->field].key, MST_STR_NONE, &doc->object);
+        break;
+    case MST_SETTING_OF_ALLOCATION:
+        MST_EACH_ITEM (doc, like->scenario->docs)
+            remove_allocation(&s, r->setting->queue, &doc->object);
         break;
     case MST_SETTING_OF_SCHEDULER: {
         const struct mst_config config = config_without(&s, r->setting);

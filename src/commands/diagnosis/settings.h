@@ -13,16 +13,18 @@
 typedef enum {
     MST_SETTING_OF_PODS,
     MST_SETTING_OF_QUEUES,
+    MST_SETTING_OF_ALLOCATION,
     MST_SETTING_OF_SCHEDULER
 } mst_setting_of;
 
 struct mst_setting {
     mst_setting_of of;
     const char *name;
-    struct mst_str text; /* what the setting does, as a clause */
-    uint32_t field;      /* of pods or queues: an index into a private table */
-    const char *section; /* of the scheduler's arguments: "" or "queues" */
-    const char *value;   /* The argument gets this value or element; with NULL, it is removed. */
+    struct mst_str text;  /* what the setting does, as a clause */
+    uint32_t field;       /* of pods or queues: an index into a private table */
+    struct mst_str queue; /* whose allocation it is */
+    const char *section;  /* of the scheduler's arguments: "" or "queues" */
+    const char *value;    /* The argument gets this value or element; with NULL, it is removed. */
 };
 typedef MST_VEC(struct mst_setting) mst_settings;
 

@@ -12,7 +12,7 @@ struct mst_start_rank mst_start_rank_of(struct mst_engine *engine,
     const struct mst_ledger *l = mst_ledger_of(engine);
     return (struct mst_start_rank){
         .place = position->position,
-        .queue_priority = l && l->tree ? l->tree->teams.v[position->leaf].priority : 0,
+        .queue_priority = l && l->tree ? l->tree->teams.v[position->leaf].own_priority : 0,
         .user = mst_turn_user_name(&turn),
         .spare = turn.spare,
         .from_ns = turn.from_ns,

@@ -7,9 +7,9 @@
 #include "share/report.h"
 
 struct mst_start_rank {
-    uint32_t place; /* in its line at present; 0: it cannot be tried yet */
-    int32_t queue_priority;
-    mst_sym user; /* MST_SYM_NONE: users take no turns */
+    uint32_t place;         /* in its line at present; 0: it cannot be tried yet */
+    int32_t queue_priority; /* as it is declared */
+    mst_sym user;           /* MST_SYM_NONE: users take no turns */
     bool spare;
     int64_t from_ns, delay_ns; /* as in struct mst_turn */
 };

@@ -5,6 +5,8 @@
 
 #include "base/sort.h"
 
+#define WHEN_RENEWED "when the allocation of queue %.*s renews"
+
 static struct mst_str time_text(int64_t unix_s, struct mst_arena *arena)
 {
     MST_AUTO(mst_buf) text = { 0 };
@@ -103,6 +105,8 @@ static const char *proviso_of(const struct mst_start *start)
 
 struct mst_str mst_start_occasion(const struct mst_start *start, struct mst_arena *arena)
 {
+    if (start->renewed.n)
+        return mst_arena_printf(arena, WHEN_RENEWED, MST_ARG(start->renewed));
     if (!start->after.n && start->tried_node.n)
         return mst_arena_printf(arena, "if %s passes its next trial", start->tried_node.p);
     if (!start->after.n)
@@ -171,6 +175,12 @@ struct mst_str mst_no_start_words(const struct mst_starts *starts, const struct 
     case MST_NO_START_STOPPED:
         return mst_arena_printf(arena, "not before %s, where the forecast stops",
                                 time_text(mst_starts_summary(starts).stopped_s, arena).p);
+    case MST_NO_START_SPENT: {
+        const struct mst_spent_span *span = mst_start_closing(starts, start);
+        return mst_arena_printf(arena, "not before %s, " WHEN_RENEWED,
+                                time_text(span->until_ns / MST_NS_PER_S, arena).p,
+                                MST_ARG(span->queue));
+    }
     case MST_NO_START_UNKNOWN:
         return MST_STR("running jobs declare no run time, and no others show how long they take");
     case MST_NO_START_DEADLINE:
@@ -200,7 +210,7 @@ struct mst_str mst_tenant_occasion(const struct mst_start *start, struct mst_are
     uint32_t strangers = 0;
     MST_EACH_ITEM (leaver, start->after)
         strangers += !mst_str_eq((*leaver)->ns, start->ns);
-    if (!strangers)
+    if (!strangers || start->renewed.n)
         return mst_start_occasion(start, arena);
     return mst_arena_printf(arena, "when jobs of %sother namespaces %s%s",
                             strangers < start->after.n ? "this and " : "",

@@ -15,6 +15,7 @@
 #include "forecast/job_timers.h"
 #include "forecast/ranks.h"
 #include "forecast/run_times.h"
+#include "forecast/spent_spans.h"
 #include "remedy/catalog.h"
 
 /* Why a pod has left its node. */
@@ -52,6 +53,7 @@ struct mst_start {
     int64_t at_ns;   /* when its next pod gets a node; with MST_NEVER, ask mst_start_fate */
     int64_t shown_s; /* that time for all output: rounded, if it is a guess */
     struct mst_str tried_node; /* a node that has refused pods, and gets its trial with this job */
+    struct mst_str renewed;    /* the queue that a new period of allocations has just opened */
     struct mst_job_timers timers;
     uint32_t before;                          /* so many other jobs start earlier */
     mst_basis basis;                          /* the worst of the pods that have ended by then */
@@ -101,6 +103,12 @@ mst_fate mst_start_fate(const struct mst_starts *starts, const struct mst_start 
 /* Returns the start, the end of a forecast that has not reached it, or MST_NEVER. */
 int64_t mst_start_earliest_ns(const struct mst_starts *starts, const struct mst_start *start);
 
+/* Valid as far as the forecast has gone. */
+const struct mst_spent_spans *mst_starts_spent(const struct mst_starts *starts);
+/* Returns the last span in which a spent allocation has closed its queue to the job, or NULL. */
+const struct mst_spent_span *mst_start_closing(const struct mst_starts *starts,
+                                               const struct mst_start *start);
+
 /* Returns when a pod has ended by itself so far, or MST_NEVER. One that came pending has 0. */
 int64_t mst_starts_end_of(struct mst_starts *starts, struct mst_str ns, struct mst_str pod);
 
@@ -140,6 +148,7 @@ struct mst_starts_summary mst_starts_summary(const struct mst_starts *starts);
 typedef enum {
     MST_NO_START_FITS_NOT,   /* even after all that can end has ended */
     MST_NO_START_STOPPED,    /* see stopped_s */
+    MST_NO_START_SPENT,      /* The forecast stops before its queue's allocation renews. */
     MST_NO_START_UNKNOWN,    /* Nothing tells how long some running jobs take. */
     MST_NO_START_HELD,       /* Something else keeps it waiting. */
     MST_NO_START_DEADLINE,   /* The job's own deadline ends it first. */

@@ -170,6 +170,21 @@ static void check_ignored(struct doctor *d, const struct mst_team_tree *tree)
                             MST_STR("docs/other-schedulers.md says what carries over, and how") });
 }
 
+static void check_accounts(struct doctor *d, const struct mst_team_tree *tree)
+{
+    const struct mst_allocation_state *state =
+        mst_team_store_allocations(mst_share_store(d->run->engine));
+    if (!tree->has_allocations || state->spending.until_s)
+        return;
+    mst_findings_add(
+        d->out, (struct mst_finding){
+                    MST_FINDING_WARNING, "queue-accounts", MST_STR("team queues"),
+                    MST_STR("queues have allocations, but the scheduler's accounts are unknown, so "
+                            "none counts as spent"),
+                    MST_STR("unless the allocations are new, see the leader's log and "
+                            "docs/monitoring.md#the-accounts-are-unknown") });
+}
+
 void mst_doctor_check_amounts(struct doctor *d)
 {
     const mst_share_gaps gaps = mst_share_find_gaps(d->run->engine, &d->out->arena);
@@ -182,6 +197,7 @@ void mst_doctor_check_amounts(struct doctor *d)
         return;
     check_namespaces(d, l->tree);
     check_ignored(d, l->tree);
+    check_accounts(d, l->tree);
     check_users(d, l);
     check_bypasses(d, l);
 }

@@ -103,6 +103,7 @@ static void put_risk(struct mst_json_writer *w, const struct mst_risk_facts *ris
     put_number(w, "closingNodes", risk->closing_nodes);
     put_hazards(w, &risk->hazards);
     mst_jw_put_nonempty(w, "otherPool", risk->other_pool);
+    mst_jw_put_nonempty(w, "spent", risk->spent);
     put_number(w, "evicted", risk->eviction.pods);
     put_number(w, "evictedAt", risk->eviction.at_s);
     put_flag(w, "move", risk->eviction.moves);
@@ -391,6 +392,7 @@ static struct mst_risk_facts read_risk(struct reader *r)
     risk.closing_nodes = (uint32_t)number(r, "closingNodes", risk.pods);
     risk.hazards = read_hazards(r);
     risk.other_pool = text(r, "otherPool");
+    risk.spent = text(r, "spent");
     risk.eviction.pods = (uint32_t)number(r, "evicted", risk.pods);
     risk.eviction.at_s = number(r, "evictedAt", SECONDS_MAX);
     risk.eviction.moves = flag(r, "move");

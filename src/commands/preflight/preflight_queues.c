@@ -101,9 +101,21 @@ static void check_names(struct mst_preflight *p)
                           empty.remedy);
 }
 
+static void check_weights(struct mst_preflight *p)
+{
+    const struct mst_value *args = p->limits.args;
+    const struct mst_share_gap unused =
+        mst_find_unused_weights(&p->cluster.nodes, mst_value_at(args, "poolWeights"),
+                                mst_value_text(args, "poolLabel"), &p->findings.arena);
+    if (unused.message.n)
+        MST_PREFLIGHT_ADD(p, WARNING, "queues", MST_STR("team queues"), unused.message,
+                          unused.remedy);
+}
+
 void mst_preflight_check_queues(struct mst_preflight *p)
 {
     check_names(p);
+    check_weights(p);
     for (uint32_t i = 0; i < p->queues.n; i++) {
         const struct mst_defined_queue *q = &p->queues.v[i];
         const char *source = mst_team_source_name(q->source);

@@ -208,7 +208,10 @@ bool mst_sim_spending_count(struct mst_sim_spending *s)
     while (s->due_ns <= s->server->clock->now_ns)
         s->due_ns += MST_ACCOUNTS_PERIOD_NS;
     /* At first the input's own state holds, even if that has no spending. */
-    if (is_first && is_given && mst_queue_map_find(s->server->scenario, MST_QUEUE_USAGE_NAME))
+    const struct mst_scenario *scenario = s->server->scenario;
+    const bool has_state =
+        scenario->has_stored_pods || mst_queue_map_find(scenario, MST_QUEUE_USAGE_NAME);
+    if (is_first && is_given && has_state)
         return false;
     add_entries(s);
     const struct mst_team_tree *tree = mst_team_store_last_tree(mst_share_store(s->engine));

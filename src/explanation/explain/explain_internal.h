@@ -59,6 +59,7 @@ struct mst_sparing {
     const struct mst_cluster *cluster;
     struct mst_ref preemptor;
     const struct mst_victims *chosen;
+    const struct mst_team_tree *teams; /* NULL without team queues */
 };
 /* For the victims on another node. */
 const char *mst_why_plan_is_spared(const struct mst_sparing *s, const struct mst_victims *plan);

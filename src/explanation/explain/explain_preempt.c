@@ -262,9 +262,11 @@ static void rehearse(struct look *l, struct mst_preview *preview)
     mst_preempt_trials trials = { 0 };
     struct mst_rehearsal r;
     mst_preview_rehearse(preview, &trials, &r);
+    struct mst_team_store *store = mst_share_store(l->engine);
     if (r.evicts)
         l->sparing =
-            (struct mst_sparing){ l->placer->cluster, preview->entity, &r.no.preemption.victims };
+            (struct mst_sparing){ l->placer->cluster, preview->entity, &r.no.preemption.victims,
+                                  store ? mst_team_store_tree(store) : NULL };
     if (!r.complete)
         l->out->message = keep(l, r.refusal);
     else if (mst_ref_is_group(preview->entity))

@@ -7,6 +7,7 @@
 #include "explain/explain_internal.h"
 #include "preempt/preempt.h"
 #include "share/reclaim.h"
+#include "share/spent.h"
 
 static int32_t importance_of(const struct mst_sparing *s, uint32_t pod)
 {
@@ -36,7 +37,8 @@ static const char *by_importance(const struct mst_sparing *s, uint32_t pod, uint
     if (!mst_victim_rule_for(c, s->preemptor) ||
         (same_line && mst_pod_victim_priority(c, pod) > mst_pod_victim_priority(c, top)))
         return "its priority is higher than the victims'";
-    return mst_preference_reason(own, victim);
+    const uint32_t spent = mst_spent_against(s->teams, mst_pod_team(c, top), mst_pod_team(c, pod));
+    return mst_preference_reason(own, victim, spent != MST_TEAM_NONE);
 }
 
 const char *mst_why_plan_is_spared(const struct mst_sparing *s, const struct mst_victims *plan)

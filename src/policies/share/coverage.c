@@ -9,6 +9,7 @@
 #include "dra/gpus.h"
 #include "dra/report.h"
 #include "packing/accelerators.h"
+#include "packing/models.h"
 #include "share/share_internal.h"
 
 static void add(mst_share_gaps *gaps, struct mst_str message, struct mst_str remedy)
@@ -148,6 +149,39 @@ struct mst_share_gap mst_find_empty_pools(const struct mst_nodes *nodes,
     };
 }
 
+struct mst_share_gap mst_find_unused_weights(const struct mst_nodes *nodes,
+                                             const struct mst_value *weights, struct mst_str label,
+                                             struct mst_arena *arena)
+{
+    if (!weights || weights->type != MST_OBJECT || !nodes->count)
+        return (struct mst_share_gap){ 0 };
+    MST_AUTO(mst_map) seen = { 0 };
+    const mst_sym key = label.n ? mst_sym_find(nodes->syms, label) : MST_SYM_NONE;
+    mst_sym_list present = { MST_NEW_N(arena, mst_sym, nodes->count), 0 };
+    mst_sym_list absent = { MST_NEW_N(arena, mst_sym, weights->n), 0 };
+    for (uint32_t row = 0; row < nodes->count; row++) {
+        mst_sym name = mst_nodes_label_of(nodes, row, key);
+        if (name <= MST_SYM_EMPTY)
+            name = mst_accelerator_model(nodes, row);
+        if (name != MST_SYM_EMPTY && mst_map_set(&seen, mst_sym_str(nodes->syms, name), 0))
+            present.v[present.n++] = name;
+    }
+    MST_EACH_MEMBER (name, weights)
+        if (!mst_map_has(&seen, mst_value_str(name)))
+            absent.v[absent.n++] = mst_sym_of(nodes->syms, mst_value_str(name));
+    if (!absent.n)
+        return (struct mst_share_gap){ 0 };
+    mst_sort(present.v, present.n, sizeof(*present.v), mst_sym_compare, nodes->syms);
+    const char *others = present.n ? mst_quoted_pools(nodes->syms, present, arena).p : "none";
+    return (struct mst_share_gap){
+        mst_arena_printf(
+            arena, "poolWeights names %s, which is no node's pool or model; the nodes have %s",
+            mst_quoted_pools(nodes->syms, absent, arena).p, others),
+        MST_STR("unless such nodes are yet to come, use the label's whole value; an hour of an "
+                "unnamed pool counts as one"),
+    };
+}
+
 static bool is_of_empty_pool(const struct mst_share *s, uint32_t counter)
 {
     const struct mst_syms *syms = s->engine->syms;
@@ -166,11 +200,16 @@ mst_share_gaps mst_share_find_gaps(struct mst_engine *engine, struct mst_arena *
     const struct mst_accelerators found = mst_accelerators_find(c, (mst_sym_list){ 0 });
     const mst_sym_list classes = mst_devices_classes(c->devices, arena);
     mst_share_gaps gaps = { .v = MST_NEW_N(arena, struct mst_share_gap,
-                                           l->counters.n + found.n + classes.n + 2) };
+                                           l->counters.n + found.n + classes.n + 3) };
     const struct mst_share_gap empty =
         mst_find_empty_pools(&c->nodes, l->tree, l->args.pool_label, arena);
     if (empty.message.n)
         add(&gaps, empty.message, empty.remedy);
+    const struct mst_share_gap unused =
+        mst_find_unused_weights(&c->nodes, l->args.allocations.pool_weights, l->args.pool_label,
+                                arena);
+    if (unused.message.n)
+        add(&gaps, unused.message, unused.remedy);
     add_partitions(s, &gaps, arena);
     for (uint32_t r = 0; r < l->counters.n; r++) {
         const struct mst_str overpromise = mst_share_overpromise_text(engine, r, arena);

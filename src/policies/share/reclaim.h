@@ -18,7 +18,10 @@ void mst_rooms_load(struct mst_engine *engine);
 int64_t mst_pod_time_limit(struct mst_engine *engine, uint32_t pod);
 /* Returns whether protectCovered keeps the waiting job from this pod of a team that borrows. */
 bool mst_pod_is_shielded_from(struct mst_engine *engine, struct mst_ref job, uint32_t pod);
-/* Says why a pod of the importance `spared` is evicted after one of the lower `victim`. */
-const char *mst_preference_reason(int32_t spared, int32_t victim);
+/*
+ * Says why a pod of the importance `spared` is evicted after one of the lower `victim`.
+ * `by_allocation`: only a spent allocation ranks the victim's queue lower.
+ */
+const char *mst_preference_reason(int32_t spared, int32_t victim, bool by_allocation);
 
 #endif
