@@ -34,6 +34,25 @@ struct mst_account_sums mst_team_row_total(const struct mst_team_row *team)
     return total;
 }
 
+static void add_spent(struct mst_spent_row *row, double seconds, bool counts, bool is_recent)
+{
+    row->seconds += counts ? seconds : 0;
+    row->recent_seconds += is_recent ? seconds : 0;
+}
+
+static void add_spending(struct mst_spending *to, const struct mst_team_row *team, bool counts,
+                         bool is_recent)
+{
+    double unknown = mst_team_row_total(team).gpu_seconds;
+    MST_EACH_ITEM (use, team->models) {
+        add_spent(mst_spending_row(to, team->name, use->model), use->gpu_seconds, counts,
+                  is_recent);
+        unknown -= use->gpu_seconds;
+    }
+    if (unknown >= 0.5) /* Less is an error of rounding. */
+        add_spent(mst_spending_row(to, team->name, MST_SYM_EMPTY), unknown, counts, is_recent);
+}
+
 struct mst_spending mst_accounts_spending(const struct mst_accounts *a,
                                           const struct mst_allocation_terms *terms)
 {
@@ -45,12 +64,10 @@ struct mst_spending mst_accounts_spending(const struct mst_accounts *a,
     MST_EACH_ITEM (month, a->months) {
         const bool counts = (*month)->from_s >= out.from_s;
         const bool is_recent = (*month)->from_s >= last_month_s;
-        MST_EACH_ITEM (team, (*month)->teams) {
-            struct mst_spent_row *row = mst_spending_row(&out, (*team)->name, MST_SYM_EMPTY);
-            const double seconds = mst_team_row_total(*team).gpu_seconds;
-            row->seconds += counts ? seconds : 0;
-            row->recent_seconds += is_recent ? seconds : 0;
-        }
+        if (!counts && !is_recent)
+            continue;
+        MST_EACH_ITEM (team, (*month)->teams)
+            add_spending(&out, *team, counts, is_recent);
     }
     return out;
 }
@@ -80,8 +97,8 @@ static uint32_t row_bytes(struct mst_accounts *a, mst_sym name)
     return (uint32_t)a->scratch.n + SUMS_BYTES;
 }
 
-static struct mst_team_row *team_of(struct mst_accounts *a, struct mst_month_account *month,
-                                    mst_sym name)
+struct mst_team_row *mst_accounts_team(struct mst_accounts *a, struct mst_month_account *month,
+                                       mst_sym name)
 {
     struct mst_team_row *team = mst_map_get_ptr(&month->by_name, MST_KEY(name));
     if (team)
@@ -112,7 +129,7 @@ static struct mst_user_row *user_of(struct mst_accounts *a, struct mst_month_acc
     struct mst_user_row *user = mst_map_get_ptr(&month->by_name, MST_KEY(key));
     if (user)
         return user;
-    struct mst_team_row *team = team_of(a, month, team_name);
+    struct mst_team_row *team = mst_accounts_team(a, month, team_name);
     user = mst_calloc(1, sizeof(*user));
     *user = (struct mst_user_row){ .team = key[0], .name = key[1], .month_s = month->from_s };
     const uint32_t bytes = row_bytes(a, user->name);
@@ -129,7 +146,7 @@ struct mst_account_sums *mst_accounts_row(struct mst_accounts *a, struct mst_mon
     mst_assert(team != MST_SYM_NONE && user != MST_SYM_NONE && !month->closed.n);
     month->changed = true;
     if (user == MST_SYM_EMPTY)
-        return &team_of(a, month, team)->others;
+        return &mst_accounts_team(a, month, team)->others;
     if (!a->recent)
         a->recent = mst_calloc(RECENT_SLOTS, sizeof(*a->recent));
     struct mst_user_row **slot = &a->recent[user % RECENT_SLOTS];
@@ -143,6 +160,50 @@ static void forget_recent(struct mst_accounts *a)
 {
     mst_free(a->recent);
     a->recent = NULL;
+}
+
+/* ---- models ---- */
+
+/* Returns whether the month has the model, or has room for it. */
+static bool admits(const struct mst_accounts *a, struct mst_month_account *month, mst_sym model)
+{
+    MST_EACH_ITEM (known, month->models)
+        if (*known == model)
+            return true;
+    const size_t bytes = mst_sym_str(a->syms, model).n;
+    if (!bytes || bytes > MST_ACCOUNT_NAME_MAX || month->models.n == MST_MONTH_MODELS_MAX)
+        return false;
+    mst_vec_push(&month->models, model);
+    return true;
+}
+
+static bool add_if_listed(mst_models_seconds *to, struct mst_model_seconds more)
+{
+    MST_EACH_ITEM (row, *to) {
+        if (row->model == more.model) {
+            row->gpu_seconds += more.gpu_seconds;
+            return true;
+        }
+    }
+    return false;
+}
+
+void mst_accounts_add_model_use(struct mst_accounts *a, struct mst_month_account *month,
+                                struct mst_team_row *team, struct mst_model_seconds use)
+{
+    if (use.gpu_seconds > 0 && !add_if_listed(&team->models, use) && admits(a, month, use.model))
+        mst_vec_push(&team->models, use);
+}
+
+void mst_accounts_add_capacity(struct mst_accounts *a, struct mst_month_account *month,
+                               struct mst_model_seconds capacity)
+{
+    if (capacity.gpu_seconds <= 0)
+        return;
+    if (!admits(a, month, capacity.model))
+        capacity.model = MST_SYM_EMPTY;
+    if (!add_if_listed(&month->capacity, capacity))
+        mst_vec_push(&month->capacity, capacity);
 }
 
 /* ---- interruptions and gaps ---- */
@@ -190,9 +251,13 @@ static void month_free(struct mst_month_account *month)
         MST_EACH_ITEM (user, (*team)->users)
             mst_free(*user);
         mst_vec_done(&(*team)->users);
+        mst_vec_done(&(*team)->models);
         mst_free(*team);
     }
     mst_buf_done(&month->closed);
+    mst_buf_done(&month->closed_details);
+    mst_vec_done(&month->capacity);
+    mst_vec_done(&month->models);
     mst_vec_done(&month->teams);
     mst_map_done(&month->by_name);
     mst_free(month);

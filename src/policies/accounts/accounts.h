@@ -18,6 +18,7 @@ enum {
     MST_ACCOUNT_NAME_MAX = 63,  /* bytes, as in a label; a launcher's annotation may have more */
     MST_TEAM_USERS_MAX = 10000, /* in memory, after a ranking */
     MST_INTERRUPTED_JOBS_MAX = 500,
+    MST_MONTH_MODELS_MAX = 64, /* Later ones count as unknown, and so do longer names. */
 };
 #define MST_ACCOUNTS_PERIOD_NS (300 * MST_NS_PER_S) /* between two writes */
 /* A longer time without a write is more than a failover. */
@@ -48,6 +49,7 @@ typedef MST_VEC(struct mst_model_seconds) mst_models_seconds;
 struct mst_team_row {
     mst_sym name;
     uint32_t bytes, users_bytes;
+    uint32_t rounded;                     /* how many stored numbers its total was read from */
     MST_VEC(struct mst_user_row *) users; /* the largest first, as of the last ranking */
     struct mst_account_sums others;       /* of the users without a row */
     mst_models_seconds models; /* only known ones; the rest of the total is of an unknown model */
@@ -58,11 +60,13 @@ struct mst_team_row {
 
 struct mst_month_account {
     int64_t from_s, until_s;
-    bool changed;          /* since it was read or stored */
-    struct mst_buf closed; /* the stored text, in place of rows, of a month that cannot change */
+    bool changed; /* since it was read or stored */
+    /* The stored texts of a month that cannot change. Its teams have no users, only `others`. */
+    struct mst_buf closed, closed_details;
     MST_VEC(struct mst_team_row *) teams;
     int64_t detailed_s; /* So much of its time has models, waits, losses and the capacity. */
     mst_models_seconds capacity; /* in that time; MST_SYM_EMPTY is the unknown model */
+    MST_VEC(mst_sym) models;     /* the known ones of the capacity and of all teams */
     struct mst_map by_name;      /* teams by their symbol, and users by both symbols */
 };
 
@@ -96,10 +100,17 @@ bool mst_account_sums_are_zero(const struct mst_account_sums *sums);
 /* Includes `others`. O(users). */
 struct mst_account_sums mst_team_row_total(const struct mst_team_row *team);
 
-/* Both add what is missing. The user MST_SYM_EMPTY has the team's `others`. */
+/* All three add what is missing. The user MST_SYM_EMPTY has the team's `others`. */
 struct mst_month_account *mst_accounts_month(struct mst_accounts *a, int64_t unix_s);
 struct mst_account_sums *mst_accounts_row(struct mst_accounts *a, struct mst_month_account *month,
                                           mst_sym team, mst_sym user);
+struct mst_team_row *mst_accounts_team(struct mst_accounts *a, struct mst_month_account *month,
+                                       mst_sym team);
+/* Neither adds to a total, nor to `detailed_s`. MST_SYM_NONE and MST_SYM_EMPTY are unknown. */
+void mst_accounts_add_model_use(struct mst_accounts *a, struct mst_month_account *month,
+                                struct mst_team_row *team, struct mst_model_seconds use);
+void mst_accounts_add_capacity(struct mst_accounts *a, struct mst_month_account *month,
+                               struct mst_model_seconds capacity);
 
 /* The runs of one job that have ended early, and for which no other has started yet. */
 struct mst_interruptions {

@@ -8,9 +8,11 @@
 #include "codec/doc.h"
 
 #define HEAD_KEY "accounts.json"
-#define NUMBER_MAX INT64_C(10000000000000)        /* keeps all sums exact, and in range */
-#define TIME_MAX_S INT64_C(7000000000)            /* keeps nanoseconds in range */
-enum { VERSION = 1, SUMS = 4, INTERRUPTION = 3 }; /* The last two count numbers. */
+#define DETAILS_SUFFIX ".details"
+#define NUMBER_MAX INT64_C(10000000000000) /* keeps all sums exact, and in range */
+#define TIME_MAX_S INT64_C(7000000000)     /* keeps nanoseconds in range */
+enum { VERSION = 1, MONTH_NAME_BYTES = sizeof("2026-03") - 1 };
+enum { SUMS = 4, INTERRUPTION = 3, TEAM_DETAILS = 3, MODEL_USE = 2 }; /* numbers in each */
 
 /* ---- reading ---- */
 
@@ -85,13 +87,20 @@ static bool read_team(const struct mst_value *name, struct mst_accounts *a,
         if (!has_groups(user + 1, SUMS) || user[1].n != SUMS ||
             !read_numbers(user + 2, SUMS, NUMBER_MAX, n) || n[2] > n[1])
             return false;
-        if (month->closed.n)
-            continue;
-        mst_account_sums_add(mst_accounts_row(a, month, team,
-                                              mst_sym_of(a->syms, mst_value_str(user))),
-                             &(struct mst_account_sums){ (double)n[0], n[1], n[2], n[3] });
+        struct mst_team_row *row = mst_accounts_team(a, month, team);
+        struct mst_account_sums *sums = &row->others;
+        if (!month->closed.n)
+            sums = mst_accounts_row(a, month, team, mst_sym_of(a->syms, mst_value_str(user)));
+        mst_account_sums_add(sums, &(struct mst_account_sums){ (double)n[0], n[1], n[2], n[3] });
+        row->rounded++;
     }
     return true;
+}
+
+static bool read_month_name(struct mst_str name, int64_t *ret_ns)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    return read_time(mst_arena_printf(&arena, "%.*s-01T00:00:00Z", MST_ARG(name)), ret_ns);
 }
 
 /* A key that names no month is fine. */
@@ -99,8 +108,7 @@ static bool read_month(const struct mst_value *key, int64_t close_ns, struct mst
 {
     MST_AUTO(mst_arena) arena = { 0 };
     int64_t from_ns;
-    if (!read_time(mst_arena_printf(&arena, "%.*s-01T00:00:00Z", MST_ARG(mst_value_str(key))),
-                   &from_ns))
+    if (!read_month_name(mst_value_str(key), &from_ns))
         return true;
     const struct mst_value *teams = parse(key + 1, &arena);
     if (!teams)
@@ -113,6 +121,106 @@ static bool read_month(const struct mst_value *key, int64_t close_ns, struct mst
             return false;
     month->changed = false;
     return true;
+}
+
+/* Reads the pairs of a PLACE and its seconds. Without a team, they are the month's capacity. */
+static bool read_uses(const struct mst_value *array, const struct mst_value *models,
+                      struct mst_accounts *a, struct mst_month_account *month,
+                      struct mst_team_row *team)
+{
+    const uint32_t first = team ? TEAM_DETAILS : 0;
+    if (!has_groups(array, 1) || array->n < first || (array->n - first) % MODEL_USE)
+        return false;
+    for (uint32_t i = first; i < array->n; i += MODEL_USE) {
+        int64_t n[MODEL_USE];
+        if (!read_numbers(array + 1 + i, MODEL_USE, NUMBER_MAX, n) || n[0] > models->n)
+            return false;
+        struct mst_model_seconds use = { MST_SYM_EMPTY, (double)n[1] };
+        if (n[0] && models[n[0]].type != MST_STRING)
+            return false;
+        if (n[0])
+            use.model = mst_sym_of(a->syms, mst_value_str(&models[n[0]]));
+        if (team)
+            mst_accounts_add_model_use(a, month, team, use);
+        else
+            mst_accounts_add_capacity(a, month, use);
+    }
+    return true;
+}
+
+/* The models never exceed the total, and rounding leaves nothing to the unknown one. */
+static void fit_models(struct mst_team_row *team)
+{
+    const double total = mst_team_row_total(team).gpu_seconds;
+    double known = 0;
+    MST_EACH_ITEM (use, team->models)
+        known += use->gpu_seconds;
+    if (total - known > (team->rounded + team->models.n) / 2.0)
+        return;
+    MST_EACH_ITEM (use, team->models)
+        use->gpu_seconds *= total / known;
+    if (total == 0)
+        team->models.n = 0;
+}
+
+static bool read_details(const struct mst_value *details, struct mst_accounts *a,
+                         struct mst_month_account *month)
+{
+    const struct mst_value *models = mst_value_get(details, "models");
+    const struct mst_value *teams = mst_value_get(details, "teams");
+    month->detailed_s = mst_value_int_at(details, "seconds", -1);
+    if (month->detailed_s < 0 || month->detailed_s > NUMBER_MAX || !has_groups(models, 1) ||
+        !teams || teams->type != MST_OBJECT ||
+        !read_uses(mst_value_get(details, "capacity"), models, a, month, NULL))
+        return false;
+    MST_EACH_MEMBER (name, teams) {
+        struct mst_team_row *team =
+            mst_accounts_team(a, month, mst_sym_of(a->syms, mst_value_str(name)));
+        int64_t n[TEAM_DETAILS];
+        if (!read_uses(name + 1, models, a, month, team) ||
+            !read_numbers(name + 2, TEAM_DETAILS, NUMBER_MAX, n))
+            return false;
+        team->waited_jobs = n[0];
+        team->wait_seconds = (double)n[1];
+        team->lost_gpu_seconds = (double)n[2];
+        fit_models(team);
+    }
+    return true;
+}
+
+static struct mst_month_account *find_month(const struct mst_accounts *a, int64_t from_s)
+{
+    MST_EACH_ITEM (month, a->months)
+        if ((*month)->from_s == from_s)
+            return *month;
+    return NULL;
+}
+
+/* A key that names no details is fine. The months must have been read. */
+static bool read_details_key(const struct mst_value *key, struct mst_accounts *a)
+{
+    MST_AUTO(mst_arena) arena = { 0 };
+    const struct mst_str name = mst_value_str(key);
+    int64_t from_ns;
+    if (name.n < MONTH_NAME_BYTES ||
+        !mst_str_is((struct mst_str){ name.p + MONTH_NAME_BYTES, name.n - MONTH_NAME_BYTES },
+                    DETAILS_SUFFIX) ||
+        !read_month_name((struct mst_str){ name.p, MONTH_NAME_BYTES }, &from_ns))
+        return true;
+    struct mst_month_account *month = find_month(a, from_ns / MST_NS_PER_S);
+    if (!month) {
+        mst_vec_push(&a->expired, from_ns / MST_NS_PER_S);
+        return true;
+    }
+    const struct mst_value *details = parse(key + 1, &arena);
+    if (details && month->closed.n)
+        mst_buf_set(&month->closed_details, mst_value_str(key + 1));
+    return details && read_details(details, a, month);
+}
+
+static mst_rc fail_in_key(const struct mst_value *key, struct mst_err *err)
+{
+    return mst_fail(err, MST_EDECODE, "is damaged in the key %.*s", MST_ARG(mst_value_str(key)));
 }
 
 mst_rc mst_accounts_read(const struct mst_value *config_map, int64_t close_ns,
@@ -131,8 +239,10 @@ mst_rc mst_accounts_read(const struct mst_value *config_map, int64_t close_ns,
         return mst_fail(err, MST_EDECODE, "is damaged in the key " HEAD_KEY);
     MST_EACH_MEMBER (key, data)
         if (!read_month(key, MST_MIN(close_ns, out->until_ns), out))
-            return mst_fail(err, MST_EDECODE, "is damaged in the key %.*s",
-                            MST_ARG(mst_value_str(key)));
+            return fail_in_key(key, err);
+    MST_EACH_MEMBER (key, data)
+        if (!read_details_key(key, out))
+            return fail_in_key(key, err);
     return MST_OK;
 }
 
@@ -172,23 +282,38 @@ static void write_head(const struct mst_accounts *a, struct mst_json_writer *w)
     mst_jw_object_end(w);
 }
 
-/* Rows are most of what the accounts cost, so their numbers bypass the writer. */
-static void write_row(struct mst_str user, const struct mst_account_sums *sums,
-                      struct mst_json_writer *w)
+static int64_t whole(double seconds)
 {
-    const int64_t numbers[SUMS] = { (int64_t)MST_MIN(sums->gpu_seconds + 0.5, (double)NUMBER_MAX),
-                                    sums->jobs, sums->carried, sums->evictions };
-    char text[SUMS * sizeof("10000000000000") + 1], *end = text + sizeof(text), *at = end;
-    for (int i = SUMS; i-- > 0;) {
+    return (int64_t)MST_MIN(seconds + 0.5, (double)NUMBER_MAX);
+}
+
+enum { NUMBERS_MAX = TEAM_DETAILS + MODEL_USE * (MST_MONTH_MODELS_MAX + 1) };
+
+/* Rows are most of what the accounts cost, so their numbers bypass the writer. */
+static void write_numbers(struct mst_str key, const int64_t *numbers, uint32_t count,
+                          struct mst_json_writer *w)
+{
+    char text[NUMBERS_MAX * sizeof("10000000000000") + 1], *end = text + sizeof(text), *at = end;
+    *--at = ']';
+    for (uint32_t i = count; i-- > 0;) {
         uint64_t rest = (uint64_t)MST_MIN(numbers[i], NUMBER_MAX);
-        *--at = i == SUMS - 1 ? ']' : ',';
         do
             *--at = (char)('0' + rest % 10);
         while (rest /= 10);
+        if (i)
+            *--at = ',';
     }
     *--at = '[';
-    mst_jw_key_str(w, user);
+    mst_jw_key_str(w, key);
     mst_jw_raw(w, (struct mst_str){ at, (size_t)(end - at) });
+}
+
+static void write_row(struct mst_str user, const struct mst_account_sums *sums,
+                      struct mst_json_writer *w)
+{
+    const int64_t n[SUMS] = { whole(sums->gpu_seconds), sums->jobs, sums->carried,
+                              sums->evictions };
+    write_numbers(user, n, SUMS, w);
 }
 
 /* Returns what the team's users have left of `bytes`. */
@@ -229,14 +354,25 @@ static uint32_t equal_share(const struct mst_month_account *month, uint32_t coun
     }
 }
 
-static void write_month(const struct mst_accounts *a, const struct mst_month_account *month,
-                        struct mst_json_writer *w)
+/* Returns how many of the first teams have a row of their own, and what these take. */
+static uint32_t teams_with_room(const struct mst_month_account *month, uint32_t *ret_bytes)
 {
-    uint32_t count = 0, bytes = MST_MONTH_BYTES, spare = 0;
-    while (count < month->teams.n && month->teams.v[count]->bytes <= bytes)
-        bytes -= month->teams.v[count++]->bytes;
+    uint32_t count = 0;
+    *ret_bytes = 0;
+    while (count < month->teams.n && *ret_bytes + month->teams.v[count]->bytes <= MST_MONTH_BYTES)
+        *ret_bytes += month->teams.v[count++]->bytes;
+    return count;
+}
+
+static void write_month(const struct mst_accounts *a, const struct mst_month_account *month,
+                        uint32_t details_bytes, struct mst_json_writer *w)
+{
+    uint32_t teams_bytes, spare = 0;
+    const uint32_t count = teams_with_room(month, &teams_bytes);
+    int64_t bytes = (int64_t)MST_DETAILED_MONTH_BYTES - details_bytes;
+    bytes = MST_MAX(MST_MIN(bytes, (int64_t)MST_MONTH_BYTES) - teams_bytes, (int64_t)0);
     const uint32_t share =
-        equal_share(month, count, MST_MIN(bytes, (uint32_t)MST_MONTH_USERS_BYTES));
+        equal_share(month, count, (uint32_t)MST_MIN(bytes, (int64_t)MST_MONTH_USERS_BYTES));
     struct mst_team_row rest = { .name = MST_SYM_EMPTY };
     mst_jw_object_begin(w);
     for (uint32_t i = 0; i < month->teams.n; i++) {
@@ -253,11 +389,101 @@ static void write_month(const struct mst_accounts *a, const struct mst_month_acc
     mst_jw_object_end(w);
 }
 
-static void write_month_key(int64_t from_s, struct mst_json_writer *w)
+/* Returns how many numbers it has put. */
+static uint32_t put_uses(const struct mst_month_account *month, const mst_models_seconds *uses,
+                         int64_t *out)
+{
+    uint32_t count = 0;
+    MST_EACH_ITEM (use, *uses) {
+        uint32_t place = month->models.n;
+        while (place && month->models.v[place - 1] != use->model)
+            place--;
+        out[count++] = place;
+        out[count++] = whole(use->gpu_seconds);
+    }
+    return count;
+}
+
+static void write_team_details(const struct mst_accounts *a, const struct mst_month_account *month,
+                               const struct mst_team_row *team, struct mst_json_writer *w)
+{
+    int64_t n[NUMBERS_MAX];
+    n[0] = team->waited_jobs;
+    n[1] = whole(team->wait_seconds);
+    n[2] = whole(team->lost_gpu_seconds);
+    const uint32_t count = TEAM_DETAILS + put_uses(month, &team->models, n + TEAM_DETAILS);
+    if (count > TEAM_DETAILS || n[0] || n[2])
+        write_numbers(mst_sym_str(a->syms, team->name), n, count, w);
+}
+
+/* The teams without room add their waits and losses to the team "", and lose their models. */
+static void write_details(const struct mst_accounts *a, const struct mst_month_account *month,
+                          struct mst_json_writer *w)
+{
+    uint32_t teams_bytes;
+    const uint32_t count = teams_with_room(month, &teams_bytes);
+    const uint32_t bytes =
+        MST_MIN(MST_DETAILED_MONTH_BYTES - teams_bytes, (uint32_t)MST_MONTH_DETAILS_BYTES);
+    int64_t n[NUMBERS_MAX];
+    mst_jw_object_begin(w);
+    mst_jw_put_int(w, "seconds", month->detailed_s);
+    mst_jw_put_array(w, "models");
+    MST_EACH_ITEM (model, month->models)
+        mst_jw_str(w, mst_sym_str(a->syms, *model));
+    mst_jw_array_end(w);
+    write_numbers(MST_STR("capacity"), n, put_uses(month, &month->capacity, n), w);
+    mst_jw_put_object(w, "teams");
+    struct mst_team_row rest = { .name = MST_SYM_EMPTY };
+    for (uint32_t i = 0; i < month->teams.n; i++) {
+        const struct mst_team_row *team = month->teams.v[i];
+        if (i < count && team->name != MST_SYM_EMPTY && w->out->n < bytes) {
+            write_team_details(a, month, team, w);
+            continue;
+        }
+        rest.waited_jobs += team->waited_jobs;
+        rest.wait_seconds += team->wait_seconds;
+        rest.lost_gpu_seconds += team->lost_gpu_seconds;
+    }
+    write_team_details(a, month, &rest, w);
+    mst_jw_object_end(w);
+    mst_jw_object_end(w);
+}
+
+static bool has_details(const struct mst_month_account *month)
+{
+    MST_EACH_ITEM (team, month->teams)
+        if ((*team)->waited_jobs || (*team)->lost_gpu_seconds > 0)
+            return true;
+    return month->detailed_s || month->models.n || month->capacity.n;
+}
+
+static void write_month_key(int64_t from_s, const char *suffix, struct mst_json_writer *w)
 {
     MST_AUTO(mst_buf) text = { 0 };
     mst_time_print(from_s, 0, &text);
-    mst_jw_key_str(w, (struct mst_str){ text.p, strlen("2026-03") });
+    text.n = MONTH_NAME_BYTES;
+    mst_buf_text(&text, suffix);
+    mst_jw_key_str(w, mst_buf_span(&text));
+}
+
+static void write_month_keys(const struct mst_accounts *a, const struct mst_month_account *month,
+                             struct mst_json_writer *w)
+{
+    MST_AUTO(mst_buf) text = { 0 }, details = { 0 };
+    if (month->closed.n) {
+        mst_buf_str(&text, mst_buf_span(&month->closed));
+        mst_buf_str(&details, mst_buf_span(&month->closed_details));
+    } else {
+        if (has_details(month))
+            write_details(a, month, &(struct mst_json_writer){ .out = &details });
+        write_month(a, month, (uint32_t)details.n, &(struct mst_json_writer){ .out = &text });
+    }
+    write_month_key(month->from_s, "", w);
+    mst_jw_str(w, mst_buf_span(&text));
+    if (!details.n)
+        return;
+    write_month_key(month->from_s, DETAILS_SUFFIX, w);
+    mst_jw_str(w, mst_buf_span(&details));
 }
 
 void mst_accounts_write(const struct mst_accounts *a, struct mst_json_writer *w)
@@ -267,19 +493,15 @@ void mst_accounts_write(const struct mst_accounts *a, struct mst_json_writer *w)
     write_head(a, &(struct mst_json_writer){ .out = &text });
     mst_jw_put_str(w, HEAD_KEY, mst_buf_span(&text));
     MST_EACH_ITEM (from_s, a->expired) {
-        write_month_key(*from_s, w);
+        if (find_month(a, *from_s)) /* It has begun anew. */
+            continue;
+        write_month_key(*from_s, "", w);
+        mst_jw_null(w);
+        write_month_key(*from_s, DETAILS_SUFFIX, w);
         mst_jw_null(w);
     }
-    MST_EACH_ITEM (month, a->months) {
-        if (!(*month)->changed)
-            continue;
-        text.n = 0;
-        if ((*month)->closed.n)
-            mst_buf_str(&text, mst_buf_span(&(*month)->closed));
-        else
-            write_month(a, *month, &(struct mst_json_writer){ .out = &text });
-        write_month_key((*month)->from_s, w);
-        mst_jw_str(w, mst_buf_span(&text));
-    }
+    MST_EACH_ITEM (month, a->months)
+        if ((*month)->changed)
+            write_month_keys(a, *month, w);
     mst_jw_object_end(w);
 }

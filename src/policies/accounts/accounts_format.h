@@ -4,6 +4,8 @@
  *   accounts.json: {"version":1,"since":TIME,"until":TIME,"gaps":[TIME,TIME,...],
  *                   "interrupted":[JOB,COUNT,MONTH,...]}
  *   2026-03:       {"TEAM":{"USER":[GPU_SECONDS,JOBS,CARRIED,EVICTIONS],...},...}
+ *   2026-03.details: {"seconds":DETAILED,"models":["MODEL",...],"capacity":[PLACE,GPU_SECONDS,...],
+ *                     "teams":{"TEAM":[WAITED_JOBS,WAIT_SECONDS,LOST,PLACE,GPU_SECONDS,...],...}}
  *
  * A TIME is in RFC 3339, and two of them make a gap. JOB, COUNT and MONTH are a hash and its struct
  * mst_interruptions. The user "" has the sums of the team's smallest users, and the team "" those
@@ -11,8 +13,12 @@
  * changed. Other keys are ignored and kept. A change that this reader would misread or undo needs
  * a higher version.
  *
- * Invariants: a month takes about MST_MONTH_BYTES at most. Its teams come first, and share the rest
- *             equally among their users, so that no team's users crowd out those of another.
+ * A PLACE is in `models`, from 1, and 0 is the unknown model. Release 0.12.0 leaves the details as
+ * they are, so they may cover only a part of their month, or outlast it.
+ *
+ * Invariants: a month takes about MST_MONTH_BYTES at most, and MST_DETAILED_MONTH_BYTES with its
+ *             details. Its teams come first, and then their details. They share the rest equally
+ *             among their users, so that no team's users crowd out those of another.
  */
 #ifndef MST_ACCOUNTS_FORMAT_H
 #define MST_ACCOUNTS_FORMAT_H
@@ -22,7 +28,12 @@
 
 #define MST_ACCOUNTS_NAME "muster-accounts"
 
-enum { MST_MONTH_BYTES = 50000, MST_MONTH_USERS_BYTES = 40000 };
+enum {
+    MST_MONTH_BYTES = 50000,
+    MST_MONTH_USERS_BYTES = 40000,
+    MST_MONTH_DETAILS_BYTES = 24000,
+    MST_DETAILED_MONTH_BYTES = 56000,
+};
 
 /*
  * Reads a ConfigMap into `out`, which must be empty. One without data leaves it so.
