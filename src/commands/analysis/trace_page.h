@@ -1,8 +1,8 @@
 /*
  * trace_page.h - the summary of a trace's runs as one HTML document without scripts.
  */
-#ifndef MST_ANALYSIS_PAGE_H
-#define MST_ANALYSIS_PAGE_H
+#ifndef MST_ANALYSIS_TRACE_PAGE_H
+#define MST_ANALYSIS_TRACE_PAGE_H
 
 #include "analysis/trace_print.h"
 
