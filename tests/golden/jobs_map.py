@@ -377,6 +377,18 @@ class Commands(unittest.TestCase):
                                  muster(server, "history", "--by", "team", "--team", "a", *words).stdout)
             self.assertIn("from the cluster's objects", tenant(server, "history", "--by", "user").stderr)
 
+    def test_a_tenant_gets_the_models_waits_and_losses_of_its_own_team(self):
+        details = {"seconds": HOUR, "models": ["h100", "secret"], "capacity": [1, 28800, 2, 28800],
+                   "teams": {"a": [2, 120, 1800, 1, 10800], "b": [1, 5, 0, 2, 9000]}}
+        detailed = ACCOUNTS | {"data": ACCOUNTS["data"] | {"2027-03.details": json.dumps(details)}}
+        with site([*busy(), detailed]) as server:
+            for words in ["-o", "wide"], ["--by", "model"]:
+                self.assertEqual(tenant(server, "history", "--by", "team", *words).stdout,
+                                 muster(server, "history", "--by", "team", "--team", "a", *words).stdout)
+            page = tenant(server, "history", "-o", "html").stdout
+            self.assertRegex(page, "(?s)only your namespace's teams.*You may not read the queues.*>h100<")
+            self.assertNotRegex(page, "secret|CAPACITY|>ana<")
+
     def test_the_context_names_the_namespace(self):
         with site([*nodes(1), *queues(team("default", 8)), *job("default/x", HOUR, on=[0]), ACCOUNTS]) as server, \
                 rights(server, "/namespaces/default/"):

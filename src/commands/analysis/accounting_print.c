@@ -69,30 +69,56 @@ static double ratio(double part, double whole)
     return whole > 0 ? part / whole : (double)NAN;
 }
 
+struct mst_accounted_figures mst_accounted_figures_of(const struct mst_accounting *a,
+                                                      const struct mst_accounted_total *total)
+{
+    const bool is_stored_row = a->accounts && total != &a->total;
+    const bool only_hours = is_stored_row && a->query.by_model;
+    const bool of_users = (a->accounts && a->query.users) || (is_stored_row && a->query.by_user);
+    const bool has_evictions =
+        a->accounts || (total->jobs && total->jobs_showing_evictions == total->jobs);
+    const bool has_losses = total->lost_gpu_seconds > 0 || !total->lacks_losses;
+    return (struct mst_accounted_figures){
+        .jobs = if_known(!only_hours, total->jobs),
+        .gpu_hours = total->gpu_seconds / 3600,
+        .share = ratio(total->gpu_seconds, total->whole_gpu_seconds),
+        .mean_wait_s = ratio(total->waits_s, total->jobs_with_wait),
+        .evictions = evictions_or_unknown(total->evictions, has_evictions && !only_hours),
+        .lost_gpu_hours =
+            if_known(has_losses && !only_hours && !of_users, total->lost_gpu_seconds / 3600),
+    };
+}
+
+struct mst_str mst_month_text(int64_t unix_s, struct mst_arena *arena)
+{
+    const struct mst_date date = mst_date_of(unix_s);
+    return mst_arena_printf(arena, "%04d-%02d", (int)date.year, (int)date.month);
+}
+
 static void put_total(const struct printer *p, const struct mst_accounted_total *total,
                       row_writer *put)
 {
     const struct mst_accounting_query *query = &p->a->query;
     const bool overall = total == &p->a->total, stored = p->a->accounts;
-    const bool has_evictions = total->jobs && total->jobs_showing_evictions == total->jobs;
-    const struct mst_date date = mst_date_of(total->month_ms / 1000);
-    const struct mst_str month =
-        mst_arena_printf(&p->sheet->scratch, "%04d-%02d", (int)date.year, (int)date.month);
+    const bool lacks_waits = stored && (query->by_user || !p->a->total.jobs_with_wait);
+    const struct mst_accounted_figures figures = mst_accounted_figures_of(p->a, total);
+    const struct mst_str month = mst_month_text(total->month_ms / 1000, &p->sheet->scratch);
     const struct mst_sheet_cell cells[] = {
         { "MONTH", "month", .text = month, .hidden = overall || !query->by_month },
         { "TEAM", "team", .text = total->team, .hidden = overall || !query->by_team },
         { "USER", "user", .text = total->user, .hidden = overall || !query->by_user },
-        { "JOBS", "jobs", MST_SHEET_NUMBER, .number = total->jobs },
-        { "GPU-HOURS", "gpuHours", MST_SHEET_HOURS, .number = total->gpu_seconds / 3600 },
-        { "SHARE", "share", MST_SHEET_SHARE,
-          .number = ratio(total->gpu_seconds, total->whole_gpu_seconds), .hidden = overall },
-        { "MEAN-WAIT", "meanWaitSeconds", MST_SHEET_SECONDS,
-          .number = ratio(total->waits_s, total->jobs_with_wait), .hidden = stored && p->table },
-        { "EVICTIONS", "evictions", MST_SHEET_NUMBER,
-          .number = evictions_or_unknown(total->evictions, stored || has_evictions) },
+        { "MODEL", "model", .text = total->model, .hidden = overall || !query->by_model },
+        { "JOBS", "jobs", MST_SHEET_NUMBER, .number = figures.jobs },
+        { "GPU-HOURS", "gpuHours", MST_SHEET_HOURS, .number = figures.gpu_hours },
+        { "SHARE", "share", MST_SHEET_SHARE, .number = figures.share, .hidden = overall },
+        { "MEAN-WAIT", "meanWaitSeconds", MST_SHEET_SECONDS, .number = figures.mean_wait_s,
+          .hidden = lacks_waits && p->table },
+        { "EVICTIONS", "evictions", MST_SHEET_NUMBER, .number = figures.evictions },
         { "UNFINISHED", "unfinishedGPUHours", MST_SHEET_HOURS,
           .number = if_known(!stored, total->unfinished_gpu_seconds / 3600),
           .hidden = p->narrow || (stored && p->table) },
+        { "LOST", "lostGPUHours", MST_SHEET_HOURS, .number = figures.lost_gpu_hours,
+          .hidden = p->narrow },
     };
     put(p->sheet, cells, MST_COUNT(cells));
 }
@@ -148,6 +174,20 @@ static void note_missing_columns(const struct printer *p)
         note(p, "No job has GPUs; Slurm records them only if AccountingStorageTRES has gres/gpu");
 }
 
+static void note_models(const struct printer *p)
+{
+    const struct mst_trace *trace = p->a->trace;
+    if (trace->format == MST_TRACE_LOG)
+        note(p, "The log names no GPU models; the scheduler's accounts have them");
+    else if (trace->format == MST_TRACE_OBJECTS)
+        note(p, "A job's GPU model is known if it selects one, or if the input has its Nodes");
+    else if (trace->format == MST_TRACE_PROMETHEUS)
+        note(p, "A job's GPU model is known only if a label of its pods names one");
+    else if (!trace->models.list.n)
+        note(p, "No column names the GPU models; export typed TRES such as gres/gpu:h100, or add "
+                "--trace-column gpu_model=TITLE");
+}
+
 static void note_unfinished(const struct printer *p)
 {
     MST_AUTO(mst_buf) text = { 0 };
@@ -173,6 +213,28 @@ static const char *time_text(const struct printer *p, int64_t unix_s)
 
 #define NOTE(p, ...) note((p), mst_arena_printf(&(p)->sheet->scratch, __VA_ARGS__).p)
 
+/* Release 0.12.0 kept no details, and a rollback to it leaves part of a month without them. */
+static void note_details(const struct printer *p)
+{
+    const struct mst_accounts *accounts = p->a->accounts;
+    MST_AUTO(mst_buf) lacking = {};
+    MST_EACH_ITEM (month, accounts->months) {
+        if (!mst_period_has_month(p->a->query.period, (*month)->from_s) ||
+            mst_month_is_detailed(accounts, *month))
+            continue;
+        const struct mst_str name = mst_month_text((*month)->from_s, &p->sheet->scratch);
+        if ((*month)->detailed_s)
+            NOTE(p, "They have models, waits and lost hours for only %.0f%% of their time in %s.",
+                 floor(100 * ratio((double)(*month)->detailed_s,
+                                   (double)mst_month_counted_s(accounts, *month))),
+                 name.p);
+        else
+            mst_buf_printf(&lacking, "%s%s", lacking.n ? ", " : "", name.p);
+    }
+    if (lacking.n)
+        NOTE(p, "They have no models, waits or lost hours in %.*s.", MST_ARG(lacking));
+}
+
 static void note_accounts(const struct printer *p)
 {
     const struct mst_accounts *accounts = p->a->accounts;
@@ -191,6 +253,9 @@ static void note_accounts(const struct printer *p)
         if (gap->until_s * 1000 > period.from_ms && gap->from_s * 1000 < period.until_ms)
             NOTE(p, "Warning: they were not kept from %s to %s, and lack what ended in that time.",
                  time_text(p, gap->from_s), time_text(p, gap->until_s));
+    const bool has_details = p->a->total.jobs_with_wait || p->a->total.lost_gpu_seconds > 0;
+    if (p->a->query.by_model || (has_details && !p->a->query.by_user))
+        note_details(p);
     if (p->a->has_others)
         note(p, "A month has room for 1,000 users, so the smallest of a team share the "
                 "row " MST_ACCOUNTING_OTHERS ". It can include hours of those who have a row.");
@@ -214,6 +279,8 @@ static void put_notes(const struct printer *p)
     }
     if (trace->jobs.n)
         note_missing_columns(p);
+    if (trace->jobs.n && p->a->query.by_model)
+        note_models(p);
     if (p->a->total.unfinished_jobs)
         note_unfinished(p);
     if (!trace->jobs.n && !trace->remarks.n)
@@ -279,6 +346,12 @@ void mst_accounting_print(const struct mst_accounting *accounting, mst_sheet_for
     if (table)
         put_table(&p, out);
     put_notes(&p);
+}
+
+void mst_accounting_notes(const struct mst_accounting *accounting, struct mst_buf *out)
+{
+    MST_AUTO(mst_sheet) sheet = { .format = MST_SHEET_TABLE };
+    put_notes(&(struct printer){ accounting, &sheet, .notes = out });
 }
 
 void mst_accounting_print_names(const struct mst_accounting *accounting, struct mst_buf *out)

@@ -9,8 +9,7 @@
 #include "config/queue_args.h"
 #include "teams/store.h"
 
-/* MST_TEAM_NONE if the team has no leaf. */
-static uint32_t leaf_of(const struct mst_team_tree *tree, struct mst_str team)
+uint32_t mst_job_team_leaf(const struct mst_team_tree *tree, struct mst_str team)
 {
     MST_AUTO(mst_arena) arena = { 0 };
     if (!tree || !team.n)
@@ -64,7 +63,7 @@ struct mst_job_teams mst_job_teams_add(const struct mst_trace *trace, struct mst
             (void)mst_team_store_object(store, &scenario->docs.v[i].object, true);
     const struct mst_team_tree *tree = mst_team_store_tree(store);
     for (uint32_t i = 0; i < count; i++) {
-        const uint32_t leaf = leaf_of(tree, trace->teams.list.v[i].text);
+        const uint32_t leaf = mst_job_team_leaf(tree, trace->teams.list.v[i].text);
         if (leaf != MST_TEAM_NONE) {
             out.namespaces[i] = add_namespace(scenario, i, tree->teams.v[leaf].name);
             continue;

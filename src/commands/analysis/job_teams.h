@@ -8,6 +8,7 @@
 
 #include "config/config.h"
 #include "manifest/scenario.h"
+#include "teams/tree.h"
 #include "trace/trace.h"
 
 /* Zero-initialised: queues are off. */
@@ -17,9 +18,11 @@ struct mst_job_teams {
 };
 
 /*
- * A team selects the leaf of its name in lower case, else the one that lists a namespace of that
- * name. Adds the namespaces to the scenario, in whose arena the result lives.
+ * Returns the leaf of the team's name in lower case, else the one that lists a namespace of that
+ * name, else MST_TEAM_NONE. The tree may be NULL.
  */
+uint32_t mst_job_team_leaf(const struct mst_team_tree *tree, struct mst_str team);
+/* Adds a namespace for each such leaf to the scenario, in whose arena the result lives. */
 struct mst_job_teams mst_job_teams_add(const struct mst_trace *trace, struct mst_scenario *scenario,
                                        const struct mst_config *config);
 

@@ -2,9 +2,11 @@
  * cmd_history.c - muster history: the jobs that have run, and what they have used.
  */
 #include "analysis/accounting_print.h"
+#include "analysis/report_page.h"
 #include "api/names.h"
 #include "cli/jobs_map_fetch.h"
 #include "cli/live.h"
+#include "cli/report_queues.h"
 #include "cli/stored_accounts.h"
 #include "cli/trace_input.h"
 #include "client/clock.h"
@@ -78,6 +80,19 @@ static uint32_t wanted_results(const struct mst_args *args)
     return results;
 }
 
+static bool wants_report(const struct mst_args *args)
+{
+    return strcmp(mst_args_text(args, "output", ""), "html") == 0;
+}
+
+static void read_keys(const char *list, struct mst_accounting_query *out)
+{
+    out->by_month |= mst_accounting_lists(MST_STR("month"), list);
+    out->by_team |= mst_accounting_lists(MST_STR("team"), list);
+    out->by_user |= mst_accounting_lists(MST_STR("user"), list);
+    out->by_model |= mst_accounting_lists(MST_STR("model"), list);
+}
+
 static int read_query(const struct mst_args *args, struct mst_accounting_query *out)
 {
     *out = (struct mst_accounting_query){ .ns = mst_args_text(args, "namespace", NULL),
@@ -85,18 +100,20 @@ static int read_query(const struct mst_args *args, struct mst_accounting_query *
                                           .users = mst_args_text(args, "user", NULL),
                                           .teams = mst_args_text(args, "team", NULL),
                                           .results = wanted_results(args) };
-    MST_EACH_ITEM (given, args->given) {
-        if (strcmp(given->flag->name, "by") != 0)
-            continue;
-        out->by_month |= strcmp(given->value, "month") == 0;
-        out->by_team |= strcmp(given->value, "team") == 0;
-        out->by_user |= strcmp(given->value, "user") == 0;
-    }
+    MST_EACH_ITEM (given, args->given)
+        if (strcmp(given->flag->name, "by") == 0)
+            read_keys(given->value, out);
     if (!mst_scope_check(args) || !mst_check_no_headers(args))
         return MST_EXIT_BAD_INPUT;
     if (mst_accounting_wants_totals(out) && strcmp(mst_args_text(args, "output", ""), "name") == 0)
         return mst_usage_error(args->command, "flag --by: -o name lists jobs, and no totals");
-    return read_period(args, !out->by_month, &out->period); /* Months are those of UTC. */
+    if (wants_report(args) && mst_accounting_wants_totals(out))
+        return mst_usage_error(args->command, "flag --by: -o html has all totals; leave it out");
+    if (!wants_report(args) && mst_args_has(args, "queues"))
+        return mst_usage_error(args->command, "flag --queues: needs -o html");
+    out->by_team |= wants_report(args);
+    const bool has_months = out->by_month || wants_report(args); /* They are those of UTC. */
+    return read_period(args, !has_months, &out->period);
 }
 
 static bool reads_cluster(const struct mst_args *args)
@@ -157,13 +174,25 @@ static int check_query(const struct mst_args *args, const struct mst_accounting_
     return MST_EXIT_OK;
 }
 
-static int answer(const struct mst_args *args, const struct mst_accounting *accounting)
+/* What an answer is made from, besides the query. */
+struct request {
+    const struct mst_args *args;
+    struct mst_live *live;
+    struct mst_report_queues *queues;
+};
+
+static int answer(const struct request *r, const struct mst_accounting *accounting)
 {
+    const struct mst_args *args = r->args;
     MST_AUTO(mst_buf) out = { 0 };
     MST_AUTO(mst_buf) notes = { 0 };
     const char *output = mst_args_text(args, "output", "table");
     if (strcmp(output, "name") == 0) {
         mst_accounting_print_names(accounting, &out);
+        return mst_print(&out);
+    }
+    if (wants_report(args)) {
+        mst_report_page(accounting, r->queues, &out);
         return mst_print(&out);
     }
     mst_sheet_format format = MST_SHEET_TABLE;
@@ -175,11 +204,12 @@ static int answer(const struct mst_args *args, const struct mst_accounting *acco
     return mst_print_table(args, &out, &notes);
 }
 
-static int answer_from_history(const struct mst_args *args, struct mst_live *live,
-                               struct mst_accounting_query query, const char *why_no_accounts)
+static int answer_from_history(const struct request *r, struct mst_accounting_query query,
+                               const char *why_no_accounts)
 {
+    const struct mst_args *args = r->args;
     MST_AUTO(mst_trace) trace = { 0 };
-    int code = read_history(args, live, &query, &trace);
+    int code = read_history(args, r->live, &query, &trace);
     if (!code && trace.lacks_zones) /* The table shows such dates as they are written. */
         code = read_period(args, false, &query.period);
     if (!code)
@@ -188,7 +218,8 @@ static int answer_from_history(const struct mst_args *args, struct mst_live *liv
         return code;
     MST_AUTO(mst_accounting) accounting = mst_accounting_of(&trace, &query);
     accounting.why_no_accounts = why_no_accounts;
-    return answer(args, &accounting);
+    r->queues->lacks_hours = reads_cluster(args) && !mst_setup_queues_file(args);
+    return answer(r, &accounting);
 }
 
 /* Returns NULL if accounts could answer the query. */
@@ -201,6 +232,9 @@ static const char *beyond_accounts(const struct mst_args *args,
     if (mst_args_has(args, "user-label"))
         return "The scheduler's accounts have its own choice of users, so with --user-label this "
                "comes from the cluster's objects.";
+    if (query->by_model && (query->by_user || query->users))
+        return "The scheduler's accounts know models by team, but not by user, so this comes from "
+               "the cluster's objects.";
     if (!mst_period_has_whole_months(query->period))
         return "The scheduler's accounts have only whole months of UTC, such as --since 2026-03, "
                "so this comes from the cluster's objects.";
@@ -216,18 +250,19 @@ static bool is_about_teams(const struct mst_args *args, struct mst_accounting_qu
 }
 
 /* Returns false if that ConfigMap has no accounts. Otherwise it sets the exit code. */
-static bool answer_tenant(const struct mst_args *args, struct mst_live *live,
-                          struct mst_accounting_query query, int *ret_code)
+static bool answer_tenant(const struct request *r, struct mst_accounting_query query, int *ret_code)
 {
+    struct mst_live *live = r->live;
     MST_AUTO(mst_stored_jobs_map) own = { 0 };
     MST_AUTO(mst_stored_accounts) stored = { .accounts.syms = mst_syms_new() };
-    if (!mst_jobs_map_fetch(live, mst_jobs_map_namespace(live, args), &own) ||
+    if (!mst_jobs_map_fetch(live, mst_jobs_map_namespace(live, r->args), &own) ||
         !mst_jobs_map_accounts(&own, &stored.accounts))
         return false;
     query.ns = NULL;
     MST_AUTO(mst_accounting) accounting = mst_accounting_of_accounts(&stored.accounts, &query);
     accounting.now_s = own.head.at_s; /* The copy's age is no sign of a silent scheduler. */
-    *ret_code = answer(args, &accounting);
+    accounting.only_own_teams = r->queues->lacks_hours = true;
+    *ret_code = answer(r, &accounting);
     mst_jobs_map_tell_age(live,
                           "you may not read the accounts, so these are only the namespace's "
                           "teams,",
@@ -235,9 +270,10 @@ static bool answer_tenant(const struct mst_args *args, struct mst_live *live,
     return true;
 }
 
-static int answer_totals(const struct mst_args *args, struct mst_live *live,
-                         struct mst_accounting_query query)
+static int answer_totals(const struct request *r, struct mst_accounting_query query)
 {
+    const struct mst_args *args = r->args;
+    struct mst_live *live = r->live;
     struct mst_accounting_query in_utc = query;
     int code = read_period(args, false, &in_utc.period);
     if (code)
@@ -245,28 +281,32 @@ static int answer_totals(const struct mst_args *args, struct mst_live *live,
     const char *beyond = beyond_accounts(args, &in_utc);
     const bool about_teams = is_about_teams(args, in_utc);
     if (beyond && !about_teams)
-        return answer_from_history(args, live, query, beyond);
+        return answer_from_history(r, query, beyond);
     MST_AUTO(mst_stored_accounts) stored = { 0 };
     code = mst_stored_accounts_fetch(live, args, &stored);
-    if (code || (stored.forbidden && about_teams && answer_tenant(args, live, in_utc, &code)))
+    if (code || (stored.forbidden && about_teams && answer_tenant(r, in_utc, &code)))
         return code;
     if (beyond || stored.lack)
-        return answer_from_history(args, live, query, beyond ? beyond : stored.lack);
+        return answer_from_history(r, query, beyond ? beyond : stored.lack);
     MST_AUTO(mst_accounting) accounting = mst_accounting_of_accounts(&stored.accounts, &in_utc);
     accounting.now_s = mst_client_server_time(live->client);
-    return answer(args, &accounting);
+    return answer(r, &accounting);
 }
 
 static int run(const struct mst_args *args)
 {
     MST_AUTO(mst_live) live = { .wants_history = true, .confined = true };
     struct mst_accounting_query query;
-    const int code = read_query(args, &query);
+    MST_AUTO(mst_fetched_queues) queues = {};
+    const struct request r = { args, &live, &queues.queues };
+    int code = read_query(args, &query);
+    if (!code && wants_report(args))
+        code = mst_report_queues_fetch(&live, args, reads_cluster(args), &queues);
     if (code)
         return code;
     if (mst_accounting_wants_totals(&query) && !mst_args_has(args, "trace"))
-        return answer_totals(args, &live, query);
-    return answer_from_history(args, &live, query, NULL);
+        return answer_totals(&r, query);
+    return answer_from_history(&r, query, NULL);
 }
 
 static const struct mst_flag flags[] = {
@@ -290,16 +330,17 @@ static const struct mst_flag flags[] = {
       .arg = "TIME",
       .help = "only what ran before this time; a date stands for its first moment" },
     { .name = "by",
-      .arg = "KEY",
-      .values = "user|team|month",
+      .arg = "KEY,...",
+      .values = "user|team|month|model",
+      .list = true,
       .repeats = true,
-      .help = "print totals instead of jobs; may be given more than once" },
+      .help = "print totals instead of jobs, as in month,team; may be given more than once" },
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
-      .values = "table|wide|json|csv|name",
+      .values = "table|wide|json|csv|name|html",
       .help = "output format (default table); wide adds the submission, the end and a task's pod,\n"
-              "or to totals the unfinished GPU hours" },
+              "or to totals the unfinished and lost GPU hours; html is the monthly report" },
     MST_NO_HEADERS_FLAG,
     { .name = "trace",
       .letter = 'f',
@@ -310,6 +351,12 @@ static const struct mst_flag flags[] = {
       .help = "read this history instead of the cluster: the scheduler's log, an export of\n"
               "Prometheus, kubectl or sacct, or any other file of muster simulate --trace;\n"
               "several files of one format may follow" },
+    { .name = "queues",
+      .arg = "FILE|SOURCE",
+      .file = true,
+      .help = "the allocations for -o html: those of a queues.yaml or the chart's values.yaml, or\n"
+              "the cluster's from the source ConfigMap, Volcano or KAI; none leaves them out\n"
+              "(default: the cluster's, unless -f names a file)" },
     { .name = "user-label",
       .arg = "KEY",
       .help = "the pod label that names the user, if you have set queues.userLabel" },
@@ -350,6 +397,7 @@ const struct mst_command mst_command_history = {
                 "  muster history --state failed,timeout -o name\n"
                 "  muster history --by user --since 2026-03 --until 2026-04\n"
                 "  muster history -f logs/*.log --by month --by team -o csv\n"
+                "  muster history --since 2026-01 --until 2026-04 -o html >report.html\n"
                 "  muster history --trace examples/trace/sacct.txt\n",
     .plugin = true,
     .run = run,

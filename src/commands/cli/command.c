@@ -207,7 +207,7 @@ int mst_print_table(const struct mst_args *args, const struct mst_buf *table,
 bool mst_check_no_headers(const struct mst_args *args)
 {
     const char *output = mst_args_text(args, "output", "table");
-    if (!mst_args_has(args, "no-headers") || !mst_is_alternative("json|yaml|name", output))
+    if (!mst_args_has(args, "no-headers") || !mst_is_alternative("json|yaml|name|html", output))
         return true;
     mst_usage_error(args->command, "flag --no-headers: -o %s has no headers", output);
     return false;

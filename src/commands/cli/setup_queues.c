@@ -71,11 +71,33 @@ static bool unwrap_values(struct mst_setup *setup, struct mst_buf *text)
     return setup->queues_config != NULL;
 }
 
+struct mst_team_tree *mst_setup_queues_tree(struct mst_setup *setup, const struct mst_args *args,
+                                            struct mst_buf *ret_text)
+{
+    const char *path = mst_setup_queues_file(args);
+    struct mst_err err;
+    if (mst_file_read(path, ret_text, &err)) {
+        mst_usage_error(args->command,
+                        "flag --queues: %s; give a file, ConfigMap, Volcano, KAI or none",
+                        err.text);
+        return NULL;
+    }
+    setup->diags.file = mst_str_of(path);
+    setup->diags.object = MST_STR_NONE;
+    if (!unwrap_values(setup, ret_text))
+        return NULL;
+    const struct mst_str text = mst_buf_span(ret_text);
+    struct mst_team_tree *tree = mst_team_document_read(setup->syms, text, &setup->diags);
+    mst_setup_show_diags(setup);
+    if (!tree && foreign_advice(text))
+        mst_print_error("muster: flag --queues: %s\n", foreign_advice(text));
+    return tree;
+}
+
 int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args)
 {
     const char *path = mst_setup_queues_file(args);
     MST_AUTO(mst_buf) text = { 0 };
-    struct mst_err err;
     const char *ns = mst_args_text(args, "scheduler-namespace", NULL);
     if (ns && !mst_name_ok(MST_NAME_LABEL, mst_str_of(ns)))
         return mst_usage_error(args->command,
@@ -90,19 +112,7 @@ int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args)
         apply_values(setup, !path);
     if (!path)
         return MST_EXIT_OK;
-    if (mst_file_read(path, &text, &err))
-        return mst_usage_error(args->command,
-                               "flag --queues: %s; give a file, ConfigMap, Volcano, KAI or none",
-                               err.text);
-    setup->diags.file = mst_str_of(path);
-    setup->diags.object = MST_STR_NONE;
-    if (!unwrap_values(setup, &text))
-        return MST_EXIT_BAD_INPUT;
-    struct mst_team_tree *tree =
-        mst_team_document_read(setup->syms, mst_buf_span(&text), &setup->diags);
-    mst_setup_show_diags(setup);
-    if (!tree && foreign_advice(mst_buf_span(&text)))
-        mst_print_error("muster: flag --queues: %s\n", foreign_advice(mst_buf_span(&text)));
+    struct mst_team_tree *tree = mst_setup_queues_tree(setup, args, &text);
     if (!tree)
         return MST_EXIT_BAD_INPUT;
     setup->queues_use_pools = tree->pools_line != 0;

@@ -29,9 +29,13 @@
     }
 
 struct mst_setup;
+struct mst_team_tree;
 
 /* The path that --queues names; NULL for a source, or without the flag. */
 const char *mst_setup_queues_file(const struct mst_args *args);
+/* Reads that file. Returns a tree that the caller frees, or NULL after it has printed why not. */
+struct mst_team_tree *mst_setup_queues_tree(struct mst_setup *setup, const struct mst_args *args,
+                                            struct mst_buf *ret_text);
 /* Before the objects are loaded: checks and adds that file. Returns an exit code, like the next. */
 int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args);
 /* After that: changes the configuration and its text, or warns of queues that stay unused. */

@@ -68,18 +68,28 @@ static const char *take(const struct fetching *f, struct mst_str ns, struct mst_
         .p;
 }
 
+int mst_scheduler_namespace_find(struct mst_live *live, const struct mst_args *args,
+                                 struct mst_syms *syms, struct mst_arena *arena,
+                                 struct mst_str *out)
+{
+    *out = mst_str_of(mst_args_text(args, "scheduler-namespace", "kube-system"));
+    if (!mst_name_ok(MST_NAME_LABEL, *out))
+        return mst_usage_error(args->command,
+                               "flag --scheduler-namespace: \"%s\" is not a namespace name",
+                               out->p);
+    const int code = live->client ? MST_EXIT_OK : mst_live_connect(live, args, NULL);
+    if (code || mst_args_has(args, "scheduler-namespace"))
+        return code;
+    return find_namespace(&(struct fetching){ .live = live, .arena = arena }, syms, out);
+}
+
 int mst_stored_accounts_fetch(struct mst_live *live, const struct mst_args *args,
                               struct mst_stored_accounts *out)
 {
     struct fetching f = { .live = live, .arena = &out->arena };
-    struct mst_str ns = mst_str_of(mst_args_text(args, "scheduler-namespace", "kube-system"));
-    if (!mst_name_ok(MST_NAME_LABEL, ns))
-        return mst_usage_error(args->command,
-                               "flag --scheduler-namespace: \"%s\" is not a namespace name", ns.p);
+    struct mst_str ns;
     out->accounts.syms = mst_syms_new();
-    int code = mst_live_connect(live, args, NULL);
-    if (!code && !mst_args_has(args, "scheduler-namespace"))
-        code = find_namespace(&f, out->accounts.syms, &ns);
+    int code = mst_scheduler_namespace_find(live, args, out->accounts.syms, f.arena, &ns);
     if (!code)
         code = fetch(&f, ns, MST_ACCOUNTS_NAME);
     if (code)

@@ -15,6 +15,10 @@ struct mst_stored_accounts {
     struct mst_arena arena;
 };
 
+/* Connects `live`, and finds the scheduler's namespace. Returns an exit code. */
+int mst_scheduler_namespace_find(struct mst_live *live, const struct mst_args *args,
+                                 struct mst_syms *syms, struct mst_arena *arena,
+                                 struct mst_str *out);
 /* Connects `live`. Returns an exit code, which is MST_EXIT_OK also with a `lack`. */
 int mst_stored_accounts_fetch(struct mst_live *live, const struct mst_args *args,
                               struct mst_stored_accounts *out);

@@ -78,11 +78,18 @@ static void copy_own_accounts(const struct mst_jobs_map *map, struct mst_account
     MST_EACH_ITEM (month, all->months) {
         struct mst_month_account *own = mst_accounts_month(out, (*month)->from_s);
         own->changed = true;
+        own->detailed_s = (*month)->detailed_s;
         MST_EACH_ITEM (team, (*month)->teams) {
             if (!has_leaf(map, mst_sym_str(all->syms, (*team)->name)))
                 continue;
             const struct mst_account_sums total = mst_team_row_total(*team);
             mst_account_sums_add(mst_accounts_row(out, own, (*team)->name, MST_SYM_EMPTY), &total);
+            struct mst_team_row *copy = mst_accounts_team(out, own, (*team)->name);
+            copy->waited_jobs = (*team)->waited_jobs;
+            copy->wait_seconds = (*team)->wait_seconds;
+            copy->lost_gpu_seconds = (*team)->lost_gpu_seconds;
+            MST_EACH_ITEM (use, (*team)->models)
+                mst_accounts_add_model_use(out, own, copy, *use);
         }
     }
 }

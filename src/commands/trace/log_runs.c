@@ -130,7 +130,7 @@ static void add_stint(struct mst_parts *all, int64_t from_s, int64_t to_s, doubl
 {
     if (gpu_seconds > 0)
         mst_vec_push(&all->stints,
-                     (struct mst_trace_stint){ from_s * 1000, to_s * 1000, gpu_seconds, false });
+                     (struct mst_trace_stint){ from_s * 1000, to_s * 1000, gpu_seconds, false, 0 });
 }
 
 static bool was_resized_earlier(const struct run *run)
@@ -301,7 +301,7 @@ static void add_evictions(struct mst_parts *all, const struct run *run, struct m
             continue;
         counted_s = e->at_s;
         mst_vec_push(&all->stints,
-                     (struct mst_trace_stint){ e->at_s * 1000, e->at_s * 1000, 0, true });
+                     (struct mst_trace_stint){ e->at_s * 1000, e->at_s * 1000, .evicted = true });
         part->eviction_count++;
     }
     if (part->eviction_count && part->end == MST_END_EVICTED)

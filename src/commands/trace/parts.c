@@ -290,6 +290,7 @@ void mst_parts_read(struct mst_trace_reader *r, mst_trace_format format,
     mst_map_done(&all.owners);
     mst_map_done(&all.admitted);
     mst_map_done(&all.claims);
+    mst_map_done(&all.node_models);
     mst_arena_done(&all.arena);
     mst_arena_done(&all.scratch);
     mst_syms_free(all.syms);

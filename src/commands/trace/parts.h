@@ -38,7 +38,7 @@ struct mst_part_claim {
 struct mst_part {
     mst_part_kind kind;
     struct mst_str ns, name, owner_kind, owner, group, queue, user, model, priority;
-    struct mst_str cluster, partition;
+    struct mst_str cluster, partition, node;
     struct mst_str launched_as;            /* a launcher's job, as in "SkyPilot/NAME" */
     struct mst_str driver_name;            /* of an executor: the pod that owns it */
     const struct mst_part *driver;         /* a part of that name; may be NULL */
@@ -62,6 +62,7 @@ struct mst_part {
     struct mst_sightings seen;
     MST_LIST(struct mst_part_claim) claims;
     bool created_is_first_seen, ended_unseen, never_preempts, other_devices;
+    bool mixes_models; /* of a sum of parts */
     bool has_launcher; /* The times include pods without GPUs, which may have run for longer. */
     bool is_driver;    /* The pod owns executors. */
     bool is_array;     /* a Job with more completions than pods at once, and no gang */
@@ -83,6 +84,7 @@ struct mst_parts {
     struct mst_map owners;           /* likewise, for objects of other kinds */
     struct mst_map admitted;         /* the keys of the Workloads' owners */
     struct mst_map claims;           /* the GPUs of each claim and template; see parts_claims.h */
+    struct mst_map node_models;      /* for accounting: from a Node's name to a struct mst_str */
     struct mst_arena arena, scratch; /* The sources reset `scratch` for each record. */
 };
 

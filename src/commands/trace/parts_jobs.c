@@ -39,7 +39,7 @@ struct job {
     double work;
     int64_t later_waits_s;                                 /* of the attempts after the first */
     const struct mst_workload_part *members, *members_end; /* only of an application */
-    bool still_runs;
+    bool still_runs, mixes_models;
     bool completed;  /* Deleted pods were added. */
     bool ran_unseen; /* as in mst_trace_record */
 };
@@ -249,8 +249,8 @@ static void complete_record(const struct workload *w, int64_t past_s)
     if (past_s) {
         const int64_t until_ms = job->first.started_s * 1000;
         const double work = (double)past_s * weight_of(&job->largest);
-        mst_vec_push(&trace->stints,
-                     (struct mst_trace_stint){ until_ms - past_s * 1000, until_ms, work, true });
+        mst_vec_push(&trace->stints, (struct mst_trace_stint){ until_ms - past_s * 1000, until_ms,
+                                                               work, true, work });
     }
     for (uint32_t i = job->first_stint; i < job->last.first_stint + job->last.stint_count; i++)
         mst_vec_push(&trace->stints, w->stints.v[i]);
@@ -298,7 +298,7 @@ static void finish_job(struct workload *w)
         MST_SCRATCH(all, "%.3f", size->partition.n && !r->accounting ? ceil(gpus) : gpus),
         MST_SCRATCH(all, "%.0f", size->amounts[MST_TRACE_CPU]),
         MST_SCRATCH(all, "%.0f", size->amounts[MST_TRACE_MEMORY]),
-        size->model,
+        r->accounting && job->mixes_models ? MST_STR_NONE : size->model,
         mst_str_has_prefix(size->priority, "system-") ? MST_STR("1000000000") : size->priority,
         MST_SCRATCH(all, "%u", size->limit_s),
         size->user.n ? size->user : size->ns,
@@ -339,6 +339,14 @@ static void add_deleted_pods(struct workload *w, struct attempt *attempt)
     w->job.completed = true;
 }
 
+/* An eviction is dated by the last stint. */
+static void end_stints(struct workload *w, mst_part_end end, double work)
+{
+    struct mst_trace_stint *last = &w->stints.v[w->stints.n - 1];
+    last->evicted = end == MST_END_EVICTED;
+    last->lost_work = last->evicted ? work : 0;
+}
+
 static void add_attempt(struct workload *w, struct attempt *attempt)
 {
     struct job *job = &w->job;
@@ -347,7 +355,7 @@ static void add_attempt(struct workload *w, struct attempt *attempt)
         finish_job(w);
     if (!w->has_tasks)
         add_deleted_pods(w, attempt);
-    w->stints.v[w->stints.n - 1].evicted = sum->end == MST_END_EVICTED;
+    end_stints(w, sum->end, attempt->work);
     if (!job->attempts) {
         job->first = *sum;
         job->first_stint = attempt->first_stint;
@@ -358,6 +366,7 @@ static void add_attempt(struct workload *w, struct attempt *attempt)
     if (weight_of(sum) > weight_of(&job->largest))
         job->largest = *sum;
     job->still_runs |= sum->result == MST_TRACE_UNFINISHED;
+    job->mixes_models |= sum->mixes_models || !mst_str_eq(sum->model, job->first.model);
     job->attempts++;
     job->work += attempt->work;
     job->last = *attempt;
@@ -377,7 +386,7 @@ static void add_stint(struct workload *w, int64_t from_s, double length_s, doubl
 {
     const int64_t from_ms = from_s * 1000;
     mst_vec_push(&w->stints, (struct mst_trace_stint){ from_ms, from_ms + llround(length_s * 1000),
-                                                       work, false });
+                                                       .work = work });
 }
 
 /* A launcher stays while its workers wait for a restart, and after they have finished. */
@@ -406,6 +415,7 @@ static void add_size(struct mst_part *sum, const struct mst_part *part)
     sum->pods = MST_MIN(sum->pods + part->pods, MST_TRACE_PODS_MAX + 1U);
     if (!mst_str_eq(sum->partition, part->partition))
         sum->partition = MST_STR_NONE;
+    sum->mixes_models |= !mst_str_eq(sum->model, part->model);
     for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++)
         sum->amounts[i] += part->amounts[i];
 }
@@ -558,11 +568,12 @@ static void add_application(struct workload *w, const struct mst_workload_part *
             continue;
         if (!earliest)
             earliest = m->part;
+        const double work_before = attempt.work;
         if (only_time)
             add_stint(w, m->part->started_s, (double)(m->part->ended_s - m->part->started_s), 0);
         else
             join(w, &attempt, m->part);
-        w->stints.v[w->stints.n - 1].evicted = m->part->end == MST_END_EVICTED;
+        end_stints(w, m->part->end, attempt.work - work_before);
         if (only_time)
             continue;
         struct mst_part together = *m->part;
@@ -594,7 +605,8 @@ static void add_application(struct workload *w, const struct mst_workload_part *
                            .last = attempt,
                            .work = attempt.work,
                            .members = first,
-                           .members_end = end };
+                           .members_end = end,
+                           .mixes_models = attempt.sum.mixes_models };
     finish_job(w);
 }
 

@@ -456,14 +456,16 @@ static bool read_partitions(struct row *row, struct mst_str model)
 static void read_model(struct row *row)
 {
     const struct mst_str model = has(row, F_MODEL) ? cell(row, F_MODEL) : row->model;
-    if (row->model.n && read_partitions(row, row->model))
+    const bool accounting = row->r->accounting;
+    if (row->model.n && read_partitions(row, row->model) && !accounting)
         return;
-    if (!model.n || !row->job.amounts[MST_TRACE_GPUS] || row->r->ignores_models ||
-        row->r->accounting)
+    if (!model.n || !row->job.amounts[MST_TRACE_GPUS] || row->r->ignores_models)
+        return;
+    if (accounting && (row->several_models || memchr(model.p, '|', model.n)))
         return;
     if (row->several_models)
         assume(row, "GPUs of several models, replayed on any");
-    else if (row->r->trace->models.list.n > MODELS_MAX)
+    else if (!accounting && row->r->trace->models.list.n > MODELS_MAX)
         assume(row, "over 100 GPU models, so replayed on any");
     else
         row->job.model = 1 + intern(row, &row->r->trace->models, F_MODEL, model);
@@ -488,8 +490,9 @@ static void add_record(struct row *row)
                                             .stint_count = 1,
                                             .result = result,
                                             .lacks_run_time = runs_without_run_time(row) });
+    const bool evicted = result == MST_TRACE_EVICTED;
     mst_vec_push(&trace->stints, (struct mst_trace_stint){ start_ms, start_ms + job->duration_ms, 1,
-                                                           result == MST_TRACE_EVICTED });
+                                                           evicted, .lost_work = evicted });
 }
 
 void mst_trace_row_read(struct mst_trace_reader *r)

@@ -30,7 +30,7 @@ struct mst_trace_job {
     uint32_t priority_class; /* index into `classes` + 1; 0: `priority` counts */
     uint32_t team;           /* index into `teams` */
     uint32_t user;           /* index into `users` + 1; 0: none */
-    uint32_t model;          /* index into `models` + 1; 0: any GPU */
+    uint32_t model;          /* index into `models` + 1; 0: any GPU, or an unknown one */
     uint32_t line;
     uint32_t id;     /* see mst_trace_job_id */
     uint32_t record; /* index into `records`, if the trace has any */
@@ -61,6 +61,7 @@ struct mst_trace_stint {
     int64_t from_ms, to_ms;
     double work; /* Only its ratio to the job's other stints matters. */
     bool evicted;
+    double lost_work; /* of the attempt that the eviction ended; 0: unknown */
 };
 
 /* What accounting needs of a job, and a replay does not. */

@@ -1,0 +1,217 @@
+/*
+ * report_allocations.c - the report's queues against their allocations.
+ *
+ * The period is the one in which the report ends. Its hours count from its beginning and for all
+ * jobs, as the scheduler counts them, so only --until changes them and --team selects the rows.
+ */
+#include <math.h>
+
+#include "analysis/job_teams.h"
+#include "analysis/report_internal.h"
+
+struct section {
+    const struct mst_report *r;
+    const struct mst_team_tree *tree;
+    struct mst_allocation_state state;
+    uint32_t unmatched; /* teams of a history without a queue */
+};
+
+/* ---- the hours ---- */
+
+static void take_spending(struct section *s, const struct mst_spending *spending,
+                          const struct mst_syms *syms)
+{
+    struct mst_syms *own = s->tree->syms;
+    struct mst_spending *to = &s->state.spending;
+    *to = (struct mst_spending){ spending->from_s, spending->recent_from_s,
+                                 .until_s = spending->until_s };
+    MST_EACH_ITEM (row, spending->rows) {
+        struct mst_spent_row *copy =
+            mst_spending_row(to, mst_sym_of(own, mst_sym_str(syms, row->team)),
+                             mst_sym_of(own, mst_sym_str(syms, row->pool)));
+        copy->seconds = row->seconds;
+        copy->recent_seconds = row->recent_seconds;
+    }
+}
+
+static void count_accounts(struct section *s)
+{
+    struct mst_accounts until_end = *s->r->teams->accounts;
+    const int64_t last_ms = s->r->span.until_ms - 1;
+    until_end.until_ns = last_ms * MST_NS_PER_MS;
+    while (until_end.months.n &&
+           until_end.months.v[until_end.months.n - 1]->from_s * 1000 > last_ms)
+        until_end.months.n--;
+    MST_AUTO(mst_spending) spending = mst_accounts_spending(&until_end, &s->state.terms);
+    take_spending(s, &spending, until_end.syms);
+}
+
+/* As in the accounts, the recent time begins with the month before the last. */
+static void count_history(struct section *s, int64_t begins_s)
+{
+    struct mst_spending *spending = &s->state.spending;
+    const int64_t last_s = (s->r->span.until_ms - 1) / 1000;
+    const int64_t recent_s = mst_month_start(mst_month_start(last_s) - 1);
+    *spending = (struct mst_spending){ s->state.period.from_s, MST_MAX(recent_s, begins_s),
+                                       .until_s = last_s + 1 };
+    const struct mst_accounting_query query = {
+        .period = { MST_MIN(spending->from_s, recent_s) * 1000, s->r->span.until_ms },
+        .by_month = true,
+        .by_team = true,
+        .by_model = true,
+    };
+    MST_AUTO(mst_accounting) totals = mst_accounting_again(s->r->teams, &query);
+    MST_AUTO(mst_map) unmatched = {};
+    MST_EACH_ITEM (total, totals.totals) {
+        uint32_t leaf = mst_job_team_leaf(s->tree, total->team);
+        if (leaf == MST_TEAM_NONE) {
+            s->unmatched += mst_map_set(&unmatched, total->team, 0);
+            leaf = s->tree->fallback;
+        }
+        struct mst_spent_row *row = mst_spending_row(spending, s->tree->teams.v[leaf].name,
+                                                     mst_sym_of(s->tree->syms, total->model));
+        row->seconds += total->month_ms >= spending->from_s * 1000 ? total->gpu_seconds : 0;
+        row->recent_seconds += total->month_ms >= recent_s * 1000 ? total->gpu_seconds : 0;
+    }
+}
+
+/* Returns when the source begins, whatever --since says. */
+static int64_t source_begins_s(const struct mst_accounting *teams)
+{
+    struct mst_accounting unbounded = *teams;
+    unbounded.query.period.from_ms = INT64_MIN;
+    return mst_accounting_span(&unbounded).from_ms / 1000;
+}
+
+/* ---- the table ---- */
+
+static bool is_selected(const struct section *s, uint32_t team)
+{
+    return mst_accounting_lists(mst_sym_str(s->tree->syms, s->tree->teams.v[team].name),
+                                s->r->all.teams);
+}
+
+/* A queue is shown if it counts against an allocation, and is related to a selected one. */
+static bool is_shown(const struct section *s, uint32_t team)
+{
+    const struct mst_team *teams = s->tree->teams.v;
+    bool allocated = false, selected = false;
+    for (uint32_t at = team; at != MST_TEAM_ROOT; at = teams[at].parent) {
+        allocated |= teams[at].allocation_s.set;
+        selected |= is_selected(s, at);
+    }
+    for (uint32_t at = team + 1; at < teams[team].end; at++) {
+        allocated |= teams[at].allocation_s.set;
+        selected |= is_selected(s, at);
+    }
+    return allocated && selected;
+}
+
+static void add_row(const struct section *s, const struct mst_team *team,
+                    struct mst_allocation_use use, struct mst_report_table *table)
+{
+    const double given = team->allocation_s.set ? (double)team->allocation_s.value : (double)NAN;
+    const bool spent = use.seconds >= given;
+    const double part = given > 0 ? use.seconds / given : (double)NAN;
+    const int64_t end_s = spent ? 0 : mst_allocation_end(team, use, &s->state);
+    const char *outlook = spent ? "spent" : team->allocation_s.set ? "no" : "";
+    const struct mst_sheet_cell cells[] = {
+        { "QUEUE", .text = mst_sym_str(s->tree->syms, team->name) },
+        { "RUNS-OUT", .text = mst_str_of(end_s ? mst_report_day(s->r, end_s) : outlook) },
+        { "ALLOCATION", .type = MST_SHEET_HOURS, .number = given / 3600 },
+        { "USED", .type = MST_SHEET_HOURS, .number = use.seconds / 3600 },
+        { "LEFT", .type = MST_SHEET_HOURS, .number = spent ? 0 : (given - use.seconds) / 3600 },
+        { "USE", .type = MST_SHEET_SHARE, .number = part },
+    };
+    mst_report_table_add(table, cells, MST_COUNT(cells),
+                         (struct mst_page_row){ spent ? 1 : part, team->depth - 1, spent });
+}
+
+static void add_table(const struct section *s)
+{
+    struct mst_report_table table = {};
+    const struct mst_allocation_use *uses = mst_allocation_uses(s->tree, &s->state, s->r->arena);
+    for (uint32_t team = MST_TEAM_ROOT + 1; team < s->tree->teams.n; team++)
+        if (is_shown(s, team))
+            add_row(s, &s->tree->teams.v[team], uses[team], &table);
+    if (!table.rows.n)
+        mst_report_note(s->r, "No queue of these teams has an allocation.");
+    mst_report_table_finish(&table, s->r->out);
+}
+
+static void note_weights(const struct section *s)
+{
+    const struct mst_allocation_terms *terms = &s->state.terms;
+    MST_AUTO(mst_buf) list = {};
+    if (!terms->pool_weights || !terms->pool_weights->n)
+        return;
+    MST_EACH_MEMBER (pool, terms->pool_weights)
+        mst_buf_printf(&list, "%s%g on %.*s", list.n ? ", " : "",
+                       mst_pool_weight(terms, mst_value_str(pool)), MST_ARG(mst_value_str(pool)));
+    MST_REPORT_NOTE(s->r, "In USED, an hour counts as %.*s, and otherwise as 1.", MST_ARG(list));
+}
+
+/* ---- the whole ---- */
+
+/* Returns NULL if the allocations can be shown. */
+static const char *why_not(const struct mst_report *r, const struct mst_report_queues *queues)
+{
+    if (!queues->tree)
+        return queues->lack;
+    if (!queues->tree->has_allocations)
+        return "No queue has an allocation.";
+    if (!mst_trace_has_dates(r->teams->trace))
+        return "The source's times are no dates, so it has no periods.";
+    const struct mst_spending *published = queues->published;
+    const bool has_published =
+        published && published->until_s && published->until_s * 1000 <= r->all.period.until_ms;
+    if (queues->lacks_hours && !has_published)
+        return "The source lacks some of the hours that count against the allocations. The "
+               "scheduler's accounts and its log have them all.";
+    return nullptr;
+}
+
+static void add_allocations(const struct mst_report *r, const struct mst_report_queues *queues)
+{
+    struct section s = { r, queues->tree, .state.terms = queues->terms };
+    const int64_t begins_s = source_begins_s(r->teams);
+    const int64_t last_s =
+        queues->lacks_hours ? queues->published->until_s : (r->span.until_ms - 1) / 1000;
+    const struct mst_period period = s.state.period = mst_period_at(&queues->terms, last_s);
+    if (queues->lacks_hours)
+        take_spending(&s, queues->published, s.tree->syms);
+    else if (r->teams->accounts)
+        count_accounts(&s);
+    else
+        count_history(&s, begins_s);
+    MST_REPORT_NOTE(r,
+                    "The period is from %s to %s. USED has the GPU hours of all jobs from its "
+                    "beginning to %s%s, and RUNS-OUT assumes the recent rate. The allocations "
+                    "are those that the queues have now.",
+                    mst_report_day(r, period.from_s), mst_report_day(r, period.until_s - 1),
+                    mst_report_day(r, last_s),
+                    queues->lacks_hours ? ", as the scheduler has published them" : "");
+    add_table(&s);
+    note_weights(&s);
+    if (!queues->lacks_hours && begins_s >= period.from_s + 86400)
+        MST_REPORT_NOTE(r, "The source begins on %s, so USED lacks any earlier hours.",
+                        mst_report_day(r, begins_s));
+    if (s.unmatched)
+        MST_REPORT_NOTE(r, "The queue %s has the hours of %u team%s without a queue.",
+                        mst_sym_str(s.tree->syms, s.tree->teams.v[s.tree->fallback].name).p,
+                        s.unmatched, mst_plural(s.unmatched));
+    mst_spending_done(&s.state.spending);
+}
+
+void mst_report_allocations(const struct mst_report *r, const struct mst_report_queues *queues)
+{
+    if (!queues->tree && !queues->lack)
+        return;
+    const char *lack = why_not(r, queues);
+    mst_report_heading(r, "Allocations");
+    if (lack)
+        mst_report_note(r, lack);
+    else
+        add_allocations(r, queues);
+    mst_buf_text(r->out, "</section>\n");
+}
