@@ -640,7 +640,7 @@ test("5,000 nodes and 2,000 gangs keep the document small", async (t) => {
     t.diagnostic(`${name}: ${Math.round(await cpuMs() - before)} ms of main-thread CPU`);
   }
   assert.equal(await count(page, "#map .member"), 4);
-  assert.equal(await count(page, "#rows tr"), 400);
+  assert.equal(await count(page, "#rows tr"), 401); // The selected job keeps its row.
   await screenshot(page, "large");
   await sortBy(page, "Job");
   await sortBy(page, "Job");

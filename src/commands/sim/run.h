@@ -71,7 +71,7 @@ struct mst_run {
     struct mst_engine *engine;
     struct mst_sim_spending *spending; /* spending.h; NULL without allocations */
     const void *tree_seen;             /* the team queues at the last look */
-    uint32_t renewal_binds;            /* bind_count, plus 1, when an allocation last renewed */
+    uint32_t renewal_binds;            /* bind_count, plus 1, at a renewal after all else */
     struct mst_effects effects;
     struct mst_map entities; /* "PodGroup/ns/name" -> index */
     MST_VEC(struct mst_run_entity) entity_list;

@@ -1,5 +1,5 @@
 /*
- * gen_allocations.c - queues have allocations of some GPU minutes, and the month ends during the run.
+ * gen_allocations.c - queues have allocations of some GPU minutes, and a month ends in the run.
  *
  * The leader's own accounts give the spending (check_accounts.c). The model then closes a spent
  * queue or lowers its priority, and all other checks judge the scheduler by those edited queues.
