@@ -100,7 +100,8 @@ def users_apply(env) -> None:
             if kind == "CronJob":
                 env.plane.kubectl("-n", env.ns, "create", "job", f"w{i:02}", f"--from={name}")  # as its controller
             assert user_of_pod(env, f"w{i:02}") == NAMED, name
-        done = subprocess.run([env.command[0], "jobs", "-n", env.ns, "-o", "json", "--kubeconfig", env.plane.kubeconfig],
+        done = subprocess.run([env.command[0], "jobs", "-n", env.ns, "-o", "json",
+                               "--kubeconfig", env.plane.kubeconfig],
                               capture_output=True, text=True, check=False)  # A slow answer has a hint on stderr.
         assert done.returncode == 0, done
         jobs = json.loads(done.stdout)["items"]

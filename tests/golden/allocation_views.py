@@ -152,6 +152,12 @@ class Closed(unittest.TestCase):
                          ("allocation will be spent until 2027-04-01", "2027-04-01T00:00:00Z"))
         self.assertIn(f"before its turn comes, {SPENT}", " ".join(rows(cluster.explain("x", "-n", "a"))))
 
+    def test_nor_is_one_that_renews_long_before_the_start(self):
+        teams = [team("a", allocation=100, whenSpent="Close"), team("b")]
+        jobs = job("a/now", HOUR, on=[0], deadline=5 * HOUR), job("b/long", HOUR, on=[1], deadline=40 * DAY)
+        cluster = Cluster(nodes(2), monthly(teams, spending({"a": 90})), *jobs, job("a/x", MINUTE, size=2))
+        self.assertEqual(job_rows(cluster)["job/x"]["cause"], "not enough nvidia.com/gpu")
+
     def test_hours_that_suffice_are_no_cause(self):
         cluster = self.cluster(10, job("a/now", HOUR, on=[0], deadline=5 * HOUR), job("a/x", MINUTE))
         self.assertNotIn("allocation", cluster.explain("x", "-n", "a") + cluster.run("jobs", "-A"))

@@ -117,7 +117,8 @@ class GoLast(Case):
 
     def test_that_holds_at_the_lowest_priority_too(self):
         teams = [team("a", allocation=8, priority=-2**31), team("b", priority=-2**31)]
-        run = Run(nodes(1), pod("a/x", run=2 * HOUR), pod("a/a", at=HOUR), pod("b/b", at=HOUR + 1, run=HOUR), teams=teams)
+        run = Run(nodes(1), pod("a/x", run=2 * HOUR), pod("a/a", at=HOUR), pod("b/b", at=HOUR + 1, run=HOUR),
+                  teams=teams)
         self.expect(run, b=[2 * HOUR], a=[3 * HOUR])
 
     def test_it_keeps_its_guarantee(self):
@@ -142,6 +143,10 @@ class Stored(Case):
         for text in "", "[]", whole[:-3], whole.replace("360000", "-360000"), whole.replace("[360000, 0]", "[[], 0]"):
             self.assertEqual(self.start(text), [0], text)
 
+    def test_nor_is_anything_counted_then(self):
+        jobs = pod("a/x", run=4 * HOUR), pod("a/late", at=1)
+        self.expect(Run(nodes(1), usage("{"), *jobs, teams=[closing("a", 10)]), late=[4 * HOUR])
+
     def test_a_deleted_config_map_opens_no_queue(self):
         gone = usage(spending(a=100))
         gone["metadata"]["annotations"] = {"simulate.muster/delete-at": "10s"}
@@ -156,7 +161,8 @@ class Stored(Case):
 class Foreign(Case):
     def test_a_queue_of_volcano_has_annotations(self):
         queue = make("Queue", "q", "scheduling.volcano.sh/v1beta1", spec={})
-        queue["metadata"]["annotations"] = {"scheduling.muster/allocation": "1.5", "scheduling.muster/when-spent": "Close"}
+        queue["metadata"]["annotations"] = {"scheduling.muster/allocation": "1.5",
+                                            "scheduling.muster/when-spent": "Close"}
         jobs = [pod("x", run=HOUR), pod("late", at=2 * HOUR)]
         for o in jobs:
             o["metadata"]["labels"] = {"scheduling.muster/queue": "q"}
@@ -167,7 +173,8 @@ class BadValues(Case):
     def test_a_field_is_refused_with_its_place(self):
         for field, says in (("allocation: -1", "a number of GPU hours"), ("allocation: 90m", "a number of GPU hours"),
                             ("allocation: 100h", "a number of GPU hours"), ("allocation: {a: 1}", "a number of GPU"),
-                            ("allocation: 1e11", "a number of GPU hours"), ("alocation: 1", 'did you mean "allocation"'),
+                            ("allocation: 1e11", "a number of GPU hours"),
+                            ("alocation: 1", 'did you mean "allocation"'),
                             ("whenSpent: close", "GoLast or Close"), ("whenSpent: Close", "needs an allocation")):
             Path("queues.yaml").write_text(f"- name: a\n  {field}\n")
             self.assertRegex(fail("config", "check", "queues.yaml"), rf"queues.yaml:2:.*{says}")
@@ -194,7 +201,8 @@ class Replays(Case):
     def test_a_history_with_dates_keeps_its_calendar(self):
         plain, closed = self.replay(["2025-12-31T20:00:00Z", "2025-12-31T22:00:00Z"])
         self.assertNotIn("allocations", plain)
-        self.assertEqual(closed["allocations"], {"a": {"gpuHours": 3.9, "mostUsedGPUHours": 8, "firstSpentSeconds": 1800}})
+        self.assertEqual(closed["allocations"],
+                         {"a": {"gpuHours": 3.9, "mostUsedGPUHours": 8, "firstSpentSeconds": 1800}})
         self.assertEqual((plain["endSeconds"], closed["endSeconds"]), (3 * HOUR, 5 * HOUR))
 
     def test_one_without_dates_begins_with_a_period(self):
@@ -207,9 +215,11 @@ def draw_site(rng):
                                   | ({"parent": "dept"} if rng.random() < 0.4 else {}) for name in "abcd"]
     for one in teams:
         if rng.random() < 0.7:
-            one |= {"allocation": rng.choice((0, 10, 40, 100, 200)), "whenSpent": rng.choice(("GoLast", "GoLast", "Close"))}
+            one |= {"allocation": rng.choice((0, 10, 40, 100, 200)),
+                    "whenSpent": rng.choice(("GoLast", "GoLast", "Close"))}
     jobs = [job(f"{rng.choice('abcd')}/j{i}", rng.choice((1, 1, 1, 2, 3)), at=JULY - DAY + rng.randrange(36 * HOUR),
-                gpus=rng.choice((2, 4, 8, 8)), run=rng.randrange(600, 6 * HOUR), rank=rng.choice((None, None, None, "high")))
+                gpus=rng.choice((2, 4, 8, 8)), run=rng.randrange(600, 6 * HOUR),
+                rank=rng.choice((None, None, None, "high")))
             for i in range(rng.randrange(30, 60))]
     args = MONTHLY | {"source": "ConfigMap", "reclaim": rng.choice(("Never", "Guarantee", "Share"))}
     return teams, nodes(rng.randrange(3, 7)) + jobs, args | ({"usageHalfLife": "6h"} if rng.random() < 0.3 else {})
@@ -248,7 +258,8 @@ class Equivalence(Case):
             edits = [edit(by_hand(teams, spent), at) for at, spent in moments(first).items()]
             edited = Run(objects, document(by_hand(teams, first)), edits, **how)
             with self.subTest(seed=seed):
-                self.assertEqual((real.starts, real.evictions, real.nodes), (edited.starts, edited.evictions, edited.nodes))
+                self.assertEqual((real.starts, real.evictions, real.nodes),
+                                 (edited.starts, edited.evictions, edited.nodes))
             matters += Run(objects, document(by_hand(teams, set())), **how).starts != real.starts
         print(f"allocations change the starts in {matters} timelines")
         self.assertGreater(matters, 3)

@@ -235,6 +235,16 @@ class Allocations(unittest.TestCase):
             self.assertEqual(report(server.flag, "-A", "-S", "2026-03-02").rows("QUEUE USED"),
                              ["dept 100.00", "a 100.00", "b 0.00"])
             self.assertIn("lacks some of the hours", report(server.flag, "-A", "-E", "2026-03-20").text)
+            Path("queues.yaml").write_text(json.dumps(QUEUES))
+            self.assertNotIn("QUEUE", report(server.flag, "-n", "a", "--queues", "queues.yaml").tables)
+
+    def test_weights_ignore_the_case_of_a_history_and_name_what_has_no_model(self):
+        Path("values.yaml").write_text(json.dumps({"queues": {"list": QUEUES, "poolWeights": {"h100": 2}}}))
+        rows = [f"2026-03-0{day}T00:00:00Z,3600,10,b,{model}" for day, model in enumerate(("H100", "h100", ""), 1)]
+        page = report("-f-", "--queues", "values.yaml",
+                      text="\n".join(["submit,duration_s,gpus,team,gpu_model", *rows]))
+        self.assertEqual(page.rows("QUEUE USED")[-1], "b 50.00")
+        self.assertIn("no model for 10 hours", page.text)
 
     def test_a_file(self):
         Path("queues.yaml").write_text(json.dumps(QUEUES))

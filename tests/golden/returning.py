@@ -319,7 +319,8 @@ class Tasks(Case):
         dead, other = node("n0", at=1), node("cpu", gpus=0, delete=HOUR + 200)
         dead["metadata"]["annotations"]["simulate.muster/unreachable-at"] = f"{HOUR + 100}s"
         closed = node("m") | {"spec": {"unschedulable": True}}
-        run = Run(other, closed, dead, node("m", at=60), with_spec(tasks(2, grace=7200), parallelism=1), urgent(on="n0"))
+        run = Run(other, closed, dead, node("m", at=60), with_spec(tasks(2, grace=7200), parallelism=1),
+                  urgent(on="n0"))
         self.assertEqual(run.starts["j"][:2], [1, HOUR + 450])
 
     def test_no_later_job_takes_its_room_meanwhile(self):

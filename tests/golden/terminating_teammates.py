@@ -98,7 +98,8 @@ class Waiting(Case):
                 assert run.starts["urgent"] == [CLAIM + 90], run.starts
 
     def test_the_user_stays_at_the_limit(self):
-        run = Run(nodes(2), deleted(HOUR), pod("a/next", at=CLAIM), teams=[team("a", 8, userLimit={"nvidia.com/gpu": 8})])
+        run = Run(nodes(2), deleted(HOUR), pod("a/next", at=CLAIM),
+                  teams=[team("a", 8, userLimit={"nvidia.com/gpu": 8})])
         assert 3 * HOUR - 300 <= run.starts["next"][0] <= 3 * HOUR, run.starts
 
 

@@ -5,6 +5,7 @@
  * jobs, as the scheduler counts them, so only --until changes them and --team selects the rows.
  */
 #include <math.h>
+#include <strings.h>
 
 #include "analysis/job_teams.h"
 #include "analysis/report_internal.h"
@@ -46,6 +47,17 @@ static void count_accounts(struct section *s)
     take_spending(s, &spending, until_end.syms);
 }
 
+/* The readers of histories join names that differ only in case. */
+static struct mst_str as_in_weights(const struct section *s, struct mst_str model)
+{
+    if (!s->state.terms.pool_weights)
+        return model;
+    MST_EACH_MEMBER (pool, s->state.terms.pool_weights)
+        if (pool->n == model.n && strncasecmp(mst_value_str(pool).p, model.p, model.n) == 0)
+            return mst_value_str(pool);
+    return model;
+}
+
 /* As in the accounts, the recent time begins with the month before the last. */
 static void count_history(struct section *s, int64_t begins_s)
 {
@@ -68,8 +80,9 @@ static void count_history(struct section *s, int64_t begins_s)
             s->unmatched += mst_map_set(&unmatched, total->team, 0);
             leaf = s->tree->fallback;
         }
-        struct mst_spent_row *row = mst_spending_row(spending, s->tree->teams.v[leaf].name,
-                                                     mst_sym_of(s->tree->syms, total->model));
+        struct mst_spent_row *row =
+            mst_spending_row(spending, s->tree->teams.v[leaf].name,
+                             mst_sym_of(s->tree->syms, as_in_weights(s, total->model)));
         row->seconds += total->month_ms >= spending->from_s * 1000 ? total->gpu_seconds : 0;
         row->recent_seconds += total->month_ms >= recent_s * 1000 ? total->gpu_seconds : 0;
     }
@@ -149,6 +162,15 @@ static void note_weights(const struct section *s)
         mst_buf_printf(&list, "%s%g on %.*s", list.n ? ", " : "",
                        mst_pool_weight(terms, mst_value_str(pool)), MST_ARG(mst_value_str(pool)));
     MST_REPORT_NOTE(s->r, "In USED, an hour counts as %.*s, and otherwise as 1.", MST_ARG(list));
+    double unknown_s = 0;
+    MST_EACH_ITEM (row, s->state.spending.rows) {
+        const struct mst_str pool = mst_sym_str(s->tree->syms, row->pool);
+        if (!pool.n || mst_str_is(pool, MST_ACCOUNTING_UNKNOWN))
+            unknown_s += row->seconds;
+    }
+    if (unknown_s >= 3600)
+        MST_REPORT_NOTE(s->r, "The source has no model for %.0f hours, which count as 1.",
+                        unknown_s / 3600);
 }
 
 /* ---- the whole ---- */
@@ -167,7 +189,7 @@ static const char *why_not(const struct mst_report *r, const struct mst_report_q
         published && published->until_s && published->until_s * 1000 <= r->all.period.until_ms;
     if (queues->lacks_hours && !has_published)
         return "The source lacks some of the hours that count against the allocations. The "
-               "scheduler's accounts and its log have them all.";
+               "scheduler's accounts have them all.";
     return nullptr;
 }
 

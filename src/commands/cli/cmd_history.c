@@ -218,7 +218,7 @@ static int answer_from_history(const struct request *r, struct mst_accounting_qu
         return code;
     MST_AUTO(mst_accounting) accounting = mst_accounting_of(&trace, &query);
     accounting.why_no_accounts = why_no_accounts;
-    r->queues->lacks_hours = reads_cluster(args) && !mst_setup_queues_file(args);
+    r->queues->lacks_hours = reads_cluster(args);
     return answer(r, &accounting);
 }
 

@@ -200,6 +200,12 @@ void mst_sim_spending_tell(struct mst_sim_spending *s)
                        &(struct mst_event){ MST_EVENT_SET, .object = object_of(s, &arena) });
 }
 
+static bool has_spending_key(const struct mst_scenario *scenario)
+{
+    const struct mst_scenario_doc *usage = mst_queue_map_find(scenario, MST_QUEUE_USAGE_NAME);
+    return usage && mst_value_member(usage->object.u.foreign.spec, MST_STR(MST_QUEUE_SPENDING_KEY));
+}
+
 bool mst_sim_spending_count(struct mst_sim_spending *s)
 {
     const bool is_first = !s->counted;
@@ -211,8 +217,11 @@ bool mst_sim_spending_count(struct mst_sim_spending *s)
     const struct mst_scenario *scenario = s->server->scenario;
     const bool has_state =
         scenario->has_stored_pods || mst_queue_map_find(scenario, MST_QUEUE_USAGE_NAME);
-    if (is_first && is_given && has_state)
+    if (is_first && is_given && has_state) {
+        if (!s->told_s && has_spending_key(scenario)) /* Nobody knows when it will be repaired. */
+            s->due_ns = MST_NEVER;
         return false;
+    }
     add_entries(s);
     const struct mst_team_tree *tree = mst_team_store_last_tree(mst_share_store(s->engine));
     if (!is_first && (!tree || mst_allocations_hold(tree, &s->last)))

@@ -292,6 +292,7 @@ struct mst_str mst_spent_text(const struct mst_team_tree *tree, uint32_t team,
     const struct mst_team *t = &tree->teams.v[team];
     const struct mst_str name = mst_sym_str(tree->syms, t->name);
     const struct mst_date date = mst_date_of(tree->renews_s);
+    const int64_t hundredths = t->allocation_s.value / 36; /* of an hour */
     mst_assert(t->spent);
     if (!t->allocation_s.value)
         return mst_arena_printf(arena, "queue \"%.*s\" has an allocation of 0 GPU hours",
@@ -299,6 +300,6 @@ struct mst_str mst_spent_text(const struct mst_team_tree *tree, uint32_t team,
     return mst_arena_printf(arena,
                             "queue \"%.*s\" has spent its allocation of %.10g GPU hours, which "
                             "renews on %04d-%02d-01",
-                            MST_ARG(name), (double)(t->allocation_s.value * 100 / 3600) / 100,
-                            (int)date.year, (int)date.month);
+                            MST_ARG(name), (double)hundredths / 100, (int)date.year,
+                            (int)date.month);
 }

@@ -21,7 +21,7 @@ struct mst_returns {
 };
 
 /* Room that is kept for a task idles, and may cost an eviction, so it is kept only this long. */
-static constexpr int64_t NEAR_NS = 1800 * MST_NS_PER_S;
+constexpr int64_t NEAR_NS = 1800 * MST_NS_PER_S;
 
 static void review_distance(struct mst_engine *engine, uint32_t row)
 {

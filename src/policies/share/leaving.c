@@ -12,7 +12,7 @@
 #define SOON_NS (300 * MST_NS_PER_S)
 #define VICTIM_NS (3600 * MST_NS_PER_S) /* Then a job may evict quicker pods instead. */
 /* An owner waits this long for a terminating pod, so that its teammates can keep their cover. */
-static constexpr int64_t LATE_NS = MST_SPARING_WAIT_S * MST_NS_PER_S;
+constexpr int64_t LATE_NS = MST_SPARING_WAIT_S * MST_NS_PER_S;
 
 static bool is_slow_victim(const struct mst_pod_row *p)
 {

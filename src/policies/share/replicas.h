@@ -17,8 +17,8 @@
 /* Sets `is_replica`, `is_further` and `is_hold` in a leaf's new list. */
 void mst_replicas_mark(const struct mst_unit_source *source, struct mst_unit_list *list);
 /*
- * Adds `bits` to `traded` at the level, by the units' `fits`. `ret_tradable` gets, by shared counter,
- * what the traded units may lose together.
+ * Adds `bits` to `traded` at the level, by the units' `fits`. `ret_tradable` gets, by shared
+ * counter, what the traded units may lose together.
  */
 void mst_replicas_trade(const struct mst_unit_source *source, struct mst_unit_list *list,
                         uint32_t level, uint8_t bits, int64_t *ret_tradable);
