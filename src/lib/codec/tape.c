@@ -45,7 +45,7 @@ bool mst_value_int(const struct mst_value *v, int64_t *out)
         return false;
     for (uint32_t i = negative; i < v->n; i++) {
         uint32_t digit = (uint32_t)(unsigned char)v->p[i] - '0';
-        if (digit > 9 || sum > (limit - digit) / 10)
+        if (digit > 9 || (i >= 18 && sum > (limit - digit) / 10)) /* 18 digits always fit. */
             return false;
         sum = sum * 10 + digit;
     }

@@ -143,6 +143,22 @@ static int64_t whole(double seconds)
     return (int64_t)MST_MIN(seconds + 0.5, (double)NUMBER_MAX);
 }
 
+/* A leader writes each row every five minutes, so the two numbers are one item for the writer. */
+static void write_seconds(const struct mst_spent_row *row, struct mst_json_writer *w)
+{
+    const int64_t numbers[] = { whole(row->recent_seconds), whole(row->seconds) };
+    char text[48], *end = text + sizeof(text), *at = end;
+    for (size_t i = 0; i < MST_COUNT(numbers); i++) {
+        uint64_t rest = (uint64_t)MST_MAX(numbers[i], (int64_t)0);
+        *--at = i ? ',' : ']';
+        do
+            *--at = (char)('0' + rest % 10);
+        while (rest /= 10);
+    }
+    *--at = '[';
+    mst_jw_raw(w, (struct mst_str){ at, (size_t)(end - at) });
+}
+
 void mst_spending_write(const struct mst_syms *syms, const struct mst_spending *spending,
                         struct mst_buf *out)
 {
@@ -164,10 +180,7 @@ void mst_spending_write(const struct mst_syms *syms, const struct mst_spending *
             mst_jw_object_begin(&w);
         }
         mst_jw_key_str(&w, mst_sym_str(syms, row->pool));
-        mst_jw_array_begin(&w);
-        mst_jw_int(&w, whole(row->seconds));
-        mst_jw_int(&w, whole(row->recent_seconds));
-        mst_jw_array_end(&w);
+        write_seconds(row, &w);
         if (i + 1 == rows.n || row[1].team != row->team)
             mst_jw_object_end(&w);
     }
