@@ -5,6 +5,7 @@
 
 #include "accounts/accounts_format.h"
 #include "api/queue_objects.h"
+#include "base/time_text.h"
 #include "codec/doc.h"
 #include "config/queue_args.h"
 #include "context/context.h"
@@ -12,6 +13,7 @@
 #include "share/report.h"
 
 enum {
+    CLOCK_ERROR_MAX_S = 300,
     RACES_MAX = 3,        /* lost against other writers in a row */
     ENTRIES_MAX = 200000, /* kept for a second posting while nothing can be stored */
 };
@@ -22,20 +24,24 @@ struct mst_bookkeeper {
     struct mst_engine *engine;
     struct mst_run_entries *entries;
     struct mst_accounts accounts;
-    struct mst_buf version; /* of the ConfigMap that `accounts` come from */
-    int64_t counted_ns;     /* until when the accounts ran that were last read; or INT64_MIN */
-    int64_t stored_ns;      /* likewise, also after a write; 0: nothing is stored */
-    int64_t dropped_ns;     /* Entries until then are gone; 0: none are. */
-    uint32_t posted;        /* So many of the entries are in `accounts`. */
+    struct mst_spending spending; /* of the last publication */
+    struct mst_buf version;       /* of the ConfigMap that `accounts` come from */
+    int64_t counted_ns; /* until when the accounts ran that were last read; or INT64_MIN */
+    int64_t stored_ns;  /* likewise, also after a write; 0: nothing is stored */
+    int64_t dropped_ns; /* Entries until then are gone; 0: none are. */
+    uint32_t posted;    /* So many of the entries are in `accounts`. */
     int64_t ranked_hour;
     mst_accounts_verb verb; /* of the next request, or of the one in flight */
     struct mst_buf body;
     int64_t due_ns, last_due_ns; /* The second applies after a stop. */
     uint32_t races;
     bool in_flight;
-    bool damaged;       /* The stored accounts cannot be read, so nothing may count as spent. */
-    bool publishes;     /* The request in flight does, and `verb` is the next one's. */
-    int64_t publish_ns; /* when the spending is due, if it is wanted; INT64_MAX: it is out */
+    bool unstored;       /* `accounts` have entries that no write is known to have stored. */
+    bool missing;        /* The ConfigMap was absent or empty when it was last read. */
+    bool unusable;       /* It is damaged, or cannot be filled, so nothing may count as spent. */
+    bool clock_is_wrong; /* by the last answer that had a date */
+    bool publishes;      /* The request in flight does, and `verb` is the next one's. */
+    int64_t publish_ns;  /* when the spending is due, if it is wanted; INT64_MAX: it is out */
     enum { WORKS, MUST_STOP, STOPS, STOPPED } state; /* STOPS: its last requests have begun */
 };
 
@@ -62,6 +68,7 @@ void mst_bookkeeper_free(struct mst_bookkeeper *k)
     if (!k)
         return;
     mst_accounts_done(&k->accounts);
+    mst_spending_done(&k->spending);
     mst_buf_done(&k->version);
     mst_buf_done(&k->body);
     mst_free(k);
@@ -71,7 +78,7 @@ void mst_bookkeeper_free(struct mst_bookkeeper *k)
 
 static bool must_wait(const struct mst_run_entry *entry, int64_t now_ns)
 {
-    return entry->kind != MST_RUN_WENT_ON && !mst_entry_precedes(entry, now_ns);
+    return !mst_entry_lasts(entry) && !mst_entry_precedes(entry, now_ns);
 }
 
 /* The entries that must wait end up behind those that are posted. */
@@ -101,6 +108,7 @@ static void post_entries(struct mst_bookkeeper *k, int64_t now_ns)
     mst_accounts_expire(a, now_ns);
     post_due_entries(k, now_ns);
     a->until_ns = now_ns;
+    k->unstored = true;
     /* A ranking costs more than a write, so it is hourly. That includes each month's last write. */
     if (k->ranked_hour != now_ns / HOUR_NS || k->state != WORKS)
         mst_accounts_rank(a);
@@ -128,6 +136,7 @@ static void continue_from(struct mst_bookkeeper *k, struct mst_accounts *stored,
     k->counted_ns = k->stored_ns = MST_MIN(k->accounts.until_ns, now_ns);
     k->posted = 0;
     k->ranked_hour = 0;
+    k->unstored = k->missing = false;
     if (entries_from_ns - k->counted_ns > MST_ACCOUNTS_SILENCE_NS)
         mst_accounts_add_gap(&k->accounts,
                              (struct mst_accounts_gap){ k->counted_ns / MST_NS_PER_S,
@@ -140,14 +149,18 @@ static void note_empty(struct mst_bookkeeper *k)
     MST_EACH_ITEM (month, k->accounts.months)
         (*month)->changed = true;
     k->stored_ns = 0;
+    k->missing = true;
 }
 
 static void note_written(struct mst_bookkeeper *k)
 {
     MST_EACH_ITEM (month, k->accounts.months)
         (*month)->changed = false;
+    if (k->accounts.expired.n) /* Teams and models of the past must not pile up. */
+        mst_spending_done(&k->spending);
     k->accounts.expired.n = 0;
     k->stored_ns = k->accounts.until_ns;
+    k->unstored = k->missing = false;
     k->races = 0;
     drop_posted(k);
 }
@@ -157,9 +170,10 @@ static void note_written(struct mst_bookkeeper *k)
 /* Only accounts that are just as they are stored may decide. */
 static int64_t publication_due(const struct mst_bookkeeper *k)
 {
-    const bool is_stored = k->verb == MST_ACCOUNTS_PATCH && k->stored_ns;
+    const bool is_stored = k->verb == MST_ACCOUNTS_PATCH && k->stored_ns && !k->unstored;
     const bool wanted = mst_team_store_allocates(mst_share_store(k->engine));
-    return wanted && k->state == WORKS && (is_stored || k->damaged) ? k->publish_ns : INT64_MAX;
+    const bool may = k->state == WORKS && !k->clock_is_wrong;
+    return wanted && may && (is_stored || k->unusable) ? k->publish_ns : INT64_MAX;
 }
 
 static void print_spending(struct mst_bookkeeper *k)
@@ -172,11 +186,11 @@ static void print_spending(struct mst_bookkeeper *k)
     mst_jw_raw(&w, MST_STR("{\"name\":\"" MST_QUEUE_USAGE_NAME "\"}"));
     mst_jw_put_object(&w, "data");
     MST_AUTO(mst_buf) text = { 0 };
-    if (!k->damaged) {
-        MST_AUTO(mst_spending) spending =
-            mst_accounts_spending(&k->accounts,
-                                  &mst_team_store_allocations(mst_share_store(k->engine))->terms);
-        mst_spending_write(k->engine->syms, &spending, &text);
+    if (!k->unusable) {
+        mst_accounts_tally(&k->accounts,
+                           &mst_team_store_allocations(mst_share_store(k->engine))->terms,
+                           &k->spending);
+        mst_spending_write(k->engine->syms, &k->spending, &text);
     }
     mst_jw_put_str(&w, MST_QUEUE_SPENDING_KEY, text.n ? mst_buf_span(&text) : MST_STR(""));
     mst_jw_object_end(&w);
@@ -235,11 +249,11 @@ static mst_rc take_stored(struct mst_bookkeeper *k, const struct mst_value *conf
 {
     MST_AUTO(mst_accounts) stored = { .syms = k->engine->syms };
     struct mst_err why;
-    const bool was_damaged = k->damaged;
-    k->damaged = mst_accounts_read(config_map, now_ns, &stored, &why) != MST_OK;
-    if (k->damaged && !was_damaged)
+    const bool was_unusable = k->unusable;
+    k->unusable = mst_accounts_read(config_map, now_ns, &stored, &why) != MST_OK;
+    if (k->unusable && !was_unusable)
         k->publish_ns = now_ns;
-    if (k->damaged)
+    if (k->unusable)
         return mst_fail(err, why.rc,
                         "the ConfigMap %s, so it is left as it is; the accounts are stored again "
                         "once it can be read or has been deleted",
@@ -271,7 +285,7 @@ static mst_rc take_success(struct mst_bookkeeper *k, struct mst_str body, int64_
     }
     mst_buf_set(&k->version, version);
     k->verb = MST_ACCOUNTS_PATCH;
-    k->damaged = false;
+    k->unusable = false;
     k->publish_ns = now_ns;
     k->due_ns = k->stored_ns + MST_ACCOUNTS_PERIOD_NS; /* also if an earlier leader has written */
     return MST_OK;
@@ -284,6 +298,7 @@ static mst_rc take_answer(struct mst_bookkeeper *k, const struct mst_accounts_an
         return take_success(k, answer->body, now_ns, err);
     if (k->verb == MST_ACCOUNTS_GET && answer->status == 404) {
         k->verb = MST_ACCOUNTS_CREATE;
+        k->missing = true;
         return MST_OK;
     }
     if ((answer->status == 404 || answer->status == 409) && ++k->races < RACES_MAX) {
@@ -293,18 +308,42 @@ static mst_rc take_answer(struct mst_bookkeeper *k, const struct mst_accounts_an
     return mst_fail(err, MST_EIO, "%.*s", MST_ARG(answer->problem));
 }
 
+static mst_rc check_clock(struct mst_bookkeeper *k, int64_t server_s, int64_t now_ns,
+                          struct mst_err *err)
+{
+    if (server_s <= 0)
+        return MST_OK;
+    const int64_t ahead_s = now_ns / MST_NS_PER_S - server_s;
+    const int64_t error_s = MST_MAX(ahead_s, -ahead_s);
+    k->clock_is_wrong = error_s > CLOCK_ERROR_MAX_S;
+    if (!k->clock_is_wrong)
+        return MST_OK;
+    MST_AUTO(mst_buf) difference = { 0 };
+    mst_duration_print(mst_clamped_ns(error_s, MST_DURATION_MAX_NS), &difference);
+    return mst_fail(err, MST_EINVAL,
+                    "this leader's clock is %.*s %s the API server's, so it leaves the accounts "
+                    "alone; correct the wrong clock, and if that is this node's, restart this pod, "
+                    "which reads it only at its start",
+                    MST_ARG(difference), ahead_s > 0 ? "ahead of" : "behind");
+}
+
 mst_rc mst_bookkeeper_answer(struct mst_bookkeeper *k, int64_t now_ns,
                              const struct mst_accounts_answer *answer, struct mst_err *err)
 {
     mst_assert(k->in_flight);
     k->in_flight = false;
-    if (k->publishes) {
+    const bool in_time = check_clock(k, answer->server_s, now_ns, err) == MST_OK;
+    if (in_time && k->publishes) {
         const bool done = answer->status / 100 == 2;
         k->publish_ns = done ? INT64_MAX : now_ns + RETRY_NS;
         return done ? MST_OK : mst_fail(err, MST_EIO, "%.*s", MST_ARG(answer->problem));
     }
-    if (take_answer(k, answer, now_ns, err) == MST_OK)
+    if (in_time && take_answer(k, answer, now_ns, err) == MST_OK)
         return MST_OK;
+    if (k->missing && !k->unusable) {
+        k->unusable = true;
+        k->publish_ns = now_ns;
+    }
     k->verb = MST_ACCOUNTS_GET; /* A write without an answer may have succeeded. */
     k->due_ns = now_ns + RETRY_NS;
     k->races = 0;

@@ -6,6 +6,9 @@
  * allocation, the leader publishes the spending (teams/allocation.h) of what is then stored. Only
  * its echo in the watch bears on decisions.
  *
+ * While the dates of the answers are over five minutes from its own clock, a leader only reads.
+ * Each leader begins with a read, so a clock that is wrong from the start changes nothing.
+ *
  * Invariants: each write is conditional on the version that the accounts in memory come from.
  *             A late write thus fails, or makes the next one fail. The entries since the last
  *             confirmed write are then posted to what is stored, unless that is damaged or newer.
@@ -33,6 +36,7 @@ struct mst_accounts_request {
 struct mst_accounts_answer {
     int status; /* of HTTP; 0 without an answer */
     struct mst_str body, problem;
+    int64_t server_s; /* its header Date, in Unix seconds; 0: unknown */
 };
 
 /* The engine must be new, and outlive the result. Returns NULL without team queues or runs. */

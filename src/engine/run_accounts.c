@@ -76,41 +76,74 @@ void mst_run_open_account(struct mst_engine *engine, struct run *run, uint32_t p
                                          .user = p->ns,
                                          .job = job_of(engine, pod),
                                          .is_job = !runs_beside_its_driver(engine, pod),
-                                         .entered_ns = engine->now_ns,
-                                         .gpu_seconds = mst_run_gpu_seconds(run, engine->now_ns) };
+                                         .entered_ns = engine->now_ns };
     if (user && run->account.user == p->ns) /* A launcher may lack the label of its workers. */
         run->account.user = user;
 }
 
 /* ---- entries ---- */
 
+static struct mst_run_entry *enter_held(struct mst_engine *engine, const struct run *run,
+                                        struct model_cards held, int64_t from_ns, int64_t until_ns)
+{
+    struct mst_run_entry *e = enter(engine, run, MST_RUN_WENT_ON, from_ns);
+    e->until_ns = until_ns;
+    e->gpu_seconds = mst_gpu_seconds(held.cards, until_ns - from_ns);
+    e->model = held.model;
+    return e;
+}
+
+void mst_run_hold(struct mst_engine *engine, const struct member *m, int sign)
+{
+    if (engine->runs->keeps_entries && m->cards)
+        mst_model_cards_add(&m->run->held, m->model, sign * m->cards);
+}
+
+/* The first entry stands for the job, so there is one even without GPUs. */
 void mst_run_enter_use(struct mst_engine *engine, struct run *run, int64_t now_ns)
 {
     struct account *a = &run->account;
     if (!a->entered_ns || a->entered_ns >= now_ns)
         return;
-    const double gpu_seconds = mst_run_gpu_seconds(run, now_ns);
-    struct mst_run_entry *e = enter(engine, run, MST_RUN_WENT_ON, a->entered_ns);
-    e->until_ns = now_ns;
-    e->gpu_seconds = MST_MAX(gpu_seconds - a->gpu_seconds, 0.0);
-    e->is_job = a->is_job && run->started_ns;
+    const struct model_cards first = run->held.n ? run->held.v[0] : (struct model_cards){ 0 };
+    enter_held(engine, run, first, a->entered_ns, now_ns)->is_job = a->is_job && run->started_ns;
+    for (uint32_t i = 1; i < run->held.n; i++)
+        if (run->held.v[i].cards)
+            enter_held(engine, run, run->held.v[i], a->entered_ns, now_ns);
     a->entered_ns = now_ns;
-    a->gpu_seconds = gpu_seconds;
 }
 
 void mst_runs_enter_all(struct mst_engine *engine, int64_t now_ns)
 {
     mst_assert(now_ns >= engine->now_ns);
+    mst_runs_settle(engine, now_ns);
+    mst_runs_enter_capacity(engine, now_ns);
     MST_EACH_ITEM (m, engine->runs->members)
         if (m->run)
             mst_run_enter_use(engine, m->run, now_ns);
 }
 
-void mst_run_enter_start(struct mst_engine *engine, struct run *run)
+static void enter_start(struct mst_engine *engine, const struct run *run, int64_t at_ns,
+                        int64_t waited_s)
+{
+    enter(engine, run, MST_RUN_STARTED, at_ns)->waited_s =
+        (uint32_t)MST_MIN(MST_MAX(waited_s, (int64_t)0), (int64_t)UINT32_MAX);
+}
+
+void mst_run_enter_start(struct mst_engine *engine, struct run *run, int64_t waited_s)
 {
     mst_run_enter_use(engine, run, engine->now_ns);
     if (run->account.is_job)
-        enter(engine, run, MST_RUN_STARTED, engine->now_ns);
+        enter_start(engine, run, engine->now_ns, waited_s);
+}
+
+void mst_run_enter_loss(struct mst_engine *engine, const struct member *m, uint32_t pod,
+                        int64_t at_ns)
+{
+    if (m->run->account.entered_ns && m->cards && m->bound_ns < at_ns &&
+        mst_run_end_is_eviction(mst_run_why_removed(&engine->cluster.pods.v[pod])))
+        enter(engine, m->run, MST_RUN_LOST_WORK, at_ns)->gpu_seconds =
+            mst_gpu_seconds(m->cards, at_ns - m->bound_ns);
 }
 
 static void enter_interruption(struct mst_engine *engine, struct run *run, int64_t at_ns)
@@ -152,15 +185,19 @@ void mst_run_enter_leaving(struct mst_engine *engine, struct run *run, uint32_t 
         enter_leaving(engine, run, pod, engine->now_ns);
 }
 
+static void enter_end(struct mst_engine *engine, struct run *run, struct mst_str reason,
+                      int64_t at_ns)
+{
+    if (mst_run_end_is_eviction(reason) && !run->account.evicted_s)
+        enter(engine, run, MST_RUN_EVICTED, at_ns);
+    if (mst_run_end_is_early(reason))
+        enter_interruption(engine, run, at_ns);
+}
+
 void mst_run_enter_end(struct mst_engine *engine, struct run *run)
 {
-    const struct mst_str reason = mst_sym_str(engine->syms, run->end.why);
-    if (!run->account.entered_ns)
-        return;
-    if (mst_run_end_is_eviction(reason) && !run->account.evicted_s)
-        enter(engine, run, MST_RUN_EVICTED, engine->now_ns);
-    if (mst_run_end_is_early(reason))
-        enter_interruption(engine, run, engine->now_ns);
+    if (run->account.entered_ns)
+        enter_end(engine, run, mst_sym_str(engine->syms, run->end.why), engine->now_ns);
 }
 
 /* ---- a takeover ---- */
@@ -175,26 +212,62 @@ static int64_t bound_at(const struct mst_engine *engine, uint32_t pod)
     return mst_clamped_ns(scheduled->last_transition.unix_s, start_ns);
 }
 
-static void enter_found_pod(struct mst_engine *engine, const struct member *m, uint32_t pod)
+/* Returns whether the pod is its run's first. */
+static bool note_found(struct mst_engine *engine, struct member *m, uint32_t pod)
+{
+    struct account *a = &m->run->account;
+    const int64_t created_s = engine->cluster.pods.v[pod].created.unix_s;
+    const bool is_first = !a->entered_ns;
+    m->bound_ns = bound_at(engine, pod);
+    mst_run_open_account(engine, m->run, pod);
+    if (is_first || m->bound_ns < a->found_bound_ns)
+        a->found_bound_ns = m->bound_ns;
+    if (created_s > 0 && (!a->found_created_s || created_s < a->found_created_s))
+        a->found_created_s = created_s;
+    return is_first;
+}
+
+static void enter_found_pod(struct mst_engine *engine, const struct member *m, uint32_t pod,
+                            int64_t until_ns)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
-    struct mst_run_entry *e = enter(engine, m->run, MST_RUN_WENT_ON, bound_at(engine, pod));
-    e->until_ns = engine->now_ns;
-    e->gpu_seconds = mst_gpu_seconds(m->cards, e->until_ns - e->at_ns);
+    enter_held(engine, m->run, (struct model_cards){ m->model, m->cards }, m->bound_ns, until_ns);
     if (!p->deleting)
         return;
     const int64_t left_s = is_victim(p)
                                ? p->disruption.last_transition.unix_s
                                : p->runtime.deleted_s - mst_run_origin(engine, pod).grace_s;
-    enter_leaving(engine, m->run, pod, mst_clamped_ns(left_s, engine->now_ns));
+    enter_leaving(engine, m->run, pod, mst_clamped_ns(left_s, until_ns));
 }
 
-static void enter_found_run(struct mst_engine *engine, const struct run *run)
+static void enter_found_run(struct mst_engine *engine, const struct run *run, int64_t until_ns)
 {
-    enter(engine, run, MST_RUN_STARTED, run->account.found_bound_ns);
-    struct mst_run_entry *e = enter(engine, run, MST_RUN_WENT_ON, run->account.found_bound_ns);
-    e->until_ns = engine->now_ns;
-    e->is_job = true;
+    const struct account *a = &run->account;
+    enter_start(engine, run, a->found_bound_ns,
+                a->found_created_s ? a->found_bound_ns / MST_NS_PER_S - a->found_created_s : 0);
+    enter_held(engine, run, (struct model_cards){ 0 }, a->found_bound_ns, until_ns)->is_job = true;
+}
+
+/* The pod has no run, but may have stopped since the last write. Only a standalone one is a job. */
+static void enter_stopped_pod(struct mst_engine *engine, uint32_t pod)
+{
+    const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    const int64_t stop_ns = mst_run_pod_stop(engine, pod);
+    struct run run = { .id =
+                           p->head_of || mst_ref_is_group(mst_pod_entity(&engine->cluster, pod)) };
+    struct member m = { .run = &run,
+                        .cards = mst_run_pod_cards(engine, pod),
+                        .model = mst_run_node_model(engine, p->node) };
+    const bool stands_alone = interrupts(&run, p);
+    (void)note_found(engine, &m, pod);
+    if (stands_alone && run.account.is_job)
+        enter_found_run(engine, &run, stop_ns);
+    if (!stands_alone) /* Its group's other victims tell of an eviction. */
+        run.account.evicted_s = INT64_MAX;
+    enter_found_pod(engine, &m, pod, stop_ns);
+    mst_run_enter_loss(engine, &m, pod, stop_ns);
+    if (stands_alone)
+        enter_end(engine, &run, mst_run_why_removed(p), stop_ns);
 }
 
 /* These entries reach back to the bindings. The stored accounts tell which part of them is new. */
@@ -207,23 +280,21 @@ void mst_runs_enter_found(struct mst_engine *engine)
         struct run *run = all->members.v[pod].run;
         if (!run || !all->members.v[pod].confirmed)
             continue;
-        const bool is_first = !run->account.entered_ns;
-        const int64_t bound_ns = bound_at(engine, pod);
-        mst_run_open_account(engine, run, pod);
-        if (is_first || bound_ns < run->account.found_bound_ns)
-            run->account.found_bound_ns = bound_ns;
-        if (!is_first || !run->account.is_job)
+        if (!note_found(engine, &all->members.v[pod], pod) || !run->account.is_job)
             continue;
         /* An interruption follows the start of its own run, and precedes that of the next. */
         if (interrupts(run, &engine->cluster.pods.v[pod]))
-            enter_found_run(engine, run);
+            enter_found_run(engine, run, engine->now_ns);
         else
             mst_vec_push(&found, run);
     }
     for (uint32_t pod = 0; pod < all->members.n; pod++)
         if (all->members.v[pod].run && all->members.v[pod].confirmed)
-            enter_found_pod(engine, &all->members.v[pod], pod);
+            enter_found_pod(engine, &all->members.v[pod], pod, engine->now_ns);
+    for (uint32_t pod = 0; pod < engine->cluster.pods.n; pod++)
+        if (mst_pod_can_run(&engine->cluster.pods.v[pod]) && mst_run_pod_has_stopped(engine, pod))
+            enter_stopped_pod(engine, pod);
     MST_EACH_ITEM (run, found)
-        enter_found_run(engine, *run);
+        enter_found_run(engine, *run, engine->now_ns);
     mst_vec_done(&found);
 }

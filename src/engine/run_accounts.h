@@ -20,7 +20,7 @@ struct mst_run_entries {
  * neither a log nor statistics.
  */
 struct mst_run_entries *mst_runs_keep_entries(struct mst_engine *engine);
-/* Enters what the running jobs have used until now. Later calls of the engine are no earlier. */
+/* Enters use and capacity until now. Later calls of the engine are no earlier. */
 void mst_runs_enter_all(struct mst_engine *engine, int64_t now_ns);
 
 #endif

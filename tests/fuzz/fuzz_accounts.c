@@ -19,6 +19,10 @@ static void write_and_read(struct mst_accounts *accounts)
     const int status = accounts_server_patch(&server, mst_buf_span(&patch));
     MST_AUTO(mst_accounts) again = accounts_server_read(&server, accounts->syms);
     mst_assert(status == 200 && again.until_ns == accounts->until_ns);
+    MST_AUTO(mst_spending) spending =
+        mst_accounts_spending(&again, &(struct mst_allocation_terms){});
+    MST_EACH_ITEM (row, spending.rows)
+        mst_assert(row->seconds >= 0 && row->recent_seconds >= 0);
     mst_assert(accounts_total(&again).evictions <= accounts_total(accounts).evictions);
 }
 

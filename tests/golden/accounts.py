@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import subprocess
+import time
 import unittest
 from datetime import datetime
 from pathlib import Path
@@ -14,7 +15,7 @@ from kept_accounts import config_map
 from random_timeline import START_S
 from site_workloads import spark
 from stand_in import stand_in
-from timeline import CLASSES, HOUR, job, main, nodes, service, team
+from timeline import CLASSES, HOUR, job, main, node, nodes, service, team
 
 STORED = json.loads((Path(__file__).resolve().parent / "stored/0.12.0-accounts.json").read_text())["data"]
 UNTIL = datetime.fromisoformat(json.loads(STORED["accounts.json"])["until"][:19] + "+00:00").timestamp()
@@ -63,6 +64,49 @@ class SameAsTheLog(unittest.TestCase):
                                  [row.lower() for row in rows(json.loads(logged), keys)])
                 self.assertEqual(kept["total"]["jobs"], json.loads(logged)["total"]["jobs"])
                 self.assertEqual(kept["total"]["evictions"], 2)
+
+
+class Upgrade(unittest.TestCase):
+    def test_the_hours_of_0_12_stay_whole_and_have_no_model(self):
+        kept_accounts.FILE.write_text(json.dumps({"data": STORED}))
+        self.addCleanup(kept_accounts.FILE.unlink)
+        machine = node("n", labels={"nvidia.com/gpu.product": "H100"})
+        machine["status"]["conditions"] = [{"type": "Ready", "status": "True",
+                                            "lastHeartbeatTime": time.strftime("%FT%TZ", time.gmtime(UNTIL))}]
+        Path("in.json").write_text("\n".join(map(json.dumps, [machine, by("cem", job("b/new", run=HOUR))])))
+        Path("queues.json").write_text(json.dumps([team("a"), team("b")]))
+        subprocess.run([*kept_accounts.leader(), "simulate", "-f", "in.json", "--queues", "queues.json", "-v", "2"],
+                       capture_output=True, check=True)
+        now, july = kept_accounts.stored(), json.loads(STORED["2026-07"])
+        july["b"]["cem"][0] += 8 * HOUR
+        july["b"]["cem"][1] += 1
+        self.assertEqual((now["2026-06"], json.loads(now["2026-07"])), (STORED["2026-06"], july))
+        self.assertEqual(now.keys() - STORED.keys(), {"2026-07.details"})
+        self.assertEqual(json.loads(now["2026-07.details"])["teams"], {"b": [1, 0, 0, 1, 8 * HOUR]})
+        self.assertEqual(json.loads(now["accounts.json"])["version"], 1)
+
+
+class WrongClock(unittest.TestCase):
+    def test_the_scheduler_only_reads_and_says_why(self):
+        stored = config_map(STORED)
+        stored["metadata"]["resourceVersion"] = "1"
+        for behind_s, says in (8 * HOUR, r"(8h0m|7h59m)\d+s ahead of"), (-8 * HOUR, r"(8h0m|7h59m)\d+s behind"):
+            with self.subTest(says=says), stand_in(time.time() - behind_s, items=[stored]) as server:
+                config = {"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration",
+                          "clientConnection": {"kubeconfig": server.flag.partition("=")[2]},
+                          "profiles": [{"pluginConfig": [{"name": "GangScheduling",
+                                                          "args": {"queues": {"source": "ConfigMap"}}}]}]}
+                Path("config").write_text(json.dumps(config))
+                command = [MUSTER, "scheduler", "--config", "config", "--secure-port", "0", "--leader-elect=false",
+                           "--feature-gates", "WatchListClient=false"]
+                with Path("log").open("w") as log, subprocess.Popen(command, stderr=log) as process:
+                    end = time.monotonic() + 60
+                    while "leaves the accounts alone" not in Path("log").read_text() and time.monotonic() < end:
+                        time.sleep(0.05)
+                    process.terminate()
+                self.assertRegex(Path("log").read_text(), f"clock is {says} the API server's.*restart this pod")
+                self.assertEqual({request.split()[0] for request in server.requests if "muster-accounts" in request},
+                                 {"GET"})
 
 
 class History(unittest.TestCase):

@@ -1,5 +1,5 @@
 """The log gives each team's GPU hours within 1 % of the bindings, which come from a recording of the pods.
-The scheduler's stored accounts give them within 0.5 %.
+The scheduler's stored accounts give them within 0.5 %, also for each GPU model.
 
 With the argument --long, it runs two months of each site of bench/sites that has GPUs, and 100 timelines.
 """
@@ -11,27 +11,74 @@ import subprocess
 import sys
 import time
 import unittest
-from collections import Counter
+from collections import Counter, defaultdict
 from datetime import datetime
 from pathlib import Path
 
+import dra_forms
 import kept_accounts
 from builders import GPU, MUSTER
 from elastic_jobs import nodes as ray_nodes
 from random_timeline import START_S
 from ray_heads import FORMS, ray
 from site_months import DAY, MONTH, SITES, Month
-from timeline import CLASSES, HOUR, job, main, members, nodes, pod, service, team, times
+from timeline import CLASSES, HOUR, job, main, members, node, nodes, pod, service, team, times
 
 LONG = "--long" in sys.argv
 TERM, LEADERS = 8 * HOUR, 4
+HALF_CARD, PRODUCT, PRODUCTS = "nvidia.com/mig-3g.40gb", "nvidia.com/gpu.product", ("NVIDIA H100", "NVIDIA A100 80GB")
 
 
 def stamp(seconds):
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(START_S + seconds))
 
 
-def lead(objects, teams, seconds, *flags, program=(MUSTER,)):
+def seconds_of(text):
+    return datetime.fromisoformat(text).timestamp() - START_S
+
+
+def gpus_of(spec):
+    limits = spec["containers"][0]["resources"].get("limits", {})
+    templates = [claim.get("resourceClaimTemplateName", "") for claim in spec.get("resourceClaims", ())]
+    claimed = sum(int(name.removeprefix("gpus-")) for name in templates if name.startswith("gpus-"))
+    return int(limits.get(GPU, 0)) + int(limits.get(HALF_CARD, 0)) / 2 + claimed
+
+
+def read_bindings(end, payer):
+    """A binding on a node that is dead or gone ends with its grace period."""
+    running, bindings, dead, doomed = {}, [], set(), {}
+
+    def write_off(since, until):
+        for name, (place, due) in list(doomed.items()):
+            if place in dead and due <= until and name in running:
+                bindings.append((*running.pop(name), max(due, since)))
+
+    last = 0
+    for text in Path("recording").read_text().splitlines():
+        event = json.loads(text) if re.search('"kind":"(Pod|Node)"', text[:99]) else {}
+        if not (o := event.get("set") or event.get("remove")):
+            continue
+        at, meta = event["at"] / 1e9 - START_S, o.get("metadata", o)
+        write_off(last, at)
+        last, name = at, meta["name"]
+        if o["kind"] == "Node":
+            conditions = o.get("status", {}).get("conditions", ())
+            is_dead = "remove" in event or any(c["type"] == "Ready" and c["status"] != "True" for c in conditions)
+            dead = dead | {name} if is_dead else dead - {name}
+        elif "remove" in event or o["status"]["phase"] in ("Succeeded", "Failed"):
+            doomed.pop(name, None)
+            if name in running:
+                bindings.append((*running.pop(name), at))
+        elif place := o["spec"].get("nodeName"):
+            if name not in doomed:
+                running.setdefault(name, (payer(o), gpus_of(o["spec"]), at))
+            if "deletionTimestamp" in meta:
+                doomed[name] = place, seconds_of(meta["deletionTimestamp"])
+    write_off(last, end)
+    return bindings, running
+
+
+def lead(objects, teams, seconds, *flags, program=(MUSTER,), payer=lambda pod: pod["metadata"]["namespace"]):
     """Runs one leader. Returns its process, the past bindings as (team, GPUs, from, until), and the others by pod."""
     Path("in.json").write_text("\n".join(map(json.dumps, objects)))
     Path("queues.json").write_text(json.dumps(teams))
@@ -40,19 +87,7 @@ def lead(objects, teams, seconds, *flags, program=(MUSTER,)):
     command += ["--queues", "queues.json"] if teams else []
     done = subprocess.run([*command, *flags], capture_output=True, text=True, check=False)
     assert done.returncode in (0, 3), done.stderr
-    running, bindings = {}, []
-    for text in Path("recording").read_text().splitlines():
-        event = json.loads(text) if '"kind":"Pod"' in text[:99] else {}
-        if not (o := event.get("set") or event.get("remove")):
-            continue
-        at, meta = event["at"] / 1e9 - START_S, o.get("metadata", o)
-        if "remove" in event or o["status"]["phase"] in ("Succeeded", "Failed"):
-            if meta["name"] in running:
-                bindings.append((*running.pop(meta["name"]), at))
-        elif o["spec"].get("nodeName"):
-            gpus = int(o["spec"]["containers"][0]["resources"]["limits"].get(GPU, 0))
-            running.setdefault(meta["name"], (meta["namespace"], gpus, at))
-    return done, bindings, running
+    return done, *read_bindings(seconds, payer)
 
 
 def draw_workload(draw, name):
@@ -127,10 +162,10 @@ def listed_jobs(*logs):
     return [(row["job"], round(row["gpuHours"]), row["evictions"], row["result"]) for row in json.loads(report)["jobs"]]
 
 
-def months_of_sites():
+def months_of_sites(few=(("elastic", 1),)):
     """A pod that arrives terminating has never started, so neither the log nor the accounts have it."""
     months = [(name, seed) for name, site in SITES.items() if site.resource == GPU for seed in (1, 2)]
-    for site, seed in months if LONG else [("elastic", 1)]:
+    for site, seed in months if LONG else few:
         month = Month(site, seed)
         stuck = {name for name, drawn in month.jobs.items() if drawn.kind.form == "stuck"}
         yield site, seed, [o for o in month.objects if o["metadata"]["name"] not in stuck], month.queues
@@ -176,6 +211,119 @@ class Accounts(unittest.TestCase):
                 programs = [kept_accounts.leader(killed=(seed + term) % 2) for term in range(LEADERS)]
                 errors.append(self.compare(failovers(seed, programs, TERM + seed * 67 % 300)[1]))
         print(f"{len(seeds)} timelines: error up to {max(errors):.3%}")
+
+
+def product_of(name):
+    """Nodes alternate between two models, by the number in their names."""
+    return PRODUCTS[int(re.search(r"\d+", name)[0]) % 2]
+
+
+def with_two_models(objects, teams, seed):
+    """With an even seed, pods claim their GPUs. Otherwise DRA provides the second model. One more node has MIG."""
+    machines = [o for o in objects if o["kind"] == "Node"]
+    lacking = {o["metadata"]["name"] for o in machines if not o["status"]["allocatable"].get(GPU)}
+    if seed % 2 or lacking:
+        objects = dra_forms.published(objects, lambda name: name not in lacking and product_of(name) == PRODUCTS[1])
+    else:
+        objects = dra_forms.claimed(objects)
+    for o in objects:
+        if o["kind"] == "ResourceSlice":
+            for device in o["spec"]["devices"]:
+                device["attributes"] = {"productName": {"string": product_of(o["spec"]["nodeName"])}}
+        elif o["kind"] == "Node" and GPU in o["status"]["allocatable"]:
+            o["metadata"]["labels"][PRODUCT] = product_of(o["metadata"]["name"]).replace(" ", "-")
+    split = node("a1-mig", labels={PRODUCT: PRODUCTS[1].replace(" ", "-")})
+    split["status"]["allocatable"] = {"cpu": 4, "pods": 4, HALF_CARD: 4}
+    small = [job(f"{teams[i % len(teams)]}/half{i}", at=1 + i * 9 * HOUR, run=12 * HOUR) for i in range(80)]
+    for o in small:
+        o["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"] = {HALF_CARD: 1}
+    return [*objects, split, *small]
+
+
+def stored_hours():
+    """Returns the GPU hours of all months by team and model, and the capacity by model."""
+    used, capacity = defaultdict(float), defaultdict(float)
+    for key, text in kept_accounts.stored().items():
+        if not key.endswith(".details"):
+            continue
+        details = json.loads(text)
+        models, offers = ["", *details["models"]], details["capacity"]
+        for place, seconds in zip(offers[::2], offers[1::2], strict=True):
+            capacity[models[place]] += seconds / HOUR
+        for name, numbers in details["teams"].items():
+            for place, seconds in zip(numbers[3::2], numbers[4::2], strict=True):
+                used[name, models[place]] += seconds / HOUR
+    return used, capacity
+
+
+class Models(unittest.TestCase):
+    def setUp(self):
+        self.addCleanup(kept_accounts.FILE.unlink, missing_ok=True)
+
+    def test_months(self):
+        for site, seed, objects, queues in months_of_sites((("elastic", 1), ("borrowing", 2))):
+            with self.subTest(site=site, seed=seed):
+                kept_accounts.FILE.unlink(missing_ok=True)
+                length = (MONTH if LONG else 4 * DAY) + 9 * HOUR
+                namespaces = sorted({o["metadata"]["namespace"] for o in objects if "namespace" in o["metadata"]})
+
+                def payer(pod, pooled=SITES[site].pooled):
+                    place = pod["spec"]["nodeName"]
+                    model = place[0].upper() if pooled else product_of(place).replace(" ", "-")
+                    return pod["metadata"]["namespace"], model
+
+                _, ended, running = lead(with_two_models(objects, namespaces, seed),
+                                         queues or [team(name) for name in namespaces], length,
+                                         program=kept_accounts.leader(), payer=payer)
+                until = seconds_of(json.loads(kept_accounts.stored()["accounts.json"])["until"])
+                totals = [{"team": key, "gpuHours": hours} for key, hours in stored_hours()[0].items()]
+                error = worst_error(totals, until_the_end(ended, running, length), 0, until)
+                print(f"{site}, seed {seed}: error by model up to {error:.3%}")
+                self.assertLess(error, 0.005, totals)
+
+    def test_a_gang_on_two_models_and_partitions_by_dra(self):
+        objects = dra_forms.claimed([node("n0"), node("n1"), node("n3", gpus=4), job("a/wide", 2, run=HOUR),
+                                     job("b/halves", at=1, gpus=3, run=HOUR), pod("b/last", 0, at=2 * HOUR)])
+        for o in [o for o in objects if o["kind"] == "ResourceSlice"]:
+            for device in o["spec"]["devices"]:
+                device["attributes"] = {"productName": {"string": product_of(o["spec"]["nodeName"])}}
+                device["attributes"] |= {"profile": {"string": "3g.40gb"}} if o["spec"]["nodeName"] == "n3" else {}
+        lead(objects, [team("a"), team("b")], 2 * HOUR + 1, program=kept_accounts.leader())
+        used, capacity = ({key: round(hours, 1) for key, hours in sums.items()} for sums in stored_hours())
+        self.assertEqual(used, {("a", "NVIDIA-H100"): 8, ("a", "NVIDIA-A100-80GB"): 8, ("b", "NVIDIA-A100-80GB"): 1.5})
+        self.assertEqual(capacity, {"NVIDIA-H100": 16, "NVIDIA-A100-80GB": 20})
+
+
+class DeadNodes(unittest.TestCase):
+    def hours(self, *logs):
+        """Returns those of the accounts, and those of the logs."""
+        logged = subprocess.check_output([MUSTER, "history", "-f-", "-ojson"], input="".join(logs), text=True)
+        return kept_accounts.report("--by", "team")["total"]["gpuHours"], json.loads(logged)["total"]["gpuHours"]
+
+    def test_a_team_does_not_pay_for_a_weekend(self):
+        """The first node dies after an hour. Its pod stays, and the next leader finds it."""
+        for size in 1, 3:
+            with self.subTest(size=size):
+                self.addCleanup(kept_accounts.FILE.unlink, missing_ok=True)
+                kept_accounts.FILE.unlink(missing_ok=True)
+                machines = [*nodes(size), node("spare", at=60)]
+                machines[0]["metadata"]["annotations"]["simulate.muster/unreachable-at"] = "1h"
+                train = job("a/train", size)
+                train["spec"]["podReplacementPolicy"] = "TerminatingOrFailed"
+                first, ended, running = lead([*machines, train, pod("a/last", 0, at=DAY)], [team("a")], DAY + 1,
+                                             "-o", "json", program=kept_accounts.leader())
+                self.assertEqual(len(running), size + 1)
+                bound = sum(gpus * (end - at) for _, gpus, at, end in until_the_end(ended, running, DAY)) / HOUR
+                self.assertAlmostEqual(bound, size * 8 * 24, delta=0.2)
+                for hours in self.hours(first.stderr):
+                    self.assertAlmostEqual(hours, bound, delta=0.01)
+                stored = json.loads(first.stdout.replace("simulate.muster/", "past/"))["items"]
+                self.assertEqual(sum("deletionTimestamp" in o["metadata"] for o in stored), 1)
+                stored = [o for o in stored if o["kind"] != "ConfigMap"]
+                second, _, _ = lead([*stored, pod("a/end", 0, at=DAY)], [team("a")], DAY + 1,
+                                    program=kept_accounts.leader())
+                for hours in self.hours(first.stderr, second.stderr):
+                    self.assertAlmostEqual(hours, bound + size * 8 * 24, delta=0.05)
 
 
 class Hours(unittest.TestCase):

@@ -128,8 +128,9 @@ void accounts_server_serve(struct accounts_server *server, struct mst_bookkeeper
 {
     for (int64_t due_ns; (due_ns = mst_bookkeeper_due(keeper)) <= until_ns;) {
         now_ns = MST_MAX(now_ns, due_ns);
-        const struct mst_accounts_answer answer =
+        struct mst_accounts_answer answer =
             accounts_server_answer(server, mst_bookkeeper_request(keeper, now_ns));
+        answer.server_s = now_ns / MST_NS_PER_S + server->ahead_s;
         server->failures += mst_bookkeeper_answer(keeper, now_ns, &answer, &server->failure) != 0;
     }
 }

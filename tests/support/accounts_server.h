@@ -22,6 +22,8 @@ struct accounts_server {
     struct mst_buf answer;
     struct mst_buf spending; /* as it was last published */
     uint32_t publications;
+    int64_t
+        ahead_s; /* The dates of accounts_server_serve are so far ahead of the leader's clock. */
 };
 
 void accounts_server_done(struct accounts_server *server);

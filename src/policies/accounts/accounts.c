@@ -9,17 +9,10 @@
 enum {
     GAPS_MAX = 12,
     RECENT_SLOTS = 1 << 14,
+    SPENT_SLOTS = 1 << 12,
     SUMS_BYTES = 22,     /* what a row usually has besides its name */
     USER_BYTES_MIN = 40, /* With the budget of a month, this limits the number of users. */
 };
-
-void mst_account_sums_add(struct mst_account_sums *to, const struct mst_account_sums *more)
-{
-    to->gpu_seconds += more->gpu_seconds;
-    to->jobs += more->jobs;
-    to->carried += more->carried;
-    to->evictions += more->evictions;
-}
 
 bool mst_account_sums_are_zero(const struct mst_account_sums *sums)
 {
@@ -34,41 +27,93 @@ struct mst_account_sums mst_team_row_total(const struct mst_team_row *team)
     return total;
 }
 
-static void add_spent(struct mst_spent_row *row, double seconds, bool counts, bool is_recent)
+/* ---- spending ---- */
+
+/* Each month names the same teams and models again, so most rows are found in a cache. */
+struct tally {
+    struct mst_spending sums;
+    bool counts, is_recent;      /* of the month at hand */
+    uint32_t cache[SPENT_SLOTS]; /* places in `sums.rows` */
+};
+
+static uint32_t *slot_of(struct tally *t, mst_sym team, mst_sym model)
 {
-    row->seconds += counts ? seconds : 0;
-    row->recent_seconds += is_recent ? seconds : 0;
+    return &t->cache[(team + model * 1021) % SPENT_SLOTS];
 }
 
-static void add_spending(struct mst_spending *to, const struct mst_team_row *team, bool counts,
-                         bool is_recent)
+static void add_spent(struct tally *t, mst_sym team, struct mst_model_seconds use)
+{
+    uint32_t *slot = slot_of(t, team, use.model);
+    struct mst_spent_row *row = *slot < t->sums.rows.n ? &t->sums.rows.v[*slot] : NULL;
+    if (!row || row->team != team || row->pool != use.model) {
+        row = mst_spending_row(&t->sums, team, use.model);
+        *slot = (uint32_t)(row - t->sums.rows.v);
+    }
+    row->seconds += t->counts ? use.gpu_seconds : 0;
+    row->recent_seconds += t->is_recent ? use.gpu_seconds : 0;
+}
+
+static void add_team_spending(struct tally *t, const struct mst_team_row *team)
 {
     double unknown = mst_team_row_total(team).gpu_seconds;
     MST_EACH_ITEM (use, team->models) {
-        add_spent(mst_spending_row(to, team->name, use->model), use->gpu_seconds, counts,
-                  is_recent);
+        add_spent(t, team->name, *use);
         unknown -= use->gpu_seconds;
     }
     if (unknown >= 0.5) /* Less is an error of rounding. */
-        add_spent(mst_spending_row(to, team->name, MST_SYM_EMPTY), unknown, counts, is_recent);
+        add_spent(t, team->name, (struct mst_model_seconds){ MST_SYM_EMPTY, unknown });
+}
+
+static int by_name_of_team(const void *a, const void *b, void *syms)
+{
+    const struct mst_spent_row *x = a, *y = b;
+    const int order = mst_sym_compare(&x->team, &y->team, syms);
+    return order ? order : mst_sym_compare(&x->pool, &y->pool, syms);
+}
+
+/* Rows in this order spare mst_spending_write most of its sorting. */
+static void sort_rows(struct mst_syms *syms, struct mst_spending *spending)
+{
+    MST_AUTO(mst_spending) old = *spending;
+    *spending = (struct mst_spending){ .from_s = old.from_s,
+                                       .recent_from_s = old.recent_from_s,
+                                       .until_s = old.until_s };
+    mst_sort(old.rows.v, old.rows.n, sizeof(*old.rows.v), by_name_of_team, syms);
+    MST_EACH_ITEM (row, old.rows)
+        *mst_spending_row(spending, row->team, row->pool) = *row;
+}
+
+void mst_accounts_tally(const struct mst_accounts *a, const struct mst_allocation_terms *terms,
+                        struct mst_spending *out)
+{
+    struct tally t = { .sums = *out };
+    t.sums.until_s = a->until_ns / MST_NS_PER_S;
+    const int64_t last_month_s = mst_month_start(mst_month_start(t.sums.until_s) - 1);
+    t.sums.from_s = mst_period_at(terms, t.sums.until_s).from_s;
+    t.sums.recent_from_s = MST_MAX(last_month_s, a->since_ns / MST_NS_PER_S);
+    for (uint32_t i = 0; i < t.sums.rows.n; i++) {
+        struct mst_spent_row *row = &t.sums.rows.v[i];
+        row->seconds = row->recent_seconds = 0;
+        *slot_of(&t, row->team, row->pool) = i;
+    }
+    MST_EACH_ITEM (month, a->months) {
+        t.counts = (*month)->from_s >= t.sums.from_s;
+        t.is_recent = (*month)->from_s >= last_month_s;
+        if (!t.counts && !t.is_recent)
+            continue;
+        MST_EACH_ITEM (team, (*month)->teams)
+            add_team_spending(&t, *team);
+    }
+    if (t.sums.rows.n > out->rows.n)
+        sort_rows(a->syms, &t.sums);
+    *out = t.sums;
 }
 
 struct mst_spending mst_accounts_spending(const struct mst_accounts *a,
                                           const struct mst_allocation_terms *terms)
 {
-    const int64_t until_s = a->until_ns / MST_NS_PER_S;
-    const int64_t last_month_s = mst_month_start(mst_month_start(until_s) - 1);
-    struct mst_spending out = { .from_s = mst_period_at(terms, until_s).from_s,
-                                .recent_from_s = MST_MAX(last_month_s, a->since_ns / MST_NS_PER_S),
-                                .until_s = until_s };
-    MST_EACH_ITEM (month, a->months) {
-        const bool counts = (*month)->from_s >= out.from_s;
-        const bool is_recent = (*month)->from_s >= last_month_s;
-        if (!counts && !is_recent)
-            continue;
-        MST_EACH_ITEM (team, (*month)->teams)
-            add_spending(&out, *team, counts, is_recent);
-    }
+    struct mst_spending out = {};
+    mst_accounts_tally(a, terms, &out);
     return out;
 }
 
@@ -90,10 +135,22 @@ struct mst_month_account *mst_accounts_month(struct mst_accounts *a, int64_t uni
     return month;
 }
 
-static uint32_t row_bytes(struct mst_accounts *a, mst_sym name)
+static bool is_plain(struct mst_str name)
 {
+    for (size_t i = 0; i < name.n; i++)
+        if (name.p[i] < ' ' || name.p[i] > '~' || name.p[i] == '"' || name.p[i] == '\\')
+            return false;
+    return name.n <= MST_ACCOUNT_NAME_MAX;
+}
+
+static uint32_t row_bytes(struct mst_accounts *a, mst_sym name, bool *ret_is_plain)
+{
+    const struct mst_str text = mst_sym_str(a->syms, name);
+    *ret_is_plain = is_plain(text);
+    if (*ret_is_plain)
+        return (uint32_t)(text.n + strlen("\"\"")) + SUMS_BYTES;
     a->scratch.n = 0;
-    mst_jw_str(&(struct mst_json_writer){ .out = &a->scratch }, mst_sym_str(a->syms, name));
+    mst_jw_str(&(struct mst_json_writer){ .out = &a->scratch }, text);
     return (uint32_t)a->scratch.n + SUMS_BYTES;
 }
 
@@ -105,7 +162,7 @@ struct mst_team_row *mst_accounts_team(struct mst_accounts *a, struct mst_month_
         return team;
     team = mst_calloc(1, sizeof(*team));
     team->name = name;
-    team->bytes = row_bytes(a, name) + (uint32_t)strlen("{\"\":},");
+    team->bytes = row_bytes(a, name, &team->is_plain) + (uint32_t)strlen("{\"\":},");
     mst_vec_push(&month->teams, team);
     mst_map_set(&month->by_name, MST_KEY(name), (uintptr_t)team);
     return team;
@@ -132,7 +189,7 @@ static struct mst_user_row *user_of(struct mst_accounts *a, struct mst_month_acc
     struct mst_team_row *team = mst_accounts_team(a, month, team_name);
     user = mst_calloc(1, sizeof(*user));
     *user = (struct mst_user_row){ .team = key[0], .name = key[1], .month_s = month->from_s };
-    const uint32_t bytes = row_bytes(a, user->name);
+    const uint32_t bytes = row_bytes(a, user->name, &user->is_plain);
     user->bytes = MST_MAX(bytes, (uint32_t)USER_BYTES_MIN);
     team->users_bytes += user->bytes;
     mst_vec_push(&team->users, user);

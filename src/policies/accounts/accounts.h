@@ -2,7 +2,8 @@
  * accounts.h - what the users of each team have used in each of the last months of UTC.
  *
  * Owns:       its months, teams and users. Borrows the symbols.
- * Invariants: decisions read only mst_accounts_spending. Leaving out a user never changes a team's total.
+ * Invariants: decisions read only mst_accounts_spending. Leaving out a user never changes a team's
+ *             total.
  * Not here:   what is counted (entries.h), and how it is stored (accounts_format.h).
  */
 #ifndef MST_ACCOUNTS_H
@@ -35,6 +36,7 @@ struct mst_user_row {
     struct mst_account_sums sums;
     mst_sym team, name;
     uint32_t bytes; /* what the row takes of its month's budget */
+    bool is_plain;  /* The name is short, and needs no escapes. */
     int64_t month_s;
 };
 
@@ -49,6 +51,7 @@ typedef MST_VEC(struct mst_model_seconds) mst_models_seconds;
 struct mst_team_row {
     mst_sym name;
     uint32_t bytes, users_bytes;
+    bool is_plain;                        /* as for a user */
     uint32_t rounded;                     /* how many stored numbers its total was read from */
     MST_VEC(struct mst_user_row *) users; /* the largest first, as of the last ranking */
     struct mst_account_sums others;       /* of the users without a row */
@@ -93,8 +96,20 @@ void mst_accounts_done(struct mst_accounts *a);
 struct mst_spending mst_accounts_spending(const struct mst_accounts *a,
                                           const struct mst_allocation_terms *terms);
 
+/* Sets `out` to the same, cheaply if it has the rows of an earlier call. Those may stay, as 0. */
+void mst_accounts_tally(const struct mst_accounts *a, const struct mst_allocation_terms *terms,
+                        struct mst_spending *out);
+
 /* Field by field. */
-void mst_account_sums_add(struct mst_account_sums *to, const struct mst_account_sums *more);
+static inline void mst_account_sums_add(struct mst_account_sums *to,
+                                        const struct mst_account_sums *more)
+{
+    to->gpu_seconds += more->gpu_seconds;
+    to->jobs += more->jobs;
+    to->carried += more->carried;
+    to->evictions += more->evictions;
+}
+
 /* Returns whether a row with these sums would say nothing. */
 bool mst_account_sums_are_zero(const struct mst_account_sums *sums);
 /* Includes `others`. O(users). */

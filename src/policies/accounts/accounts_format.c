@@ -81,13 +81,15 @@ static bool read_team(const struct mst_value *name, struct mst_accounts *a,
 {
     if (name[1].type != MST_OBJECT)
         return false;
+    if (!name[1].n)
+        return true;
     const mst_sym team = mst_sym_of(a->syms, mst_value_str(name));
+    struct mst_team_row *row = mst_accounts_team(a, month, team);
     MST_EACH_MEMBER (user, name + 1) {
         int64_t n[SUMS];
         if (!has_groups(user + 1, SUMS) || user[1].n != SUMS ||
             !read_numbers(user + 2, SUMS, NUMBER_MAX, n) || n[2] > n[1])
             return false;
-        struct mst_team_row *row = mst_accounts_team(a, month, team);
         struct mst_account_sums *sums = &row->others;
         if (!month->closed.n)
             sums = mst_accounts_row(a, month, team, mst_sym_of(a->syms, mst_value_str(user)));
@@ -124,22 +126,18 @@ static bool read_month(const struct mst_value *key, int64_t close_ns, struct mst
 }
 
 /* Reads the pairs of a PLACE and its seconds. Without a team, they are the month's capacity. */
-static bool read_uses(const struct mst_value *array, const struct mst_value *models,
-                      struct mst_accounts *a, struct mst_month_account *month,
-                      struct mst_team_row *team)
+static bool read_uses(const struct mst_value *array, mst_sym_list models, struct mst_accounts *a,
+                      struct mst_month_account *month, struct mst_team_row *team)
 {
     const uint32_t first = team ? TEAM_DETAILS : 0;
     if (!has_groups(array, 1) || array->n < first || (array->n - first) % MODEL_USE)
         return false;
     for (uint32_t i = first; i < array->n; i += MODEL_USE) {
         int64_t n[MODEL_USE];
-        if (!read_numbers(array + 1 + i, MODEL_USE, NUMBER_MAX, n) || n[0] > models->n)
+        if (!read_numbers(array + 1 + i, MODEL_USE, NUMBER_MAX, n) || n[0] > models.n)
             return false;
-        struct mst_model_seconds use = { MST_SYM_EMPTY, (double)n[1] };
-        if (n[0] && models[n[0]].type != MST_STRING)
-            return false;
-        if (n[0])
-            use.model = mst_sym_of(a->syms, mst_value_str(&models[n[0]]));
+        const struct mst_model_seconds use = { n[0] ? models.v[n[0] - 1] : MST_SYM_EMPTY,
+                                               (double)n[1] };
         if (team)
             mst_accounts_add_model_use(a, month, team, use);
         else
@@ -163,14 +161,30 @@ static void fit_models(struct mst_team_row *team)
         team->models.n = 0;
 }
 
+static bool read_models(const struct mst_value *names, struct mst_syms *syms,
+                        struct mst_arena *arena, mst_sym_list *out)
+{
+    if (!has_groups(names, 1))
+        return false;
+    *out = (mst_sym_list){ MST_NEW_N(arena, mst_sym, names->n), names->n };
+    for (uint32_t i = 0; i < names->n; i++) {
+        if (names[1 + i].type != MST_STRING)
+            return false;
+        out->v[i] = mst_sym_of(syms, mst_value_str(&names[1 + i]));
+    }
+    return true;
+}
+
 static bool read_details(const struct mst_value *details, struct mst_accounts *a,
                          struct mst_month_account *month)
 {
-    const struct mst_value *models = mst_value_get(details, "models");
+    MST_AUTO(mst_arena) arena = { 0 };
+    mst_sym_list models;
     const struct mst_value *teams = mst_value_get(details, "teams");
     month->detailed_s = mst_value_int_at(details, "seconds", -1);
-    if (month->detailed_s < 0 || month->detailed_s > NUMBER_MAX || !has_groups(models, 1) ||
-        !teams || teams->type != MST_OBJECT ||
+    if (month->detailed_s < 0 || month->detailed_s > NUMBER_MAX ||
+        !read_models(mst_value_get(details, "models"), a->syms, &arena, &models) || !teams ||
+        teams->type != MST_OBJECT ||
         !read_uses(mst_value_get(details, "capacity"), models, a, month, NULL))
         return false;
     MST_EACH_MEMBER (name, teams) {
@@ -287,11 +301,43 @@ static int64_t whole(double seconds)
     return (int64_t)MST_MIN(seconds + 0.5, (double)NUMBER_MAX);
 }
 
+/*
+ * A month is JSON within a JSON string, and its rows are most of what the accounts cost. So the
+ * functions below append to that string themselves, and the writer sees only unusual names.
+ */
+
 enum { NUMBERS_MAX = TEAM_DETAILS + MODEL_USE * (MST_MONTH_MODELS_MAX + 1) };
 
-/* Rows are most of what the accounts cost, so their numbers bypass the writer. */
-static void write_numbers(struct mst_str key, const int64_t *numbers, uint32_t count,
-                          struct mst_json_writer *w)
+static void put_comma(struct mst_buf *out)
+{
+    if (out->p[out->n - 1] != '{' && out->p[out->n - 1] != '[')
+        mst_buf_char(out, ',');
+}
+
+static void put_any_name(struct mst_str name, struct mst_buf *out)
+{
+    MST_AUTO(mst_buf) once = { 0 }, twice = { 0 };
+    mst_jw_str(&(struct mst_json_writer){ .out = &once }, name);
+    mst_jw_str(&(struct mst_json_writer){ .out = &twice }, mst_buf_span(&once));
+    mst_buf_add(out, twice.p + 1, twice.n - 2);
+}
+
+static void put_key(struct mst_str name, bool is_plain, struct mst_buf *out)
+{
+    put_comma(out);
+    if (!is_plain) {
+        put_any_name(name, out);
+        mst_buf_char(out, ':');
+        return;
+    }
+    mst_buf_reserve(out, name.n + 5);
+    memcpy(out->p + out->n, "\\\"", 2);
+    memcpy(out->p + out->n + 2, name.p, name.n);
+    memcpy(out->p + out->n + 2 + name.n, "\\\":", 3);
+    out->n += name.n + 5;
+}
+
+static void put_numbers(const int64_t *numbers, uint32_t count, struct mst_buf *out)
 {
     char text[NUMBERS_MAX * sizeof("10000000000000") + 1], *end = text + sizeof(text), *at = end;
     *--at = ']';
@@ -304,36 +350,37 @@ static void write_numbers(struct mst_str key, const int64_t *numbers, uint32_t c
             *--at = ',';
     }
     *--at = '[';
-    mst_jw_key_str(w, key);
-    mst_jw_raw(w, (struct mst_str){ at, (size_t)(end - at) });
+    mst_buf_add(out, at, (size_t)(end - at));
 }
 
-static void write_row(struct mst_str user, const struct mst_account_sums *sums,
-                      struct mst_json_writer *w)
+static void put_sums(const struct mst_account_sums *sums, struct mst_buf *out)
 {
     const int64_t n[SUMS] = { whole(sums->gpu_seconds), sums->jobs, sums->carried,
                               sums->evictions };
-    write_numbers(user, n, SUMS, w);
+    put_numbers(n, SUMS, out);
 }
 
 /* Returns what the team's users have left of `bytes`. */
-static uint32_t write_team(const struct mst_accounts *a, const struct mst_team_row *team,
-                           uint32_t bytes, struct mst_json_writer *w)
+static uint32_t put_team(const struct mst_accounts *a, const struct mst_team_row *team,
+                         uint32_t bytes, struct mst_buf *out)
 {
     struct mst_account_sums others = team->others;
     uint32_t i = 0;
-    mst_jw_key_str(w, mst_sym_str(a->syms, team->name));
-    mst_jw_object_begin(w);
+    put_key(mst_sym_str(a->syms, team->name), team->is_plain, out);
+    mst_buf_char(out, '{');
     for (; i < team->users.n && team->users.v[i]->bytes <= bytes; i++) {
         const struct mst_user_row *user = team->users.v[i];
-        write_row(mst_sym_str(a->syms, user->name), &user->sums, w);
+        put_key(mst_sym_str(a->syms, user->name), user->is_plain, out);
+        put_sums(&user->sums, out);
         bytes -= user->bytes;
     }
     for (; i < team->users.n; i++)
         mst_account_sums_add(&others, &team->users.v[i]->sums);
-    if (!mst_account_sums_are_zero(&others))
-        write_row(MST_STR(""), &others, w);
-    mst_jw_object_end(w);
+    if (!mst_account_sums_are_zero(&others)) {
+        put_key(MST_STR(""), true, out);
+        put_sums(&others, out);
+    }
+    mst_buf_char(out, '}');
     return bytes;
 }
 
@@ -364,8 +411,8 @@ static uint32_t teams_with_room(const struct mst_month_account *month, uint32_t 
     return count;
 }
 
-static void write_month(const struct mst_accounts *a, const struct mst_month_account *month,
-                        uint32_t details_bytes, struct mst_json_writer *w)
+static void put_month(const struct mst_accounts *a, const struct mst_month_account *month,
+                      uint32_t details_bytes, struct mst_buf *out)
 {
     uint32_t teams_bytes, spare = 0;
     const uint32_t count = teams_with_room(month, &teams_bytes);
@@ -374,24 +421,24 @@ static void write_month(const struct mst_accounts *a, const struct mst_month_acc
     const uint32_t share =
         equal_share(month, count, (uint32_t)MST_MIN(bytes, (int64_t)MST_MONTH_USERS_BYTES));
     struct mst_team_row rest = { .name = MST_SYM_EMPTY };
-    mst_jw_object_begin(w);
+    mst_buf_text(out, "\"{");
     for (uint32_t i = 0; i < month->teams.n; i++) {
         const struct mst_team_row *team = month->teams.v[i];
         if (i < count && team->name != MST_SYM_EMPTY) {
-            spare = write_team(a, team, spare + MST_MIN(share, team->users_bytes), w);
+            spare = put_team(a, team, spare + MST_MIN(share, team->users_bytes), out);
         } else {
             const struct mst_account_sums total = mst_team_row_total(team);
             mst_account_sums_add(&rest.others, &total);
         }
     }
     if (!mst_account_sums_are_zero(&rest.others))
-        (void)write_team(a, &rest, 0, w);
-    mst_jw_object_end(w);
+        (void)put_team(a, &rest, 0, out);
+    mst_buf_text(out, "}\"");
 }
 
-/* Returns how many numbers it has put. */
-static uint32_t put_uses(const struct mst_month_account *month, const mst_models_seconds *uses,
-                         int64_t *out)
+/* Returns how many numbers it has listed. */
+static uint32_t list_uses(const struct mst_month_account *month, const mst_models_seconds *uses,
+                          int64_t *out)
 {
     uint32_t count = 0;
     MST_EACH_ITEM (use, *uses) {
@@ -404,49 +451,52 @@ static uint32_t put_uses(const struct mst_month_account *month, const mst_models
     return count;
 }
 
-static void write_team_details(const struct mst_accounts *a, const struct mst_month_account *month,
-                               const struct mst_team_row *team, struct mst_json_writer *w)
+static void put_team_details(const struct mst_accounts *a, const struct mst_month_account *month,
+                             const struct mst_team_row *team, struct mst_buf *out)
 {
     int64_t n[NUMBERS_MAX];
     n[0] = team->waited_jobs;
     n[1] = whole(team->wait_seconds);
     n[2] = whole(team->lost_gpu_seconds);
-    const uint32_t count = TEAM_DETAILS + put_uses(month, &team->models, n + TEAM_DETAILS);
-    if (count > TEAM_DETAILS || n[0] || n[2])
-        write_numbers(mst_sym_str(a->syms, team->name), n, count, w);
+    const uint32_t count = TEAM_DETAILS + list_uses(month, &team->models, n + TEAM_DETAILS);
+    if (count == TEAM_DETAILS && !n[0] && !n[2])
+        return;
+    put_key(mst_sym_str(a->syms, team->name), team->is_plain, out);
+    put_numbers(n, count, out);
 }
 
 /* The teams without room add their waits and losses to the team "", and lose their models. */
-static void write_details(const struct mst_accounts *a, const struct mst_month_account *month,
-                          struct mst_json_writer *w)
+static void put_details(const struct mst_accounts *a, const struct mst_month_account *month,
+                        struct mst_buf *out)
 {
     uint32_t teams_bytes;
     const uint32_t count = teams_with_room(month, &teams_bytes);
     const uint32_t bytes =
         MST_MIN(MST_DETAILED_MONTH_BYTES - teams_bytes, (uint32_t)MST_MONTH_DETAILS_BYTES);
     int64_t n[NUMBERS_MAX];
-    mst_jw_object_begin(w);
-    mst_jw_put_int(w, "seconds", month->detailed_s);
-    mst_jw_put_array(w, "models");
-    MST_EACH_ITEM (model, month->models)
-        mst_jw_str(w, mst_sym_str(a->syms, *model));
-    mst_jw_array_end(w);
-    write_numbers(MST_STR("capacity"), n, put_uses(month, &month->capacity, n), w);
-    mst_jw_put_object(w, "teams");
+    mst_buf_printf(out, "\"{\\\"seconds\\\":%lld,\\\"models\\\":[", (long long)month->detailed_s);
+    MST_EACH_ITEM (model, month->models) {
+        put_comma(out);
+        put_any_name(mst_sym_str(a->syms, *model), out);
+    }
+    mst_buf_char(out, ']');
+    put_key(MST_STR("capacity"), true, out);
+    put_numbers(n, list_uses(month, &month->capacity, n), out);
+    put_key(MST_STR("teams"), true, out);
+    mst_buf_char(out, '{');
     struct mst_team_row rest = { .name = MST_SYM_EMPTY };
     for (uint32_t i = 0; i < month->teams.n; i++) {
         const struct mst_team_row *team = month->teams.v[i];
-        if (i < count && team->name != MST_SYM_EMPTY && w->out->n < bytes) {
-            write_team_details(a, month, team, w);
+        if (i < count && team->name != MST_SYM_EMPTY && out->n < bytes) {
+            put_team_details(a, month, team, out);
             continue;
         }
         rest.waited_jobs += team->waited_jobs;
         rest.wait_seconds += team->wait_seconds;
         rest.lost_gpu_seconds += team->lost_gpu_seconds;
     }
-    write_team_details(a, month, &rest, w);
-    mst_jw_object_end(w);
-    mst_jw_object_end(w);
+    put_team_details(a, month, &rest, out);
+    mst_buf_text(out, "}}\"");
 }
 
 static bool has_details(const struct mst_month_account *month)
@@ -470,20 +520,21 @@ static void write_month_keys(const struct mst_accounts *a, const struct mst_mont
                              struct mst_json_writer *w)
 {
     MST_AUTO(mst_buf) text = { 0 }, details = { 0 };
-    if (month->closed.n) {
-        mst_buf_str(&text, mst_buf_span(&month->closed));
-        mst_buf_str(&details, mst_buf_span(&month->closed_details));
-    } else {
-        if (has_details(month))
-            write_details(a, month, &(struct mst_json_writer){ .out = &details });
-        write_month(a, month, (uint32_t)details.n, &(struct mst_json_writer){ .out = &text });
-    }
+    if (month->closed_details.n)
+        mst_jw_str(&(struct mst_json_writer){ .out = &details },
+                   mst_buf_span(&month->closed_details));
+    else if (has_details(month))
+        put_details(a, month, &details);
+    if (month->closed.n)
+        mst_jw_str(&(struct mst_json_writer){ .out = &text }, mst_buf_span(&month->closed));
+    else
+        put_month(a, month, (uint32_t)details.n, &text);
     write_month_key(month->from_s, "", w);
-    mst_jw_str(w, mst_buf_span(&text));
+    mst_jw_raw(w, mst_buf_span(&text));
     if (!details.n)
         return;
     write_month_key(month->from_s, DETAILS_SUFFIX, w);
-    mst_jw_str(w, mst_buf_span(&details));
+    mst_jw_raw(w, mst_buf_span(&details));
 }
 
 void mst_accounts_write(const struct mst_accounts *a, struct mst_json_writer *w)

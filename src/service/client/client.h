@@ -92,6 +92,7 @@ struct mst_reply {
     struct mst_str problem; /* for people, when net is not OK or status is no 2xx: a Status
                                 object's message, or what the body or the network says */
     struct mst_str reason;  /* of a Status object: "NotFound", "Conflict", ... */
+    int64_t date_s;         /* the header Date of a `dated` request's answer; 0: unknown */
 };
 
 /*
@@ -110,6 +111,7 @@ struct mst_request_spec {
     int64_t idle_ms;     /* streams: broken when nothing comes for so long; 0: never */
     bool urgent;         /* not held back by the rate limit (leases, Events) */
     bool vital;          /* a timeout closes all connections, so that the retry gets a new one */
+    bool dated;          /* the reply gets `date_s` */
     bool endless;        /* a watch: how long it takes says nothing about the server */
     /*
      * Streams: bytes of a 200's body as they come. False: enough, the request ends and `done`

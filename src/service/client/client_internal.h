@@ -60,6 +60,7 @@ struct mst_request_handle {
     uint64_t got_bytes;
     int64_t sent_ns, limited_ns; /* limited_ns: -1: the rate was not asked */
     bool seen;                   /* it was told what became of it */
+    int64_t date_s;
     bool head_whole, retry_after, enough, too_large, idle_too_long;
     int64_t last_ns; /* when something came last */
     struct event idle;

@@ -40,7 +40,7 @@ static void on_reply(void *ctx, const struct mst_reply *reply)
 {
     struct mst_accounts_requests *r = ctx;
     const struct mst_accounts_answer answer = { reply->net == MST_NET_OK ? reply->status : 0,
-                                                reply->body, reply->problem };
+                                                reply->body, reply->problem, reply->date_s };
     const struct mst_effect about = { .kind = MST_EFFECT_WRITE,
                                       .object_kind = MST_KIND_CONFIG_MAP,
                                       .ns = r->options.ns,
@@ -58,6 +58,7 @@ static void send_request(struct mst_accounts_requests *r, struct mst_accounts_re
     struct mst_request_spec spec = { .method = MST_PATCH,
                                      .body = request.body,
                                      .timeout_ms = TIMEOUT_MS,
+                                     .dated = true,
                                      .done = on_reply,
                                      .ctx = r };
     r->name = request.verb == MST_ACCOUNTS_PUBLISH ? MST_QUEUE_USAGE_NAME : MST_ACCOUNTS_NAME;

@@ -62,28 +62,42 @@ static bool in_some_class(const struct mst_devices *d, mst_sym_list names,
     return false;
 }
 
+/* Leaves out what is in `seen`, and adds to that. */
+static int64_t total_on(struct mst_devices *d, const struct mst_device_rule *rule, uint32_t row,
+                        struct mst_map *seen)
+{
+    const struct mst_node_devices *node = mst_node_devices(d, row);
+    const struct mst_offer *offer;
+    int64_t total = 0;
+    for (struct mst_cursor at = { 0 }; (offer = mst_offer_next(node, &at));) {
+        const struct mst_device_id id = offer->account->id;
+        uint64_t key[] = { (uint64_t)id.driver << 32 | id.pool, id.name };
+        int64_t amount = rule->gpus ? mst_gpu_supplied(d, offer, &key[1]) : 0;
+        if (!amount || in_some_class(d, rule->apart, offer))
+            amount = in_some_class(d, rule->classes, offer) ? (amount ? amount : rule->unit) : 0;
+        const bool alone = key[1] == id.name && offer->account->pool->node != MST_SYM_NONE;
+        if (amount && mst_offer_reaches(d, offer, row) &&
+            (alone || mst_map_set(seen, MST_KEY(key), 0)))
+            total += amount;
+    }
+    return total;
+}
+
 int64_t mst_devices_total(struct mst_devices *d, const struct mst_device_rule *rule,
                           const bool *rows)
 {
     MST_AUTO(mst_map) seen = { 0 };
     int64_t total = 0;
-    for (uint32_t row = 0; row < d->cluster->nodes.count; row++) {
-        const struct mst_node_devices *node = rows[row] ? mst_node_devices(d, row) : NULL;
-        const struct mst_offer *offer;
-        for (struct mst_cursor at = { 0 }; node && (offer = mst_offer_next(node, &at));) {
-            const struct mst_device_id id = offer->account->id;
-            uint64_t key[] = { (uint64_t)id.driver << 32 | id.pool, id.name };
-            int64_t amount = rule->gpus ? mst_gpu_supplied(d, offer, &key[1]) : 0;
-            if (!amount || in_some_class(d, rule->apart, offer))
-                amount =
-                    in_some_class(d, rule->classes, offer) ? (amount ? amount : rule->unit) : 0;
-            const bool alone = key[1] == id.name && offer->account->pool->node != MST_SYM_NONE;
-            if (amount && mst_offer_reaches(d, offer, row) &&
-                (alone || mst_map_set(&seen, MST_KEY(key), 0)))
-                total += amount;
-        }
-    }
+    for (uint32_t row = 0; row < d->cluster->nodes.count; row++)
+        if (rows[row])
+            total += total_on(d, rule, row, &seen);
     return total;
+}
+
+int64_t mst_devices_gpus_on(struct mst_devices *d, uint32_t row)
+{
+    MST_AUTO(mst_map) seen = { 0 };
+    return total_on(d, &(struct mst_device_rule){ .gpus = true }, row, &seen);
 }
 
 int64_t mst_devices_class_weight(const struct mst_devices *d, const struct mst_device_rule *rule,

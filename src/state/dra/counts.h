@@ -24,6 +24,8 @@ mst_sym_list mst_devices_gpu_classes(const struct mst_devices *devices, bool kai
 /* The devices that the marked rows reach, each once. O(devices). */
 int64_t mst_devices_total(struct mst_devices *devices, const struct mst_device_rule *rule,
                           const bool *rows);
+/* NVIDIA's GPUs that one row reaches, in the thousandths of gpus.h. */
+int64_t mst_devices_gpus_on(struct mst_devices *devices, uint32_t row);
 /* What one unit of an extended resource counts, whether a class or a device plugin provides it. */
 int64_t mst_devices_weight(const struct mst_devices *devices, const struct mst_device_rule *rule,
                            mst_sym resource);

@@ -173,10 +173,15 @@ struct sim_logged_pod {
     int pod, group, node;
     uint32_t uid;
     struct sim_size size;
-    bool optional; /* Another component has bound the pod, which the engine may have assumed. */
-    bool left;     /* The pod terminates, is gone, or has lost its node. */
-    int run;       /* an index of `runs`, or SIM_NONE until a line has told of the pod */
+    bool optional;   /* Another component has bound the pod, which the engine may have assumed. */
+    bool left;       /* The pod terminates, is gone, or has lost its node. */
+    int run;         /* an index of `runs`, or SIM_NONE until a line has told of the pod */
+    int64_t stop_ns; /* see sim_note_stop */
 };
+
+struct sim;
+/* Updates when a pod on a dead node stops counting, unless it has; 0: it does not. */
+void sim_note_stop(const struct sim *s, int pod, int64_t *stop_ns);
 
 enum { SIM_RUNS = SIM_PODS + SIM_GROUPS + SIM_COMPOSITES };
 
