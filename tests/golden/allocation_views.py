@@ -249,7 +249,8 @@ class GoesLast(unittest.TestCase):
     def test_the_event_names_it_only_while_an_equal_waits(self):
         def event(*others):
             teams = [team("a", allocation=1), team("b"), team("c", 1)]
-            run = Run(timeline_nodes(1), pod("a/first"), pod("a/x", at=HOUR), *others, teams=teams, until=HOUR + 60)
+            run = Run(timeline_nodes(1), pod("a/first", run=DAY), pod("a/x", at=HOUR), *others, teams=teams,
+                      until=HOUR + 60)
             return "".join(line for line in run.text.splitlines() if "WaitingToStart" in line)
 
         self.assertIn("place 1 of 1", event())
