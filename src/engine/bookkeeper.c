@@ -40,6 +40,7 @@ struct mst_bookkeeper {
     bool missing;        /* The ConfigMap was absent or empty when it was last read. */
     bool unusable;       /* It is damaged, or cannot be filled, so nothing may count as spent. */
     bool clock_is_wrong; /* by the last answer that had a date */
+    int64_t ahead_s;     /* of the API server's clock, by its last date */
     bool publishes;      /* The request in flight does, and `verb` is the next one's. */
     int64_t publish_ns;  /* when the spending is due, if it is wanted; INT64_MAX: it is out */
     enum { WORKS, MUST_STOP, STOPS, STOPPED } state; /* STOPS: its last requests have begun */
@@ -133,7 +134,8 @@ static void continue_from(struct mst_bookkeeper *k, struct mst_accounts *stored,
     k->accounts = *stored;
     *stored = (struct mst_accounts){ 0 };
     k->accounts.since_ns = MST_MIN(k->accounts.since_ns, now_ns);
-    k->counted_ns = k->stored_ns = MST_MIN(k->accounts.until_ns, now_ns);
+    k->accounts.until_ns = MST_MIN(k->accounts.until_ns, now_ns);
+    k->counted_ns = k->stored_ns = k->accounts.until_ns;
     k->posted = 0;
     k->ranked_hour = 0;
     k->unstored = k->missing = false;
@@ -312,9 +314,9 @@ static mst_rc take_answer(struct mst_bookkeeper *k, const struct mst_accounts_an
 static mst_rc check_clock(struct mst_bookkeeper *k, int64_t server_s, int64_t now_ns,
                           struct mst_err *err)
 {
-    if (server_s <= 0)
-        return MST_OK;
-    const int64_t ahead_s = now_ns / MST_NS_PER_S - server_s;
+    if (server_s > 0) /* An answer without a date leaves the last verdict. */
+        k->ahead_s = now_ns / MST_NS_PER_S - server_s;
+    const int64_t ahead_s = k->ahead_s;
     const int64_t error_s = MST_MAX(ahead_s, -ahead_s);
     k->clock_is_wrong = error_s > CLOCK_ERROR_MAX_S;
     if (!k->clock_is_wrong)

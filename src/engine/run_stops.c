@@ -16,8 +16,25 @@ static int64_t end_of_grace(const struct mst_pod_row *p)
 int64_t mst_run_pod_stop(const struct mst_engine *engine, uint32_t pod)
 {
     const struct mst_pod_row *p = &engine->cluster.pods.v[pod];
+    if (!p->deleting)
+        return 0;
+    uint64_t ready_ns = 0;
+    (void)mst_map_get(&engine->runs->ready_ns, MST_KEY(p->node_name), &ready_ns);
     const bool is_dead = p->node == MST_ROW_NONE || engine->cluster.nodes.unready[p->node];
-    return is_dead ? end_of_grace(p) : 0;
+    /* A node that came back too late revives nothing, or a new leader would count the pod again. */
+    return is_dead || (int64_t)ready_ns > end_of_grace(p) ? end_of_grace(p) : 0;
+}
+
+void mst_runs_note_readiness(struct mst_engine *engine, uint32_t row, const struct mst_node *node)
+{
+    const mst_sym name = engine->cluster.nodes.name[row];
+    const struct mst_condition *ready =
+        node ? mst_condition_find(&node->conditions, "Ready") : nullptr;
+    if (ready && ready->last_transition.set)
+        mst_map_set(&engine->runs->ready_ns, MST_KEY(name),
+                    (uint64_t)mst_clamped_ns(ready->last_transition.unix_s, engine->now_ns));
+    else
+        mst_map_delete(&engine->runs->ready_ns, MST_KEY(name));
 }
 
 bool mst_run_pod_has_stopped(const struct mst_engine *engine, uint32_t pod)

@@ -259,6 +259,17 @@ class GoesLast(unittest.TestCase):
         self.assertEqual(said.count("which renews on 2027-01-01, so it gets spare GPUs after its equals"), 1)
 
 
+class DeadNode(unittest.TestCase):
+    def test_jobs_counts_its_pod_only_until_the_grace_period_has_passed(self):
+        for ready, deadline, gpus in ("Unknown", -MINUTE, 16), ("Unknown", MINUTE, 24), ("True", -MINUTE, 24):
+            three, objects = nodes(3), job("a/x", HOUR, on=[0, 1, 2])
+            three[2]["status"] = three[2]["status"] | {"conditions": [{"type": "Ready", "status": ready}]}
+            objects[0]["spec"] |= {"parallelism": 2, "completions": 2}
+            old = objects[-1]
+            old["metadata"] |= {"deletionTimestamp": date(deadline), "deletionGracePeriodSeconds": 120}
+            self.assertEqual(job_rows(Cluster(three, objects))["job/x"]["gpus"], gpus, (ready, deadline))
+
+
 class Weights(unittest.TestCase):
     def test_doctor_names_a_weight_that_no_node_has(self):
         def said(labels, **args):

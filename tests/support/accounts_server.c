@@ -130,7 +130,7 @@ void accounts_server_serve(struct accounts_server *server, struct mst_bookkeeper
         now_ns = MST_MAX(now_ns, due_ns);
         struct mst_accounts_answer answer =
             accounts_server_answer(server, mst_bookkeeper_request(keeper, now_ns));
-        answer.server_s = now_ns / MST_NS_PER_S + server->ahead_s;
+        answer.server_s = server->undated ? 0 : now_ns / MST_NS_PER_S + server->ahead_s;
         server->failures += mst_bookkeeper_answer(keeper, now_ns, &answer, &server->failure) != 0;
     }
 }

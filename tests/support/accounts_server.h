@@ -13,7 +13,7 @@ struct accounts_key {
 
 /* Zero-initialised, it has no ConfigMap. */
 struct accounts_server {
-    bool exists;
+    bool exists, undated;
     uint32_t version;
     MST_VEC(struct accounts_key) data;
     int refusals[MST_ACCOUNTS_PUBLISH + 1]; /* a status for each verb; 0: none */

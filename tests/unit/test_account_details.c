@@ -187,7 +187,38 @@ static void test_a_pod_on_a_dead_node_counts_until_its_grace_has_passed(struct m
     }
 }
 
+static void test_a_node_that_returns_too_late_revives_no_pod(struct mst_test *t)
+{
+    for (int fails_over = 0; fails_over < 2; fails_over++) {
+        MST_AUTO(site) s = {};
+        begin(&s);
+        run(&s, "a1", "ann", 1);
+        pass(&s, 100);
+        delete_with_grace(&s, "a1");
+        set_model(&s, "H100", "Unknown");
+        pass(&s, 2 * HOUR - 100);
+        set_model(&s, "H100", "True', lastTransitionTime: '2026-01-31T02:00:00Z");
+        pass(&s, HOUR);
+        if (fails_over)
+            replace_leader(&s);
+        pass(&s, HOUR);
+        stop(&s);
+        t_text(t, stored(&s, "2026-01"), "{\"a\":{\"ann\":[3700,1,0,0]}}");
+    }
+}
+
 /* ---- clocks ---- */
+
+static void test_an_answer_without_a_date_does_not_excuse_a_wrong_clock(struct mst_test *t)
+{
+    MST_AUTO(site) s = { .server.ahead_s = 8 * HOUR };
+    begin(&s);
+    run(&s, "a1", "ann", 1);
+    pass(&s, 100);
+    s.server.undated = true;
+    pass(&s, HOUR);
+    t_int(t, s.server.writes, 0);
+}
 
 static void test_a_leader_with_a_wrong_clock_leaves_the_accounts_alone(struct mst_test *t)
 {
@@ -254,6 +285,18 @@ static const char *published(struct site *s)
 {
     const char *teams = strstr(TEXT(s, "%.*s", MST_ARG(s->server.spending)), "\"teams\"");
     return teams ? teams + strlen("\"teams\":") : "nothing";
+}
+
+static void test_a_month_that_is_yet_to_come_is_not_spent(struct mst_test *t)
+{
+    MST_AUTO(site) s = { .queue = ALLOCATION };
+    begin(&s);
+    pass(&s, 100);
+    stop(&s);
+    edit(&s, "2026-02", "{\"a\":{\"ann\":[5000,1,0,0]}}");
+    replace_leader(&s);
+    pass(&s, 10);
+    t_text(t, published(&s), "{}}");
 }
 
 static void test_spending_follows_each_write_and_read(struct mst_test *t)
@@ -460,6 +503,9 @@ MST_TEST_MAIN(T(test_a_node_has_the_name_of_its_pool_or_card),
               T(test_a_leader_with_a_wrong_clock_leaves_the_accounts_alone),
               T(test_a_leader_goes_on_when_the_servers_clock_is_right_again),
               T(test_spending_follows_each_write_and_read),
+              T(test_a_month_that_is_yet_to_come_is_not_spent),
+              T(test_a_node_that_returns_too_late_revives_no_pod),
+              T(test_an_answer_without_a_date_does_not_excuse_a_wrong_clock),
               T(test_spending_has_closed_months_and_the_hours_of_an_old_release),
               T(test_hours_that_are_not_stored_are_not_published),
               T(test_damaged_or_missing_accounts_spend_nothing),

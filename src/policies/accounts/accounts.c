@@ -99,7 +99,8 @@ void mst_accounts_tally(const struct mst_accounts *a, const struct mst_allocatio
     MST_EACH_ITEM (month, a->months) {
         t.counts = (*month)->from_s >= t.sums.from_s;
         t.is_recent = (*month)->from_s >= last_month_s;
-        if (!t.counts && !t.is_recent)
+        /* A wrong clock under 0.12.0 may have left hours in a month that is yet to come. */
+        if ((!t.counts && !t.is_recent) || (*month)->from_s > t.sums.until_s)
             continue;
         MST_EACH_ITEM (team, (*month)->teams)
             add_team_spending(&t, *team);
