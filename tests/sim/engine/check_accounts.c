@@ -120,8 +120,10 @@ static void hearing(struct sim *s, const struct mst_object *object)
         return;
     MST_EACH_ITEM (stay, s->accounts->stays) {
         const struct sim_pod *p = &s->world.pods[stay->pod];
-        if (stay->until_ns == INT64_MAX && (!p->live || p->uid != stay->uid))
-            stay->until_ns = stay->sure_until_ns = s->now;
+        if (stay->until_ns == INT64_MAX && (!p->live || p->uid != stay->uid)) {
+            stay->until_ns = s->now;
+            stay->sure_until_ns = MST_MIN(stay->sure_until_ns, s->now); /* It may have stopped. */
+        }
         if (stay->until_ns == s->now && !s->accounts->leads)
             stay->sure_until_ns = MST_MIN(s->now, s->accounts->stored_ns);
     }

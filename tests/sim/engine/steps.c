@@ -103,15 +103,17 @@ void sim_new_engine(struct sim *s)
 {
     const bool live = s->has_rivals || s->o.races || s->o.script;
     struct mst_err err;
-    s->engine = mst_engine_new(&(struct mst_engine_options){ .config = &s->config,
-                                                             .registry = &s->registry,
-                                                             .syms = s->world.syms,
-                                                             .random_ties = s->random_ties,
-                                                             .live = live,
-                                                             .rehearses = s->rehearses,
-                                                             .log = sim_checked_log(s),
-                                                             .seed = s->o.seed },
-                               &err);
+    s->engine =
+        mst_engine_new(&(struct mst_engine_options){ .config = &s->config,
+                                                     .registry = &s->registry,
+                                                     .syms = s->world.syms,
+                                                     .random_ties = s->random_ties,
+                                                     .live = live,
+                                                     .rehearses = s->rehearses,
+                                                     .keeps_runs = s->world.queues.spending.on,
+                                                     .log = sim_checked_log(s),
+                                                     .seed = s->o.seed },
+                       &err);
     mst_assert(s->engine);
     sim_accounts_begin(s);
     s->unchanged_ns = 0;
