@@ -4,7 +4,6 @@
 #include "engine/bookkeeper.h"
 
 #include "accounts/accounts_format.h"
-#include "api/queue_objects.h"
 #include "base/time_text.h"
 #include "codec/doc.h"
 #include "config/queue_args.h"
@@ -181,23 +180,11 @@ static int64_t publication_due(const struct mst_bookkeeper *k)
 
 static void print_spending(struct mst_bookkeeper *k)
 {
-    struct mst_json_writer w = { .out = &k->body };
-    mst_jw_object_begin(&w);
-    mst_jw_put_text(&w, "apiVersion", "v1");
-    mst_jw_put_text(&w, "kind", "ConfigMap");
-    mst_jw_key(&w, "metadata");
-    mst_jw_raw(&w, MST_STR("{\"name\":\"" MST_QUEUE_USAGE_NAME "\"}"));
-    mst_jw_put_object(&w, "data");
-    MST_AUTO(mst_buf) text = { 0 };
-    if (!k->unusable) {
+    if (!k->unusable)
         mst_accounts_tally(&k->accounts,
                            &mst_team_store_allocations(mst_share_store(k->engine))->terms,
                            &k->spending);
-        mst_spending_write(k->engine->syms, &k->spending, &text);
-    }
-    mst_jw_put_str(&w, MST_QUEUE_SPENDING_KEY, text.n ? mst_buf_span(&text) : MST_STR(""));
-    mst_jw_object_end(&w);
-    mst_jw_object_end(&w);
+    mst_spending_publication(k->engine->syms, k->unusable ? NULL : &k->spending, &k->body);
 }
 
 int64_t mst_bookkeeper_due(const struct mst_bookkeeper *k)

@@ -77,7 +77,8 @@ void mst_run_open_account(struct mst_engine *engine, struct run *run, uint32_t p
                                          .job = job_of(engine, pod),
                                          .is_job = !runs_beside_its_driver(engine, pod),
                                          .entered_ns = engine->now_ns };
-    if (user && run->account.user == p->ns) /* A launcher may lack the label of its workers. */
+    /* A launcher may lack the label of its workers. */
+    if (user && user != MST_SYM_EMPTY && run->account.user == p->ns)
         run->account.user = user;
 }
 

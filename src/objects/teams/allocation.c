@@ -4,6 +4,7 @@
 #include "teams/allocation.h"
 
 #include "api/quantity.h"
+#include "api/queue_objects.h"
 #include "base/sort.h"
 #include "base/time_text.h"
 #include "codec/doc.h"
@@ -188,6 +189,24 @@ void mst_spending_write(const struct mst_syms *syms, const struct mst_spending *
     mst_jw_object_end(&w);
     mst_jw_object_end(&w);
     mst_vec_done(&rows);
+}
+
+void mst_spending_publication(const struct mst_syms *syms, const struct mst_spending *spending,
+                              struct mst_buf *out)
+{
+    struct mst_json_writer w = { .out = out };
+    MST_AUTO(mst_buf) text = {};
+    if (spending)
+        mst_spending_write(syms, spending, &text);
+    mst_jw_object_begin(&w);
+    mst_jw_put_text(&w, "apiVersion", "v1");
+    mst_jw_put_text(&w, "kind", "ConfigMap");
+    mst_jw_key(&w, "metadata");
+    mst_jw_raw(&w, MST_STR("{\"name\":\"" MST_QUEUE_USAGE_NAME "\"}"));
+    mst_jw_put_object(&w, "data");
+    mst_jw_put_str(&w, MST_QUEUE_SPENDING_KEY, text.n ? mst_buf_span(&text) : MST_STR(""));
+    mst_jw_object_end(&w);
+    mst_jw_object_end(&w);
 }
 
 /* ---- queues ---- */

@@ -66,6 +66,9 @@ struct mst_spent_row *mst_spending_row(struct mst_spending *spending, mst_sym te
 void mst_spending_read(struct mst_syms *syms, struct mst_str text, struct mst_spending *out);
 void mst_spending_write(const struct mst_syms *syms, const struct mst_spending *spending,
                         struct mst_buf *out);
+/* Writes the body of an apply that sets only that key. With NULL, it says that none is known. */
+void mst_spending_publication(const struct mst_syms *syms, const struct mst_spending *spending,
+                              struct mst_buf *out);
 
 /* ---- queues ---- */
 

@@ -189,7 +189,9 @@ static struct mst_user_row *user_of(struct mst_accounts *a, struct mst_month_acc
         return user;
     struct mst_team_row *team = mst_accounts_team(a, month, team_name);
     user = mst_calloc(1, sizeof(*user));
-    *user = (struct mst_user_row){ .team = key[0], .name = key[1], .month_s = month->from_s };
+    *user = (struct mst_user_row){
+        .team = key[0], .name = key[1], .month_s = month->from_s, .of = team
+    };
     const uint32_t bytes = row_bytes(a, user->name, &user->is_plain);
     user->bytes = MST_MAX(bytes, (uint32_t)USER_BYTES_MIN);
     team->users_bytes += user->bytes;
@@ -198,20 +200,29 @@ static struct mst_user_row *user_of(struct mst_accounts *a, struct mst_month_acc
     return user;
 }
 
-struct mst_account_sums *mst_accounts_row(struct mst_accounts *a, struct mst_month_account *month,
-                                          mst_sym team, mst_sym user)
+struct mst_user_row *mst_accounts_user(struct mst_accounts *a, struct mst_month_account *month,
+                                       mst_sym team, mst_sym user)
 {
-    mst_assert(team != MST_SYM_NONE && user != MST_SYM_NONE && !month->closed.n);
+    mst_assert(team != MST_SYM_NONE && user != MST_SYM_NONE && user != MST_SYM_EMPTY);
+    mst_assert(!month->closed.n);
     month->changed = true;
-    if (user == MST_SYM_EMPTY)
-        return &mst_accounts_team(a, month, team)->others;
     if (!a->recent)
         a->recent = mst_calloc(RECENT_SLOTS, sizeof(*a->recent));
     struct mst_user_row **slot = &a->recent[user % RECENT_SLOTS];
     const struct mst_user_row *last = *slot;
     if (!last || last->name != user || last->team != team || last->month_s != month->from_s)
         *slot = user_of(a, month, team, user);
-    return &(*slot)->sums;
+    return *slot;
+}
+
+struct mst_account_sums *mst_accounts_row(struct mst_accounts *a, struct mst_month_account *month,
+                                          mst_sym team, mst_sym user)
+{
+    if (user != MST_SYM_EMPTY)
+        return &mst_accounts_user(a, month, team, user)->sums;
+    mst_assert(team != MST_SYM_NONE && !month->closed.n);
+    month->changed = true;
+    return &mst_accounts_team(a, month, team)->others;
 }
 
 static void forget_recent(struct mst_accounts *a)

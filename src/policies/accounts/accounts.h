@@ -38,6 +38,7 @@ struct mst_user_row {
     uint32_t bytes; /* what the row takes of its month's budget */
     bool is_plain;  /* The name is short, and needs no escapes. */
     int64_t month_s;
+    struct mst_team_row *of;
 };
 
 /* The model is the node's pool where the site has pools. */
@@ -119,6 +120,9 @@ struct mst_account_sums mst_team_row_total(const struct mst_team_row *team);
 struct mst_month_account *mst_accounts_month(struct mst_accounts *a, int64_t unix_s);
 struct mst_account_sums *mst_accounts_row(struct mst_accounts *a, struct mst_month_account *month,
                                           mst_sym team, mst_sym user);
+/* The same for a user who has a name. */
+struct mst_user_row *mst_accounts_user(struct mst_accounts *a, struct mst_month_account *month,
+                                       mst_sym team, mst_sym user);
 struct mst_team_row *mst_accounts_team(struct mst_accounts *a, struct mst_month_account *month,
                                        mst_sym team);
 /* Neither adds to a total, nor to `detailed_s`. MST_SYM_NONE and MST_SYM_EMPTY are unknown. */

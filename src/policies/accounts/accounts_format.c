@@ -337,19 +337,19 @@ static void put_key(struct mst_str name, bool is_plain, struct mst_buf *out)
     out->n += name.n + 5;
 }
 
-static void put_numbers(const int64_t *numbers, uint32_t count, struct mst_buf *out)
+static inline void put_numbers(const int64_t *numbers, uint32_t count, struct mst_buf *out)
 {
     char text[NUMBERS_MAX * sizeof("10000000000000") + 1], *end = text + sizeof(text), *at = end;
     *--at = ']';
     for (uint32_t i = count; i-- > 0;) {
         uint64_t rest = (uint64_t)MST_MIN(numbers[i], NUMBER_MAX);
-        do
+        for (; rest > 9; rest /= 10) /* Most counts have one digit, and need no division. */
             *--at = (char)('0' + rest % 10);
-        while (rest /= 10);
-        if (i)
-            *--at = ',';
+        *--at = (char)('0' + rest);
+        *--at = i ? ',' : '[';
     }
-    *--at = '[';
+    if (!count)
+        *--at = '[';
     mst_buf_add(out, at, (size_t)(end - at));
 }
 

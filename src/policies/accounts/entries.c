@@ -19,12 +19,12 @@ bool mst_run_end_is_eviction(struct mst_str reason)
 static void post_use(struct mst_accounts *a, const struct mst_run_entry *e,
                      struct mst_month_account *month, double gpu_seconds, bool enters)
 {
-    struct mst_account_sums *row = mst_accounts_row(a, month, e->team, e->user);
-    row->gpu_seconds += gpu_seconds;
-    row->jobs += enters && e->is_job;
-    row->carried += enters && e->is_job;
+    struct mst_user_row *user = mst_accounts_user(a, month, e->team, e->user);
+    user->sums.gpu_seconds += gpu_seconds;
+    user->sums.jobs += enters && e->is_job;
+    user->sums.carried += enters && e->is_job;
     if (e->model != MST_SYM_NONE && e->model != MST_SYM_EMPTY)
-        mst_accounts_add_model_use(a, month, mst_accounts_team(a, month, e->team),
+        mst_accounts_add_model_use(a, month, user->of,
                                    (struct mst_model_seconds){ e->model, gpu_seconds });
 }
 
@@ -55,12 +55,11 @@ static uint32_t day_of(const struct mst_month_account *month)
     return (uint32_t)(month->from_s / DAY_S);
 }
 
-static void post_wait(struct mst_accounts *a, const struct mst_run_entry *e,
-                      struct mst_month_account *month)
+static void post_wait(const struct mst_accounts *a, const struct mst_run_entry *e,
+                      struct mst_team_row *team)
 {
     if (mst_entry_precedes(e, a->since_ns))
         return;
-    struct mst_team_row *team = mst_accounts_team(a, month, e->team);
     team->waited_jobs++;
     team->wait_seconds += e->waited_s;
 }
@@ -77,11 +76,12 @@ static void post_loss(struct mst_accounts *a, const struct mst_run_entry *e,
 static void post_start(struct mst_accounts *a, const struct mst_run_entry *e,
                        struct mst_month_account *month)
 {
-    struct mst_account_sums *row = mst_accounts_row(a, month, e->team, e->user);
+    struct mst_user_row *user = mst_accounts_user(a, month, e->team, e->user);
+    struct mst_account_sums *row = &user->sums;
     struct mst_interruptions before = mst_accounts_interruptions(a, e->job);
     if (!before.count) {
         row->jobs++;
-        post_wait(a, e, month);
+        post_wait(a, e, user->of);
         return;
     }
     if (before.month_day != day_of(month)) {
