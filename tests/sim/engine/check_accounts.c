@@ -125,7 +125,7 @@ static void hearing(struct sim *s, const struct mst_object *object)
             stay->sure_until_ns = MST_MIN(stay->sure_until_ns, s->now); /* It may have stopped. */
         }
         if (stay->until_ns == s->now && !s->accounts->leads)
-            stay->sure_until_ns = MST_MIN(s->now, s->accounts->stored_ns);
+            stay->sure_until_ns = MST_MIN(stay->sure_until_ns, s->accounts->stored_ns);
     }
 }
 
