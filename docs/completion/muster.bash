@@ -251,14 +251,18 @@ _muster() {
         return
         ;;
     history:--by)
-        COMPREPLY=($(compgen -W "user team month" -- "$cur"))
+        COMPREPLY=($(compgen -P "${cur%"${cur##*,}"}" -W "user team month model" -- "${cur##*,}"))
         return
         ;;
     history:--output | history:-o)
-        COMPREPLY=($(compgen -W "table wide json csv name" -- "$cur"))
+        COMPREPLY=($(compgen -W "table wide json csv name html" -- "$cur"))
         return
         ;;
     history:--trace | history:-f)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    history:--queues)
         COMPREPLY=($(compgen -f -- "$cur"))
         return
         ;;
@@ -927,7 +931,7 @@ _muster() {
     jobs) words="--namespace -n --all-namespaces -A --team --user -u --state --node --selector -l --fresh --watch -w --interval --output -o --no-headers --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --help" ;;
     explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --all-remedies --fresh --output -o --help" ;;
     top) words="--unavailable --by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o --no-headers nodes users groups namespaces queues jobs --help" ;;
-    history) words="--namespace -n --all-namespaces -A --user -u --team --state -s --since -S --until -E --by --output -o --no-headers --trace -f --user-label --scheduler-namespace --trace-column --trace-format --kubeconfig --context --help" ;;
+    history) words="--namespace -n --all-namespaces -A --user -u --team --state -s --since -S --until -E --by --output -o --no-headers --trace -f --queues --user-label --scheduler-namespace --trace-column --trace-format --kubeconfig --context --help" ;;
     ui) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --shared --help" ;;
     simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --timing --record --replay --trace --size-for --compare --reruns --all-jobs --movable --move-cost --checkpoint-interval --trace-column --trace-format --help" ;;
     forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --publish --watch -w --interval --secure-port --bind-address --output -o --help" ;;
