@@ -146,6 +146,7 @@ static void patch_group(struct sim *s, const struct mst_effect *e)
         s->counts[SIM_COUNT_PLACEHOLDERS] += is_true;
         s->counts[SIM_COUNT_QUOTA] += mst_str_is(c->reason, "Refused");
         s->moves++;
+        g->has_placeholders = is_true;
         g->placeholders_ended = mst_str_is(c->reason, "Ended");
     } else if (mst_str_is(c->type, MST_COND_HEALTHY)) {
         kept = &g->health;

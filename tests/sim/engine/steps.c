@@ -110,7 +110,8 @@ void sim_new_engine(struct sim *s)
                                                      .random_ties = s->random_ties,
                                                      .live = live,
                                                      .rehearses = s->rehearses,
-                                                     .keeps_runs = s->world.queues.spending.on,
+                                                     .keeps_runs = s->world.queues.spending.on &&
+                                                                   !s->o.tenants,
                                                      .log = sim_checked_log(s),
                                                      .seed = s->o.seed },
                        &err);

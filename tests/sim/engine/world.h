@@ -198,7 +198,7 @@ struct sim_group {
     struct sim_extras extras;
     struct sim_cond cond, disruption, reserved, health, restarting;
     /* The newest conditions, whether or not their carrier still exists. */
-    bool reserves, placeholders_ended;
+    bool reserves, has_placeholders, placeholders_ended;
     /* SIM_OWNER */
     int owner_kind;
     bool elastic;
