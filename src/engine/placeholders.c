@@ -3,6 +3,7 @@
  */
 #include "engine/placeholders.h"
 
+#include "cluster/aside.h"
 #include "cluster/fit.h"
 #include "cluster/journal.h"
 #include "cluster/tree.h"
@@ -105,7 +106,7 @@ static bool hand_over(struct mst_engine *engine, const struct mst_pod_row *from)
     for (; pod != MST_ROW_NONE && best != EQUAL; pod = c->pods.v[pod].group_prev) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (p->placeholder || p->assigned || p->assumed || p->deleting ||
-            p->nominated != MST_SYM_NONE)
+            p->nominated != MST_SYM_NONE || mst_pod_is_aside(c, pod))
             continue;
         enum likeness likeness = likeness_of(c, from, mst_cluster_usage(c, p->usage));
         if (has_claims != mst_devices_pod_declares_claims(c->devices, pod))

@@ -540,6 +540,7 @@ static void test_queue_failures(struct mst_test *t)
     feature_flags[0] = '\0';
     run_seed(13870784, MUSTER, &outcome); /* The end of a placeholder counted as a loss. */
     t_ok(t, take_option("--with", "queues"));
+    run_seed(7001726, MUSTER, &outcome); /* A pod that was set aside got a placeholder's node. */
     run_seed(519, MUSTER, &outcome); /* A victim of its own native tree was called a spare rank. */
     t_ok(t, take_option("--with", "pools") && take_option("--with", "moves"));
     t_ok(t, take_option("--without", "no_holds") && take_option("--without", "racks"));
