@@ -42,7 +42,9 @@ static void hearing(struct sim *s, const struct mst_object *object)
     if (object->kind == MST_KIND_POD) {
         const int pod = sim_index(object->u.meta.name);
         const bool ends = s->world.pods[pod].deleting || !s->world.pods[pod].live;
-        if (!ends || !is_borrower(s, pod, (uint32_t)sim_index(object->u.meta.uid)))
+        /* The report of a refusal is about a pod that the world does not hold. */
+        const bool stranger = mst_str_eq(object->u.meta.uid, MST_STR("refused"));
+        if (!ends || stranger || !is_borrower(s, pod, (uint32_t)sim_index(object->u.meta.uid)))
             note_change(s, pod);
     } else if (object->kind == MST_KIND_POD_GROUP) {
         for (int i = 0; i < SIM_PODS; i++)
