@@ -150,9 +150,12 @@ fuzz: deps-build deps-tests deps-lint ## fuzz all decoders, or those in FUZZ, fo
 e2e: faulty deps-e2e ## run muster scheduler in a real control plane (builds it once; needs Go 1.27)
 	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/run
 
-.PHONY: e2e-v138
-e2e-v138: faulty deps-e2e ## the same tests on Kubernetes v1.38 (builds it once; needs Go 1.27; ARGS=WORD)
-	@MUSTER=$(BUILD_PATH)/release/muster E2E_KUBERNETES=1.38 K8S_BIN=$${K8S_BIN:+$$K8S_BIN/v1.38} tests/e2e/run $(ARGS)
+.PHONY: e2e-v137
+V137 = MUSTER=$(BUILD_PATH)/release/muster E2E_KUBERNETES=1.37 K8S_BIN=$${K8S_BIN:+$$K8S_BIN/v1.37}
+e2e-v137: release deps-e2e ## a few of those tests, and the chart's upgrade, on Kubernetes v1.37 (builds it once; needs Go 1.27)
+	@$(V137) tests/e2e/run readme_gang job_becomes_a_gang tree_starts_whole devices_gang claim_write_failure \
+	    returning_plain returning_native helm_modes preflight_live
+	@$(V137) tests/e2e/upgrade chart
 
 cluster: release deps-e2e ## a local playground with simulated GPU nodes in racks (ARGS=--help; needs micromamba or Go 1.27)
 	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/playground $(ARGS)
@@ -209,7 +212,7 @@ compare: release deps-e2e ## benchmark muster and kube-scheduler end to end (one
 
 ### Release
 
-upgrade-test: release deps-e2e ## hand the Lease between a release and this build (FROM=9d5cc3e1; ten minutes)
+upgrade-test: release deps-e2e ## hand the Lease between a release and this build (FROM=eb375f66; ten minutes)
 	@MUSTER=$(BUILD_PATH)/release/muster tests/e2e/upgrade $(if $(FROM),--from $(FROM))
 
 .PHONY: dist dist-source image dist-test deps-oci deps-dist-test

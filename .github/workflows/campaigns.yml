@@ -24,7 +24,7 @@ jobs:
         - fuzz
         - lint bench-smoke
         - failover upgrade-test
-        - e2e-v138
+        - e2e-v137
         - operators
         - kueue
         - launchers

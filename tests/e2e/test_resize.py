@@ -2,13 +2,11 @@
 from harness import procs
 from harness.api import STRATEGIC
 from harness.env import PODS, condition
-from harness.tap import Skip, test
+from harness.tap import test
 
 
 @test("on a node that reports kubelet v1.38, a deferred resize evicts and is then confirmed")
 def deferred_resize(env):
-    if env.stand_in:
-        raise Skip("kube-scheduler v1.37 writes no such condition")
     path = PODS.format(env.namespace()) + "/grow"
     classes = "/apis/scheduling.k8s.io/v1/priorityclasses"
 

@@ -1,11 +1,11 @@
-"""What only an API server of v1.38 can confirm. With another server, this file registers no test."""
+"""What only an API server of v1.38 can confirm."""
 from harness import procs
-from harness.plane import V138
 from harness.tap import test
 from test_claim_writes import PARAMETERS, create_claim, uses
 from test_devices import RESOURCE, allocated, devices
 
 
+@test("a device that skips node operations waits for the node's feature, and its allocation names them")
 def v138_skip_node_operations(env):
     claims = {"plain": '{"a":1}', "unsorted": PARAMETERS["order"]}
     skipped = ["NodePrepareResources", "NodeUnprepareResources"]
@@ -31,8 +31,3 @@ def v138_skip_node_operations(env):
             [result] = allocated(env)[name]["allocation"]["devices"]["results"]
             assert result.get("skipNodeOperations") == skipped, (name, result)
     env.check_permissions()
-
-
-if V138:
-    test("a device that skips node operations waits for the node's feature, and its allocation names them")(
-        v138_skip_node_operations)

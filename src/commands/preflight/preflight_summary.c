@@ -23,10 +23,7 @@ static void check_version(struct mst_preflight *p, const char *role, uint32_t mi
                                              MST_SERVER_NEWEST),
                           MST_STR("use a newer release of muster"));
     else
-        MST_PREFLIGHT_ADD(p, OK, "version", object,
-                          mst_str_of(minor == 38 ? "supported; tested on a release candidate"
-                                                 : "supported"),
-                          NONE);
+        MST_PREFLIGHT_ADD(p, OK, "version", object, MST_STR("supported"), NONE);
 }
 
 static void check_native_gangs(struct mst_preflight *p)

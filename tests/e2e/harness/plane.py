@@ -17,7 +17,7 @@ from .api import Api
 GATES = ("GenericWorkload=true,TopologyAwareWorkloadScheduling=true,CompositePodGroup=true,"
          "DRAWorkloadResourceClaims=true,WorkloadWithJob=true")
 SCHEDULER_GATES = GATES.rsplit(",", 1)[0]
-V138 = os.environ.get("E2E_KUBERNETES") == "1.38"
+V138 = os.environ.get("E2E_KUBERNETES") != "1.37"
 
 AUDIT_POLICY = """\
 apiVersion: audit.k8s.io/v1

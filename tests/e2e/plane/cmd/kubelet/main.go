@@ -13,8 +13,10 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 
 	cadvisorapi "github.com/google/cadvisor/lib/model"
+	"go.opentelemetry.io/otel/trace/noop"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/util/feature"
@@ -24,19 +26,24 @@ import (
 	"k8s.io/component-base/featuregate"
 	critest "k8s.io/cri-api/pkg/apis/testing"
 	"k8s.io/klog/v2"
+	"k8s.io/kubernetes/cmd/kubelet/app"
 	"k8s.io/kubernetes/cmd/kubelet/app/options"
 	"k8s.io/kubernetes/pkg/features"
 	"k8s.io/kubernetes/pkg/kubelet"
 	kubeletconfig "k8s.io/kubernetes/pkg/kubelet/apis/config"
 	cadvisortest "k8s.io/kubernetes/pkg/kubelet/cadvisor/testing"
 	"k8s.io/kubernetes/pkg/kubelet/cm"
-	"k8s.io/kubernetes/pkg/kubemark"
-	"k8s.io/kubernetes/pkg/volume"
+	containertest "k8s.io/kubernetes/pkg/kubelet/container/testing"
+	kubeletutil "k8s.io/kubernetes/pkg/kubelet/util"
+	"k8s.io/kubernetes/pkg/util/oom"
 	"k8s.io/kubernetes/pkg/volume/configmap"
 	"k8s.io/kubernetes/pkg/volume/downwardapi"
 	"k8s.io/kubernetes/pkg/volume/emptydir"
 	"k8s.io/kubernetes/pkg/volume/projected"
 	"k8s.io/kubernetes/pkg/volume/secret"
+	"k8s.io/kubernetes/pkg/volume/util/hostutil"
+	"k8s.io/kubernetes/pkg/volume/util/subpath"
+	"k8s.io/mount-utils"
 )
 
 type machine struct {
@@ -75,7 +82,7 @@ func (g hostlessGates) Enabled(gate featuregate.Feature) bool {
 		gate != features.UserNamespacesSupport && g.FeatureGate.Enabled(gate)
 }
 
-// configure turns off or moves what the kubelet takes from the host. kubemark's own settings use /tmp.
+// configure turns off or moves what the kubelet takes from the host.
 func configure(node *v1.Node, directory string) (*options.KubeletFlags, *kubeletconfig.KubeletConfiguration, error) {
 	feature.DefaultFeatureGate = hostlessGates{feature.DefaultFeatureGate}
 	config, err := options.NewKubeletConfiguration()
@@ -116,6 +123,22 @@ func logEvents() *record.FakeRecorder {
 	return recorder
 }
 
+// hostlessDependencies has a fake for each way in which the kubelet would change the host.
+func hostlessDependencies(client kubernetes.Interface, node *v1.Node, runtime *fakeRuntime) *kubelet.Dependencies {
+	deps := &kubelet.Dependencies{KubeClient: client, HeartbeatClient: client, Recorder: logEvents()}
+	deps.RemoteRuntimeService, deps.RemoteImageService = runtime, critest.NewFakeImageService()
+	deps.CAdvisorInterface = &machine{capacity: node.Status.Capacity}
+	deps.ContainerManager = cm.NewStubContainerManager()
+	deps.OSInterface, deps.OOMAdjuster = &containertest.FakeOS{}, oom.NewFakeOOMAdjuster()
+	deps.Mounter, deps.Subpather, deps.HostUtil = &mount.FakeMounter{}, &subpath.FakeSubpath{}, hostutil.NewFakeHostUtil(nil)
+	deps.VolumePlugins = slices.Concat(emptydir.ProbeVolumePlugins(), secret.ProbeVolumePlugins(),
+		configmap.ProbeVolumePlugins(), downwardapi.ProbeVolumePlugins(), projected.ProbeVolumePlugins())
+	deps.TracerProvider = noop.NewTracerProvider()
+	deps.PodStartupLatencyTracker = kubeletutil.NewPodStartupLatencyTracker()
+	deps.NodeStartupLatencyTracker = kubeletutil.NewNodeStartupLatencyTracker(klog.Background())
+	return deps
+}
+
 func run(kubeconfig, name, directory string) error {
 	ctx := context.Background()
 	client, err := connect(kubeconfig)
@@ -134,19 +157,12 @@ func run(kubeconfig, name, directory string) error {
 		return err
 	}
 	runtime := newRuntime(directory)
-	hollow := kubemark.NewHollowKubelet(flags, config, client, client, &machine{capacity: node.Status.Capacity},
-		critest.NewFakeImageService(), runtime, cm.NewStubContainerManager())
-	deps := hollow.KubeletDeps
-	deps.Recorder = logEvents()
-	deps.ProbeManager = nil // the real one
-	deps.VolumePlugins = nil
-	for _, plugins := range [][]volume.VolumePlugin{emptydir.ProbeVolumePlugins(), secret.ProbeVolumePlugins(),
-		configmap.ProbeVolumePlugins(), downwardapi.ProbeVolumePlugins(), projected.ProbeVolumePlugins()} {
-		deps.VolumePlugins = append(deps.VolumePlugins, plugins...)
-	}
+	deps := hostlessDependencies(client, node, runtime)
 	deps.PodConfig = watchPods(ctx, deps, name, runtime)
-	hollow.Run(ctx)
-	return nil
+	if err := app.RunKubelet(ctx, &options.KubeletServer{KubeletFlags: *flags, KubeletConfiguration: *config}, deps); err != nil {
+		return err
+	}
+	select {} // The kubelet runs until the process is killed.
 }
 
 func main() {
