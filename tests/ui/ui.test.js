@@ -563,7 +563,7 @@ test("a phone needs no sideways scrolling and shows the selected gang", async (t
   await pick(page, "job/pretrain");
   await screenshot(page, "phone-selected", false);
   const overflow = await page.locator("html, .scroll, #detail").evaluateAll((all) => all.map((e) => e.scrollWidth - e.clientWidth));
-  assert.deepEqual(overflow, [0, 0, 0, 0, 0, 0]);
+  assert.deepEqual(overflow, [0, 0, 0, 0, 0, 0, 0]);
   const { y } = await page.locator(".cause").boundingBox();
   assert.ok(y > 0 && y < 740);
   await page.getByText("Close").click();
