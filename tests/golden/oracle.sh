@@ -1,5 +1,5 @@
 #!/bin/sh
-# oracle.sh - the answers of kube-scheduler v1.37.2 that are stored here, compared line by line with ours.
+# oracle.sh - the answers of kube-scheduler v1.38.0 that are stored here, compared line by line with ours.
 # Each archive holds a configuration, snapshots, and the oracle's output for each (tools/conformance).
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)

@@ -44,15 +44,15 @@ static void test_who_is_covered(struct mst_test *t)
 {
     static const struct {
         const char *name, *selector, *pod;
-        bool upstream, api;
+        bool covered;
     } cases[] = {
-        { "labels match", "selector: {matchLabels: {app: x}}", "app: x", true, true },
-        { "labels differ", "selector: {matchLabels: {app: x}}", "app: other", false, false },
-        { "an empty selector", "selector: {}", "app: x", false, true },
-        { "no selector", "minAvailable: 1", "app: x", false, false },
-        { "a pod without labels", "selector: {}", "", false, true },
+        { "labels match", "selector: {matchLabels: {app: x}}", "app: x", true },
+        { "labels differ", "selector: {matchLabels: {app: x}}", "app: other", false },
+        { "an empty selector", "selector: {}", "app: x", true },
+        { "no selector", "minAvailable: 1", "app: x", false },
+        { "a pod without labels", "selector: {}", "", true },
         { "no labels, a key that must be absent",
-          "selector: {matchExpressions: [{key: app, operator: DoesNotExist}]}", "", false, true },
+          "selector: {matchExpressions: [{key: app, operator: DoesNotExist}]}", "", true },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         t_case(t, cases[i].name);
@@ -62,8 +62,7 @@ static void test_who_is_covered(struct mst_test *t)
         struct rows *o = rows_admitted(text);
         const struct mst_budget *b = &o->cluster.budgets->list.v[0];
         uint32_t pod = rows_pod(o, "p");
-        t_bool(t, mst_budget_covers(&o->cluster, b, pod, false), cases[i].upstream);
-        t_bool(t, mst_budget_covers(&o->cluster, b, pod, true), cases[i].api);
+        t_bool(t, mst_budget_covers(&o->cluster, b, pod), cases[i].covered);
         rows_free(o);
     }
 }
@@ -76,9 +75,9 @@ static void test_others_are_not_covered(struct mst_test *t)
                                            POD("p", "app: x") POD("q", "app: x"));
     const struct mst_budget *b = o->cluster.budgets->list.v;
     t_text(t, b[0].name.p, "c");
-    t_bool(t, mst_budget_covers(&o->cluster, &b[0], rows_pod(o, "p"), true), false);
-    t_bool(t, mst_budget_covers(&o->cluster, &b[0], rows_pod(o, "q"), true), true);
-    t_bool(t, mst_budget_covers(&o->cluster, &b[1], rows_pod(o, "q"), true), false);
+    t_bool(t, mst_budget_covers(&o->cluster, &b[0], rows_pod(o, "p")), false);
+    t_bool(t, mst_budget_covers(&o->cluster, &b[0], rows_pod(o, "q")), true);
+    t_bool(t, mst_budget_covers(&o->cluster, &b[1], rows_pod(o, "q")), false);
     rows_free(o);
 }
 

@@ -17,7 +17,6 @@ struct twin {
     struct mst_spread_constraint system[2], *constraints;
     uint32_t n;
     bool own, list;
-    bool upstream;
 };
 
 static mst_sym sym(const struct twin *w, const char *text)
@@ -78,8 +77,6 @@ static uint32_t count_on(const struct twin *w, const struct mst_spread_constrain
 {
     const struct mst_label_selector s = merged(w, c);
     uint32_t count = 0;
-    if (w->upstream && s.set && s.match_labels.n + s.match_expressions.n == 0)
-        return 0;
     for (uint32_t i = 0; i < w->cluster->pods.n; i++) {
         const struct mst_pod_row *pod = &w->cluster->pods.v[i];
         count += pod->live && pod->node == row && !pod->deleting && pod->ns == w->ns &&
@@ -281,7 +278,6 @@ static void run_world(struct mst_test *t, uint64_t seed)
         .klass = fixture_class(w->f, pod),
         .ns = w->f->cluster.pods.v[fixture_pod(w->f, pod)].ns,
         .list = list,
-        .upstream = !w->f->view.behaviour.empty_spread_selects_all,
     };
     take_constraints(&twin);
     for (uint32_t i = 0; i < 40; i++) {

@@ -334,9 +334,9 @@ static struct mst_standing standing_of(struct mst_reporting *r, const struct mst
         return (struct mst_standing){ "Partial", MST_STYLE_BAD, pod_reason };
     if (started && stat->pending_pod != UINT32_MAX) /* restarted: the condition stays True */
         return mst_report_pod_standing(r, &server->served.v[stat->pending_pod]);
-    if (c && mst_str_is(c->reason, "SchedulerError"))
+    if (c && (mst_str_is(c->reason, "SchedulerError") || mst_str_is(c->reason, "PodGroupError")))
         return (struct mst_standing){ "Error", MST_STYLE_BAD, c->message };
-    if (c && mst_str_is(c->reason, "Invalid"))
+    if (c && (mst_str_is(c->reason, "CompositePodGroupError") || mst_str_is(c->reason, "Invalid")))
         return (struct mst_standing){ "Invalid", MST_STYLE_BAD, c->message };
     if (c)
         return (struct mst_standing){ "Unschedulable", MST_STYLE_BAD, c->message };

@@ -257,9 +257,11 @@ static void judge_waiting(struct mst_status_list *list, struct mst_group_status 
                                                group->quorum_present, (long long)minimum,
                                                quorum_unit(group),
                                                group->composite ? "complete" : "there")));
-    else if (said && mst_str_is(said->reason, "SchedulerError"))
+    else if (said && (mst_str_is(said->reason, "SchedulerError") ||
+                      mst_str_is(said->reason, "PodGroupError")))
         set_state(group, "Error", MST_STYLE_BAD, message);
-    else if (said && mst_str_is(said->reason, "Invalid"))
+    else if (said && (mst_str_is(said->reason, "CompositePodGroupError") ||
+                      mst_str_is(said->reason, "Invalid")))
         set_state(group, "Invalid", MST_STYLE_BAD, message);
     else if (said)
         set_state(group, "Unschedulable", MST_STYLE_BAD, message);

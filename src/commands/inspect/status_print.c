@@ -107,7 +107,8 @@ static void add_group(struct mst_status_list *list, const struct mst_forest_row 
     if (wide)
         add_wide(list, group, table);
     struct mst_str cause = mst_report_short(group->message);
-    if (group->node_reasons.n && mst_str_has_prefix(cause, "minCount ("))
+    if (group->node_reasons.n && (mst_str_has_prefix(cause, "minCount (") ||
+                                  mst_str_has_prefix(cause, "scheduling policy's minimum")))
         cause = mst_report_short(group->node_reasons);
     mst_table_add(table, MST_STYLE_PLAIN,
                   mst_job_words(list->scenario, group->ns, wide ? group->message : cause,

@@ -316,7 +316,7 @@ static void agree(struct mst_advisor *a, const struct mst_edit *e)
 {
     const uint32_t root = a->entity.row;
     const struct mst_group_row *g = &a->cluster->groups.v[root];
-    const bool never = mst_group_policy_applies(a->preview->engine, g)
+    const bool never = g->preemption_policy != MST_SYM_NONE
                            ? strcmp(mst_advisor_text(a, g->preemption_policy), "Never") == 0
                            : a->cluster->pods.v[a->pods.v[0]].never_preempts;
     for (uint32_t i = 0; i < e->pods.n; i++) {

@@ -31,7 +31,7 @@ static uint32_t count_victims(const struct mst_cluster *c, struct mst_ref job,
     uint32_t n = 0;
     for (uint32_t pod = next_pod(c, job, MST_ROW_NONE); pod != MST_ROW_NONE;
          pod = next_pod(c, job, pod))
-        n += is_victim(c, pod) && (!budget || mst_budget_covers(c, budget, pod, true));
+        n += is_victim(c, pod) && (!budget || mst_budget_covers(c, budget, pod));
     return n;
 }
 

@@ -226,8 +226,6 @@ bool mst_config_charges_followers(const struct mst_config *config, struct mst_sy
 
 int32_t mst_config_lent_priority(const struct mst_config *config, struct mst_syms *syms)
 {
-    if (!config->behaviour.victims_keep_own_priority)
-        return INT32_MAX;
     for (uint32_t i = 0; i < config->profiles.n; i++)
         if (mst_profile_adapters(config, i, syms).trust.group_priority)
             return MST_USER_PRIORITY_MAX;

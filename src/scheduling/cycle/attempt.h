@@ -21,11 +21,11 @@ void mst_group_leave_out_deleting(struct mst_engine *engine, struct mst_group_tr
  * they break, which is an error.
  */
 struct mst_str mst_group_refusal(struct mst_engine *engine, const struct mst_group_try *t);
+/* Likewise for what the groups of a tree show by themselves. */
+struct mst_str mst_tree_refusal(struct mst_engine *engine, uint32_t root);
 
 /* What becomes of the members' nominations when nobody makes room. */
 void mst_group_nominations(const struct mst_engine *engine, struct mst_group_try *t);
-/* Whether the group's preemptionPolicy takes precedence over its members'. */
-bool mst_group_policy_applies(const struct mst_engine *engine, const struct mst_group_row *group);
 /* The group may not preempt: its own policy, or some member's. */
 bool mst_group_never_preempts(const struct mst_engine *engine, const struct mst_group_try *t);
 /*

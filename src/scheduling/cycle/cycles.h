@@ -9,11 +9,9 @@
 /* False: extenders have to answer first, and nothing has happened yet. */
 bool mst_engine_pod_cycle(struct mst_engine *engine, const struct mst_popped *popped);
 bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *popped);
-/* True if members below the quorum wait at Permit, which shows as a nomination before the bind. */
-bool mst_engine_has_permit_barrier(const struct mst_engine *engine, const struct mst_framework *fw);
 /* Permit and binding of a placed member. */
-void mst_engine_bind_member(struct mst_engine *engine, const struct mst_framework *fw, uint32_t pod,
-                            bool waits_at_permit);
+void mst_engine_bind_member(struct mst_engine *engine, const struct mst_framework *fw,
+                            uint32_t pod);
 /* Sets the conditions of a group whose members have been submitted. */
 void mst_engine_group_scheduled(struct mst_engine *engine, const struct mst_group_try *t);
 

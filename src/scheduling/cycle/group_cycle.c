@@ -11,7 +11,6 @@
  * Invariants: the members are placed on one transaction that is either committed whole (quorum met)
  *             or rolled back whole.
  */
-#include "api/installation.h"
 #include "cluster/affinity.h"
 #include "cluster/elastic.h"
 #include "context/counts.h"
@@ -56,139 +55,22 @@ void mst_group_leave_out_deleting(struct mst_engine *engine, struct mst_group_tr
         mst_group_try_expand(&engine->cluster, t, &engine->arena);
 }
 
-/* ---- checks before the first pod (2.2) ---- */
-
-static struct mst_str policy_text(const struct mst_engine *engine, mst_sym policy)
-{
-    return policy == MST_SYM_NONE ? MST_STR("PreemptLowerPriority")
-                                  : mst_sym_str(engine->syms, policy);
-}
-
-struct reference {
-    uint32_t first; /* the pod that the others are compared with */
-    bool never;     /* expected preemption policy */
-    bool of_group;  /* it is the group's own */
-};
-
-static struct reference reference_of(const struct mst_engine *engine, uint32_t group,
-                                     uint32_t first)
-{
-    const struct mst_group_row *g = &engine->cluster.groups.v[group];
-    struct reference ref = { .first = first,
-                             .never = engine->cluster.pods.v[first].never_preempts };
-    ref.of_group = mst_group_policy_applies(engine, g);
-    if (ref.of_group)
-        ref.never = mst_str_is(policy_text(engine, g->preemption_policy), "Never");
-    return ref;
-}
-
-static const char *never_text(bool never)
-{
-    return never ? "Never" : "PreemptLowerPriority";
-}
-
-/* A job that ran before its namespace was adopted has members that kube-scheduler has bound. */
-static bool may_join_others(const struct mst_engine *engine, const struct mst_pod_row *p)
-{
-    const struct mst_label_set set = mst_cluster_labels(&engine->cluster, p->labels)->set;
-    return engine->config->behaviour.infer_gangs &&
-           mst_is_adopted(engine->syms, (mst_labels){ (struct mst_label *)set.v, set.n });
-}
-
-/* The text of the first rule that the pod breaks, or an absent span. */
-static struct mst_str check_member(struct mst_engine *engine, uint32_t group, uint32_t pod,
-                                   const struct reference *ref)
-{
-    const struct mst_cluster *c = &engine->cluster;
-    const struct mst_pod_row *p = &c->pods.v[pod], *first = &c->pods.v[ref->first];
-    if (p->scheduler_name != first->scheduler_name &&
-        !(p->assigned && may_join_others(engine, first)))
-        return mst_arena_printf(&engine->arena,
-                                "all pods in a single pod group should have the same "
-                                ".spec.schedulerName set, got: \"%.*s\" and \"%.*s\"",
-                                MST_ARG(mst_sym_str(engine->syms, p->scheduler_name)),
-                                MST_ARG(mst_sym_str(engine->syms, first->scheduler_name)));
-    if (p->priority != c->groups.v[group].priority)
-        return mst_arena_printf(
-            &engine->arena,
-            "all pods in a single pod group should have the same priority as the "
-            "pod group's priority, got %d and %d",
-            p->priority, c->groups.v[group].priority);
-    if (p->never_preempts != ref->never)
-        return mst_arena_printf(&engine->arena,
-                                "all pods in a single pod group should have the same preemption "
-                                "policy%s, got %s and %s",
-                                ref->of_group ? " as the pod group's preemption policy" : "",
-                                never_text(p->never_preempts), never_text(ref->never));
-    return MST_STR_NONE;
-}
-
-static struct mst_str check_members(struct mst_engine *engine, const struct mst_group_try *t)
-{
-    struct reference ref = reference_of(engine, t->group, t->members[0].pod);
-    for (uint32_t i = 0; i < t->member_count; i++) {
-        struct mst_str text = check_member(engine, t->group, t->members[i].pod, &ref);
-        if (text.p)
-            return text;
-    }
-    const struct mst_cluster *c = &engine->cluster;
-    uint32_t pod = mst_tree_first_pod(c, t->group);
-    for (; pod != MST_ROW_NONE; pod = mst_tree_next_pod(c, t->group, pod)) {
-        if (!c->pods.v[pod].assigned && !c->pods.v[pod].assumed)
-            continue;
-        struct mst_str text = check_member(engine, t->group, pod, &ref);
-        if (text.p)
-            return text;
-    }
-    return MST_STR_NONE;
-}
-
-static struct mst_str check_layout(struct mst_engine *engine, uint32_t group)
-{
-    return engine->cluster.groups.v[group].composite ? mst_tree_refusal(engine, group)
-                                                     : MST_STR_NONE;
-}
-
-struct mst_str mst_group_refusal(struct mst_engine *engine, const struct mst_group_try *t)
-{
-    const struct mst_str text = check_layout(engine, t->group);
-    return text.p ? text : check_members(engine, t);
-}
-
 /* Every member and the group get the same error; nothing was tried. */
 static void refuse_all(struct mst_engine *engine, const struct mst_group_try *t,
-                       struct mst_str text)
+                       struct mst_str text, bool invalid)
 {
     for (uint32_t i = 0; i < t->member_count; i++)
         mst_engine_fail_pod(engine, t->members[i].pod, true,
                             &(struct mst_failure){
                                 .error = true, .message = text, .nominated = MST_NNN_CLEAR });
-    const char *reason = check_layout(engine, t->group).p ? "Invalid" : "SchedulerError";
-    mst_tree_fail_groups(engine, t->group, reason, text);
+    if (invalid)
+        mst_tree_refuse_groups(engine, t->group, text);
+    else
+        mst_tree_fail_groups(engine, t->group, "SchedulerError", text);
     mst_queue_group_done(engine->queue, t->group, MST_GROUP_ERROR, engine->now_ns);
 }
 
 /* ---- submit (2.6) ---- */
-
-bool mst_engine_has_permit_barrier(const struct mst_engine *engine, const struct mst_framework *fw)
-{
-    return !engine->config->behaviour.no_permit_barrier && fw->has_permit &&
-           engine->config->gates.on[MST_GATE_NominatedNodeNameForExpectation];
-}
-
-/*
- * Profile upstream has a Permit barrier: all members below the quorum but the one that completes it
- * wait for a moment, which shows as a nomination of their node before the bind. No member can be
- * stopped between here and the quorum, so no wait outlives the cycle.
- */
-static uint32_t permit_waiters(const struct mst_engine *engine, const struct mst_group_try *t)
-{
-    const struct mst_group_row *g = &engine->cluster.groups.v[t->group];
-    if (!mst_engine_has_permit_barrier(engine, t->fw) || g->policy != MST_POLICY_GANG)
-        return 0;
-    int64_t before_last = g->min_count - t->scheduled_before - 1;
-    return before_last > 0 ? (uint32_t)before_last : 0;
-}
 
 struct mst_failure mst_group_failure_of(const struct mst_group_try *t, const struct mst_member *m,
                                         const struct mst_group_texts *texts)
@@ -205,8 +87,6 @@ struct mst_failure mst_group_failure_of(const struct mst_group_try *t, const str
         failure.slots |= m->pick.slots;
     if (m->state == MST_MEMBER_REJECTED && (t->code != MST_ERROR || own_error))
         failure.message = m->pick.message;
-    else if (t->code == MST_ERROR)
-        failure.message = t->text;
     else
         failure.message = mst_member_fitted(m) ? texts->placed : texts->untried;
     if (failure.error)
@@ -221,14 +101,9 @@ static void fail_member(struct mst_engine *engine, const struct mst_group_try *t
     mst_engine_fail_pod(engine, m->pod, true, &failure);
 }
 
-void mst_engine_bind_member(struct mst_engine *engine, const struct mst_framework *fw, uint32_t pod,
-                            bool waits_at_permit)
+void mst_engine_bind_member(struct mst_engine *engine, const struct mst_framework *fw, uint32_t pod)
 {
-    mst_engine_mark_idle(engine, MST_PART_PERMIT, fw->profile,
-                         waits_at_permit ? MST_WAIT : MST_SUCCESS);
-    if (waits_at_permit)
-        mst_effect_nominate(engine, pod,
-                            engine->cluster.nodes.name[engine->cluster.pods.v[pod].node]);
+    mst_engine_mark_idle(engine, MST_PART_PERMIT, fw->profile, MST_SUCCESS);
     mst_engine_bind(engine, pod);
 }
 
@@ -244,11 +119,10 @@ void mst_engine_group_scheduled(struct mst_engine *engine, const struct mst_grou
 
 static void bind_members(struct mst_engine *engine, const struct mst_group_try *t)
 {
-    const uint32_t waiters = permit_waiters(engine, t);
-    for (uint32_t i = 0, bound = 0; i < t->member_count; i++) {
+    for (uint32_t i = 0; i < t->member_count; i++) {
         const struct mst_member *m = &t->members[i];
         if (m->state == MST_MEMBER_PLACED)
-            mst_engine_bind_member(engine, t->fw, m->pod, bound++ < waiters);
+            mst_engine_bind_member(engine, t->fw, m->pod);
         else
             fail_member(engine, t, m, NULL);
     }
@@ -427,7 +301,7 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
     struct mst_str text = mst_group_refusal(engine, &t);
     if (text.p) {
         MST_CALL_HOOKS(group_decided, engine, &t, text);
-        refuse_all(engine, &t, text);
+        refuse_all(engine, &t, text, true);
         mst_engine_release_claims(engine, popped->pods, popped->pod_count);
         return true;
     }
@@ -460,7 +334,7 @@ bool mst_engine_group_cycle(struct mst_engine *engine, const struct mst_popped *
         mst_work_give_up(engine);
         mst_count_group(engine, t.fw->profile, MST_RESULT_ERROR);
         MST_CALL_HOOKS(group_decided, engine, &t, MST_STR(MST_DEVICE_BUDGET_TEXT));
-        refuse_all(engine, &t, MST_STR(MST_DEVICE_BUDGET_TEXT));
+        refuse_all(engine, &t, MST_STR(MST_DEVICE_BUDGET_TEXT), false);
         return true;
     }
     MST_CALL_HOOKS(group_decided, engine, &t, MST_STR_NONE);

@@ -3,7 +3,7 @@
  *
  * Turns the result of preempt/ into messages and nominations; evict.c executes the evictions.
  *
- * Source: kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
+ * Source: kubernetes v1.38 pkg/scheduler/schedule_one_podgroup.go.
  */
 #include "cluster/budgets.h"
 #include "cluster/victims.h"
@@ -14,38 +14,24 @@
 #include "framework/post_filter.h"
 #include "rules/rules.h"
 
-/* Upstream leaves the nomination of a member that was not placed. */
-static bool keeps_nomination(const struct mst_engine *engine)
-{
-    return engine->cluster.nodes.count && !engine->config->behaviour.clear_stale_nominations;
-}
-
 void mst_group_nominations(const struct mst_engine *engine, struct mst_group_try *t)
 {
-    if (t->child_count && t->member_count && !t->waits)
-        mst_tree_drop_overruled(engine, t);
-    for (uint32_t i = 0; i < t->member_count; i++) {
-        struct mst_member *m = &t->members[i];
-        bool keeps = !mst_member_fitted(m) && keeps_nomination(engine);
-        m->nominated = keeps ? MST_NNN_KEEP : MST_NNN_CLEAR;
-    }
+    const struct mst_behaviour *behaviour = &engine->config->behaviour;
+    if (t->child_count && t->member_count && !t->waits && behaviour->own_group_messages)
+        mst_tree_drop_overruled(t);
+    /* Upstream leaves the nominations of the members that a scheduled group has not placed. */
+    const bool keeps = t->code == MST_SUCCESS && !behaviour->clear_stale_nominations;
+    for (uint32_t i = 0; i < t->member_count; i++)
+        t->members[i].nominated = keeps ? MST_NNN_KEEP : MST_NNN_CLEAR;
 }
 
 /* ---- the answer ---- */
 
-bool mst_group_policy_applies(const struct mst_engine *engine, const struct mst_group_row *group)
-{
-    if (engine->config->behaviour.ungated_group_policy)
-        return group->preemption_policy != MST_SYM_NONE;
-    return engine->config->gates.on[MST_GATE_PodGroupPreemptionPolicy];
-}
-
 bool mst_group_never_preempts(const struct mst_engine *engine, const struct mst_group_try *t)
 {
     const struct mst_group_row *g = &engine->cluster.groups.v[t->group];
-    if (mst_group_policy_applies(engine, g))
-        return g->preemption_policy != MST_SYM_NONE &&
-               mst_str_is(mst_sym_str(engine->syms, g->preemption_policy), "Never");
+    if (g->preemption_policy != MST_SYM_NONE)
+        return mst_str_is(mst_sym_str(engine->syms, g->preemption_policy), "Never");
     for (uint32_t i = 0; i < t->member_count; i++)
         if (engine->cluster.pods.v[t->members[i].pod].never_preempts)
             return true;
@@ -65,8 +51,9 @@ static struct mst_member *member_of(struct mst_group_try *t, uint32_t pod)
 static void take_seats(struct mst_engine *engine, struct mst_group_try *t,
                        const struct mst_preemption *p)
 {
+    const bool keeps = engine->config->behaviour.keep_unplaced_nominations;
     for (uint32_t i = 0; i < t->member_count; i++)
-        t->members[i].nominated = MST_NNN_KEEP;
+        t->members[i].nominated = keeps ? MST_NNN_KEEP : MST_NNN_CLEAR;
     for (uint32_t i = 0; i < p->nomination_count; i++) {
         uint32_t node = p->nominations[i].node;
         struct mst_member *m = member_of(t, p->nominations[i].pod);
@@ -119,7 +106,8 @@ static void preempt(void *ctx, struct mst_status *status)
     struct mst_engine *engine = p->engine;
     const struct mst_group_try *t = p->t;
     struct mst_preemption *out = p->result;
-    const struct mst_placer placer = mst_engine_placer(engine, t->fw);
+    struct mst_placer placer = mst_engine_placer(engine, t->fw);
+    placer.batch.batch = NULL; /* A hint would bypass the ranking of nodes. */
     const struct mst_preempting_group group = {
         .attempt = t,
         .never = !t->asks_what_if && mst_group_never_preempts(engine, t),
@@ -172,6 +160,8 @@ static void add_hidden_rejecters(struct mst_group_try *t, const struct mst_group
 void mst_group_look_for_victims(struct mst_engine *engine, struct mst_group_try *t,
                                 struct mst_preemption *out)
 {
+    if (engine->batches)
+        mst_batch_forget(&engine->batches[t->fw->profile]);
     if (!t->fw->group_post_filter_count || engine->pass.spares || is_pointless(engine, t) ||
         mst_work_exhausted(engine))
         return;

@@ -21,41 +21,61 @@ static struct mst_str no_placement(const struct mst_group_try *t, struct mst_str
         status = mst_arena_printf(arena, "%.*s (in %.*s=%.*s)", MST_ARG(status),
                                   MST_ARG(mst_sym_str(view->syms, d->key)),
                                   MST_ARG(mst_sym_str(view->syms, d->nodes->domain->value)));
-    return mst_arena_printf(arena,
-                            GENERAL ", 0/%u placements are available, first placement status: %.*s",
+    return mst_arena_printf(arena, "0/%u placements are available, first placement status: %.*s",
                             MST_MAX(d->count, 1u), MST_ARG(status));
 }
 
-/*
- * Profile upstream: the pieces as v1.37.2 strings them together. F, the text of the preemption
- * hook, is appended even when it is empty: a trailing ", ".
- */
-static void texts_upstream(const struct mst_group_try *t, bool placements, struct mst_arena *arena,
-                           struct mst_group_texts *out)
+/* Returns whether some member is nominated, and all such nodes lie in the reported domain. */
+static bool tried_nominated_domain(const struct mst_cluster *c, const struct mst_group_try *t)
 {
-    const struct mst_str g = MST_STR(GENERAL);
-    struct mst_str core; /* what a member gets that nobody looked at */
-    if (t->nothing_new) {
-        core = g;
-    } else if (placements) {
-        struct mst_str first = t->refused_early ? g : t->text;
-        core = no_placement(t, first, arena);
-    } else {
-        core = t->refused_early ? join(arena, g, t->text) : t->text;
+    bool any = false;
+    for (const struct mst_member *m = t->members; m < t->members + t->member_count; m++) {
+        const mst_sym name = c->pods.v[m->pod].status_nominated;
+        if (name == MST_SYM_NONE)
+            continue;
+        const uint32_t row = mst_nodes_row(&c->nodes, name);
+        if (row == MST_ROW_NONE || !mst_node_set_has(&c->nodes, t->domains.nodes, row))
+            return false;
+        any = true;
     }
-    out->untried = core;
-    out->condition = t->no_post_filter ? core : join(arena, core, t->post);
-    out->placed = t->evicting ? out->condition : join(arena, g, out->condition);
+    return any;
 }
 
-/* Profile muster: the same pieces, each at most once, and always with the count. */
+static struct mst_str rejection_upstream(const struct mst_engine *engine,
+                                         const struct mst_group_try *t, bool placements,
+                                         struct mst_arena *arena)
+{
+    if (!t->nothing_new)
+        return placements ? no_placement(t, t->text, arena) : t->text;
+    if (placements && !t->child_count && tried_nominated_domain(&engine->cluster, t))
+        return no_placement(
+            t, MST_STR("nominated placement is feasible but no pending pod was scheduled"), arena);
+    return MST_STR("no pods were schedulable");
+}
+
+/* Profile upstream. A group that was not tried has no `fw`, and only a text. */
+static void texts_upstream(const struct mst_engine *engine, const struct mst_group_try *t,
+                           bool placements, struct mst_arena *arena, struct mst_group_texts *out)
+{
+    if (t->code == MST_ERROR) {
+        out->condition = t->text;
+        out->untried = out->placed =
+            mst_arena_printf(arena, "parent pod group \"%.*s\" encountered an error",
+                             MST_ARG(engine->cluster.groups.v[t->group].name));
+        return;
+    }
+    out->untried = rejection_upstream(engine, t, placements && t->fw, arena);
+    out->condition = out->placed = t->post.n ? join(arena, out->untried, t->post) : out->untried;
+}
+
+/* Profile muster: each piece at most once, and always with the count. */
 static void texts_muster(const struct mst_group_try *t, bool placements, struct mst_arena *arena,
                          struct mst_group_texts *out)
 {
     const struct mst_str g = MST_STR(GENERAL);
     struct mst_str core = g;
     if (!t->nothing_new && placements)
-        core = no_placement(t, t->text, arena);
+        core = join(arena, g, no_placement(t, t->text, arena));
     else if (!t->nothing_new)
         core = t->refused_early ? join(arena, g, t->text) : t->text;
     out->untried = core;
@@ -73,10 +93,10 @@ void mst_group_texts_of(const struct mst_engine *engine, const struct mst_group_
 {
     bool placements = engine->config->gates.on[MST_GATE_TopologyAwareWorkloadScheduling] &&
                       (t->domains.key == MST_SYM_NONE || t->domains.count);
-    if (t->awaits_volume)
+    if (!engine->config->behaviour.own_group_messages && t->code != MST_SUCCESS)
+        texts_upstream(engine, t, placements, arena, out);
+    else if (t->awaits_volume || t->code == MST_SUCCESS || t->code == MST_ERROR)
         *out = (struct mst_group_texts){ t->text, t->text, t->text };
-    else if (!engine->config->behaviour.concise_group_messages)
-        texts_upstream(t, placements, arena, out);
     else
         texts_muster(t, placements, arena, out);
 }

@@ -8,16 +8,8 @@
 #include "cycle/cycles.h"
 #include "effects/effects.h"
 
-static uint32_t scheduled_with_next(const struct mst_cluster *cluster, uint32_t leaf,
-                                    const void *ctx)
-{
-    const uint32_t *next_leaf = ctx;
-    return cluster->groups.v[leaf].scheduled_count + (leaf == *next_leaf);
-}
-
-/* `*barrier`: pods still wait at Permit. The pod that completes the root's quorum lifts it. */
 static void submit_members(struct mst_engine *engine, const struct mst_group_try *root,
-                           const struct mst_group_outcome *o, bool *barrier)
+                           const struct mst_group_outcome *o)
 {
     for (uint32_t i = 0; i < o->group->member_count; i++) {
         const struct mst_member *m = &o->group->members[i];
@@ -27,9 +19,7 @@ static void submit_members(struct mst_engine *engine, const struct mst_group_try
             mst_engine_fail_pod(engine, m->pod, true, &failure);
             continue;
         }
-        *barrier = *barrier && !mst_tree_satisfied(&engine->cluster, root->group,
-                                                   scheduled_with_next, &o->group->group);
-        mst_engine_bind_member(engine, root->fw, m->pod, *barrier);
+        mst_engine_bind_member(engine, root->fw, m->pod);
     }
 }
 
@@ -48,11 +38,10 @@ void mst_tree_submit(struct mst_engine *engine, const struct mst_group_try *root
 {
     const mst_group_outcomes all = mst_tree_outcomes(engine, root);
     const struct mst_group_row *groups = engine->cluster.groups.v;
-    bool barrier = mst_engine_has_permit_barrier(engine, root->fw);
     for (uint32_t i = 0; i < all.n; i++) {
         if (groups[all.v[i].group->group].composite)
             continue;
-        submit_members(engine, root, &all.v[i], &barrier);
+        submit_members(engine, root, &all.v[i]);
         set_condition(engine, &all.v[i]);
     }
     for (uint32_t i = all.n; i-- > 0;) /* a parent after its children */
@@ -71,15 +60,15 @@ void mst_tree_report_held(struct mst_engine *engine, uint32_t pod)
         const struct mst_str text = mst_tree_rootless_text(c, group, &engine->arena);
         /* The bound ends the walk around a cycle. */
         for (uint32_t i = 0; i < 4 * MST_TREE_DEPTH_MAX && group != MST_ROW_NONE; i++) {
-            mst_engine_fail_group(engine, group, "Invalid", text);
+            mst_engine_refuse_group(engine, group, text);
             group = c->groups.v[group].tree.parent;
         }
     } else if (!c->groups.v[root].tree.ready) {
         const struct mst_str invalid = mst_tree_refusal(engine, root);
         if (invalid.p)
-            mst_tree_fail_groups(engine, root, "Invalid", invalid);
+            mst_tree_refuse_groups(engine, root, invalid);
         else
-            mst_engine_fail_group(engine, root, "Unschedulable",
-                                  mst_tree_unready_text(c, root, &engine->arena));
+            mst_effect_group_status(engine, root, false, "Unschedulable",
+                                    mst_tree_unready_text(c, root, &engine->arena));
     }
 }

@@ -10,11 +10,8 @@
 
 /* ---- without effects (tree_outcome.c); results are in the engine's arena ---- */
 
-/* Why the layout of the tree is invalid, or an absent span. */
-struct mst_str mst_tree_refusal(struct mst_engine *engine, uint32_t root);
-
 /* Resets the members of the groups that take their result from a failed ancestor. */
-void mst_tree_drop_overruled(const struct mst_engine *engine, struct mst_group_try *root);
+void mst_tree_drop_overruled(struct mst_group_try *root);
 
 struct mst_group_outcome {
     const struct mst_group_try *group;

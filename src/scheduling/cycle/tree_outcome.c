@@ -5,17 +5,10 @@
  * its nearest failed ancestor. An error of the root overrules everything, and so does its wait for
  * a volume. The children of a split gang that has failed take its messages.
  *
- * Source: kubernetes v1.37 pkg/scheduler/schedule_one_podgroup.go.
+ * Source: kubernetes v1.38 pkg/scheduler/schedule_one_podgroup.go.
  */
 #include "context/context.h"
 #include "cycle/tree_cycle.h"
-
-struct mst_str mst_tree_refusal(struct mst_engine *engine, uint32_t root)
-{
-    if (engine->config->behaviour.validate_trees)
-        return mst_tree_layout_error(&engine->cluster, root, &engine->arena);
-    return mst_tree_depth_error(&engine->cluster, root, MST_ATTEMPT_DEPTH_MAX, &engine->arena);
-}
 
 static const struct mst_group_try *cause_of(const struct mst_group_try *child,
                                             const struct mst_group_try *parent_cause)
@@ -34,21 +27,20 @@ static bool has_own_reason(const struct mst_member *m)
 }
 
 /* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
-static void drop_overruled(struct mst_group_try *t, const struct mst_group_try *cause,
-                           bool keep_rejections)
+static void drop_overruled(struct mst_group_try *t, const struct mst_group_try *cause)
 {
     for (uint32_t i = 0; i < t->child_count; i++)
-        drop_overruled(&t->children[i], cause_of(&t->children[i], cause), keep_rejections);
+        drop_overruled(&t->children[i], cause_of(&t->children[i], cause));
     if (t->child_count || cause == t)
         return;
     for (uint32_t i = 0; i < t->member_count; i++)
-        if (!keep_rejections || !has_own_reason(&t->members[i]))
+        if (!has_own_reason(&t->members[i]))
             t->members[i].state = MST_MEMBER_UNTRIED;
 }
 
-void mst_tree_drop_overruled(const struct mst_engine *engine, struct mst_group_try *root)
+void mst_tree_drop_overruled(struct mst_group_try *root)
 {
-    drop_overruled(root, root, engine->config->behaviour.name_failed_children);
+    drop_overruled(root, root);
 }
 
 /* ---- messages ---- */
@@ -58,27 +50,6 @@ struct conclusion {
     const struct mst_group_try *root;
     mst_group_outcomes list;
 };
-
-/* The groups at and below `t` that share its result. MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
-static uint32_t count_heirs(const struct mst_group_try *t)
-{
-    uint32_t n = 1;
-    for (uint32_t i = 0; i < t->child_count; i++)
-        if (!mst_group_try_failed(&t->children[i]))
-            n += count_heirs(&t->children[i]);
-    return n;
-}
-
-/* kube-scheduler appends the PodGroupPostFilter text once for each group that shares a status. */
-static struct mst_str post_text(const struct conclusion *c, const struct mst_group_try *t)
-{
-    if (c->engine->config->behaviour.concise_group_messages || !t->child_count)
-        return c->root->post;
-    MST_AUTO(mst_buf) text = { 0 };
-    for (uint32_t i = count_heirs(t); i-- > 0;)
-        mst_buf_printf(&text, "%.*s%s", MST_ARG(c->root->post), i ? ", " : "");
-    return mst_arena_str(&c->engine->arena, mst_buf_span(&text));
-}
 
 static struct mst_group_texts with_suffix(struct mst_arena *arena, struct mst_group_texts texts,
                                           struct mst_str suffix)
@@ -119,11 +90,10 @@ static struct mst_group_texts own_texts(const struct conclusion *c, const struct
     struct mst_group_try final = *t;
     final.text = mst_failure_text(&engine->cluster, t, &engine->arena);
     final.evicting = c->root->evicting;
-    final.no_post_filter = c->root->code == MST_SUCCESS;
-    if (!final.no_post_filter)
-        final.post = post_text(c, t);
+    if (c->root->code != MST_SUCCESS)
+        final.post = c->root->post;
     mst_group_texts_of(engine, &final, &engine->arena, &texts);
-    if (!engine->config->behaviour.name_failed_children || !t->child_count)
+    if (!t->child_count)
         return texts;
     return with_suffix(&engine->arena, texts, failed_child_text(engine, t));
 }
@@ -131,15 +101,56 @@ static struct mst_group_texts own_texts(const struct conclusion *c, const struct
 static struct mst_group_texts bequeathed_texts(struct mst_engine *engine,
                                                const struct mst_group_outcome *o)
 {
-    if (!engine->config->behaviour.name_failed_children || o->cause != o->group ||
-        o->cause->code != MST_UNSCHEDULABLE || o->cause->awaits_volume || !o->group->child_count ||
-        is_split(engine, o->group))
+    if (o->cause != o->group || o->cause->code != MST_UNSCHEDULABLE || o->cause->awaits_volume ||
+        !o->group->child_count || is_split(engine, o->group))
         return o->texts;
     const struct mst_str name = engine->cluster.groups.v[o->group->group].name;
     return with_suffix(&engine->arena, o->texts,
                        mst_arena_printf(&engine->arena,
                                         "; inherited from composite pod group \"%.*s\"",
                                         MST_ARG(name)));
+}
+
+/* Profile upstream: each group has its own text, or names the ancestor that has failed. */
+static struct mst_group_texts texts_upstream(const struct conclusion *c,
+                                             const struct mst_group_outcome *o,
+                                             const struct mst_group_try *failed_ancestor)
+{
+    struct mst_engine *engine = c->engine;
+    struct mst_group_try final = *o->group;
+    const bool hook_failed = c->root->code == MST_ERROR && c->root->post.n;
+    if (hook_failed) {
+        final = (struct mst_group_try){ .group = final.group,
+                                        .code = MST_ERROR,
+                                        .text = c->root->text };
+    } else if (final.code != MST_ERROR && o->cause != o->group) {
+        final = (struct mst_group_try){ .group = final.group, .code = o->cause->code };
+        final.text =
+            mst_arena_printf(&engine->arena, "ancestor composite pod group \"%.*s\" %s",
+                             MST_ARG(engine->cluster.groups.v[failed_ancestor->group].name),
+                             final.code == MST_ERROR ? "encountered an error" : "is unschedulable");
+    }
+    final.post = c->root->post;
+    struct mst_group_texts texts;
+    mst_group_texts_of(engine, &final, &engine->arena, &texts);
+    return texts;
+}
+
+/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+static void conclude_upstream(struct conclusion *c, struct mst_group_outcome outcome,
+                              const struct mst_group_try *failed_ancestor)
+{
+    outcome.texts = texts_upstream(c, &outcome, failed_ancestor);
+    c->list.v[c->list.n++] = outcome;
+    if (outcome.cause == outcome.group || outcome.group->code == MST_ERROR)
+        failed_ancestor = outcome.group;
+    for (uint32_t i = 0; i < outcome.group->child_count; i++) {
+        const struct mst_group_try *child = &outcome.group->children[i];
+        conclude_upstream(c,
+                          (struct mst_group_outcome){ .group = child,
+                                                      .cause = cause_of(child, outcome.cause) },
+                          failed_ancestor);
+    }
 }
 
 /* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
@@ -164,7 +175,11 @@ mst_group_outcomes mst_tree_outcomes(struct mst_engine *engine, const struct mst
     struct conclusion c = { engine,
                             root,
                             { MST_NEW_N(&engine->arena, struct mst_group_outcome, n), 0 } };
-    conclude(&c, (struct mst_group_outcome){ .group = root, .cause = root }, false);
+    const struct mst_group_outcome first = { .group = root, .cause = root };
+    if (engine->config->behaviour.own_group_messages)
+        conclude(&c, first, false);
+    else
+        conclude_upstream(&c, first, root);
     mst_assert(c.list.n == n);
     return c.list;
 }

@@ -223,8 +223,6 @@ void mst_effect_group_status(struct mst_engine *engine, uint32_t group, bool sch
     struct mst_group_row *g = &engine->cluster.groups.v[group];
     if (!g->known || mst_str_is(g->initially_scheduled.status, "True"))
         return;
-    if (g->composite && !engine->config->behaviour.composite_conditions)
-        return;
     const char *type = mst_scheduled_condition_type(g->composite);
     bool same_status = !scheduled && g->initially_scheduled.status.n;
     struct mst_cond next = {

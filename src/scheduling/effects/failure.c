@@ -76,17 +76,22 @@ void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
                               failure->node);
 }
 
-void mst_engine_fail_group(struct mst_engine *engine, uint32_t group, const char *reason,
-                           struct mst_str message)
+void mst_engine_refuse_group(struct mst_engine *engine, uint32_t group, struct mst_str message)
 {
-    const bool undefined =
-        !engine->cluster.groups.v[group].composite && strcmp(reason, "Invalid") == 0;
-    mst_effect_group_status(engine, group, false, undefined ? "SchedulerError" : reason, message);
+    const bool composite = engine->cluster.groups.v[group].composite;
+    mst_effect_group_status(engine, group, false,
+                            composite ? "CompositePodGroupError" : "PodGroupError", message);
+}
+
+void mst_tree_refuse_groups(struct mst_engine *engine, uint32_t root, struct mst_str message)
+{
+    for (uint32_t at = root; at != MST_ROW_NONE; at = mst_tree_next(&engine->cluster, root, at))
+        mst_engine_refuse_group(engine, at, message);
 }
 
 void mst_tree_fail_groups(struct mst_engine *engine, uint32_t root, const char *reason,
                           struct mst_str message)
 {
     for (uint32_t at = root; at != MST_ROW_NONE; at = mst_tree_next(&engine->cluster, root, at))
-        mst_engine_fail_group(engine, at, reason, message);
+        mst_effect_group_status(engine, at, false, reason, message);
 }

@@ -38,9 +38,10 @@ void mst_engine_fail_pod(struct mst_engine *engine, uint32_t pod, bool member,
 /* True if the pod's object is being deleted: says so, and the pod is done (2.1 step 2). */
 bool mst_engine_skip_deleting(struct mst_engine *engine, uint32_t pod);
 
-/* Sets a failure on one group. The API defines the reason Invalid for composites only. */
-void mst_engine_fail_group(struct mst_engine *engine, uint32_t group, const char *reason,
-                           struct mst_str message);
+/* Says in a group's condition that it is invalid. */
+void mst_engine_refuse_group(struct mst_engine *engine, uint32_t group, struct mst_str message);
+/* Likewise for a group and all below it. */
+void mst_tree_refuse_groups(struct mst_engine *engine, uint32_t root, struct mst_str message);
 /* Sets the same failure on a group and all below it. The group may be a standalone PodGroup. */
 void mst_tree_fail_groups(struct mst_engine *engine, uint32_t root, const char *reason,
                           struct mst_str message);

@@ -38,7 +38,7 @@ struct mst_batch mst_batch_copy(const struct mst_batch *batch)
     return copy;
 }
 
-static void forget(struct mst_batch *batch)
+void mst_batch_forget(struct mst_batch *batch)
 {
     batch->names.n = batch->totals.n = batch->raws.n = 0;
 }
@@ -87,7 +87,7 @@ void mst_batch_store(const struct mst_batch_ask *ask, struct mst_eval *eval, uin
 {
     struct mst_batch *batch = ask->batch;
     const struct mst_nodes *nodes = eval->fw->view.nodes;
-    forget(batch);
+    mst_batch_forget(batch);
     if (!mst_signature_set(ask->signature))
         return;
     batch->signature = ask->signature;
@@ -124,7 +124,7 @@ void mst_batch_chose(const struct mst_batch_ask *ask, mst_sym node, bool list)
         counts->flushed[MST_BATCH_POD_NOT_BATCHABLE]++;
     ask->batch->hinted = MST_SYM_NONE;
     if (!list)
-        forget(ask->batch);
+        mst_batch_forget(ask->batch);
     ask->batch->chosen = true;
     ask->batch->cycle = ask->cycle;
     ask->batch->node = node;
@@ -309,6 +309,8 @@ mst_sym mst_batch_hint(const struct mst_batch_ask *ask, struct mst_eval *eval, u
     mst_mark_sample(marks, MST_PART_NODE_HINT,
                     &(struct mst_sample){ .profile = eval->fw->profile,
                                           .yes = ask->batch->hinted != MST_SYM_NONE });
+    if (ask->batch->hinted == MST_SYM_NONE)
+        mst_batch_forget(ask->batch);
     ask->batch->counts.no_hint += ask->batch->hinted == MST_SYM_NONE;
     return ask->batch->hinted;
 }

@@ -60,6 +60,8 @@ struct mst_batch {
 };
 
 void mst_batch_done(struct mst_batch *batch);
+/* Empties the list. */
+void mst_batch_forget(struct mst_batch *batch);
 /* A deep copy, for a dry run. */
 struct mst_batch mst_batch_copy(const struct mst_batch *batch);
 

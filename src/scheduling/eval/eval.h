@@ -345,9 +345,6 @@ bool mst_eval_allows(const struct mst_eval *eval, uint32_t row);
 /* The Filter plugins' verdict with the nominated pods that count against this pod.
  */
 mst_verdict mst_eval_verdict(struct mst_eval *eval, uint32_t pod, uint32_t row);
-/* The same without asking the node-local Filter plugin in `slot`. */
-mst_verdict mst_eval_verdict_without(struct mst_eval *eval, uint32_t slot, uint32_t pod,
-                                     uint32_t row);
 /*
  * What the Filter plugins say of the row as it is, whether or not PreFilter left it out; of those
  * that count pods only `slots` are asked.

@@ -44,7 +44,6 @@ struct mst_framework {
     /* Signatures (signature.h): whether pods can have one, and who is asked. */
     bool signs;
     uint64_t signing; /* slots */
-    bool has_permit;  /* GangScheduling at permit: the barrier of profile upstream */
     /* Who looks for victims for a lone pod, for a group; MST_ROW_NONE: nobody. */
     uint32_t preempts_pods, preempts_groups;
     struct mst_preemption_args preemption;

@@ -5,7 +5,7 @@
  * selector mentions, and every volume but ConfigMaps and Secrets. It is coarser elsewhere (ports
  * without protocol, totals of requests). So it is made from the pod, not from its class.
  *
- * Invariants: two pods have equal signatures exactly if v1.37.2 would print the same bytes for
+ * Invariants: two pods have equal signatures exactly if v1.38.0 would print the same bytes for
  *             them, but for the spelling of quantities inside of volumes.
  * Source:     kubernetes v1.37 pkg/scheduler/framework/runtime/framework.go,
  *             SignPod; staging kube-scheduler framework/signers.go.

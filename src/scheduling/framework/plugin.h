@@ -155,7 +155,8 @@ struct mst_step_budgets {
 #define MST_DEFAULT_BUDGETS ((struct mst_step_budgets){ .search = 2000000, .attempt = 10000000 })
 
 struct mst_progress {
-    uint32_t scheduled, remaining; /* pods of a PodGroup, children of a CompositePodGroup */
+    /* Pods of a PodGroup, or children of a CompositePodGroup. */
+    uint32_t scheduled, unschedulable, remaining;
 };
 
 /* ---- Reserve and PreBind ---- */

@@ -417,8 +417,7 @@ static bool try_tier(struct run *r)
         const bool over = attempt(r, r->candidates, p->preferred ? r->t->member_count : 0);
         return over || !p->preferred;
     }
-    struct mst_domain_candidate *nominated =
-        behaviour->nominated_domain_first ? nominated_candidate(r) : NULL;
+    struct mst_domain_candidate *nominated = nominated_candidate(r);
     if (nominated && attempt(r, nominated, p->preferred ? r->t->member_count : 1))
         return true;
     r->slots |= mst_domains_measure(r->placer, &r->demand, r->candidates, p->n);

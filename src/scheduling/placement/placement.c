@@ -53,6 +53,7 @@ static bool continues(const struct mst_placer *placer, struct mst_group_try *t,
         return t->code == MST_SUCCESS;
     }
     const struct mst_progress progress = { .scheduled = t->scheduled_before + t->placed,
+                                           .unschedulable = t->member_count - t->placed - remaining,
                                            .remaining = remaining };
     return mst_place_feasible(placer, t, progress) || (scope.keep_going && t->code != MST_ERROR);
 }

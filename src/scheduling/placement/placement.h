@@ -80,7 +80,6 @@ struct mst_group_try {
     /* Set by the cycle at PodGroupPostFilter. */
     bool evicting;       /* preemption found victims */
     struct mst_str post; /* the plugin's message, or empty */
-    bool no_post_filter; /* a failed branch of a tree that succeeded */
     bool asks_what_if;   /* input: run preemption even if the policy is Never */
 };
 

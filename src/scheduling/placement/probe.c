@@ -174,9 +174,8 @@ static void charge_check(struct mst_probe *probe, uint32_t row)
     probe->steps += 1 + 2 * (int64_t)probe->placer.cluster->nodes.nominated_count[row];
 }
 
-/* `unasked`: the slot of a node-local filter that is left out, or MST_ROW_NONE. */
 static bool passes(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
-                   uint32_t row, uint64_t ignored, uint32_t unasked)
+                   uint32_t row, uint64_t ignored)
 {
     struct mst_eval *eval = class->eval;
     charge_check(probe, row);
@@ -193,9 +192,7 @@ static bool passes(struct mst_probe *probe, struct mst_probe_class *class, uint3
         sync_counters(probe, class->counters);
     const uint64_t counting = eval->counting;
     eval->counting &= ~ignored;
-    const mst_verdict verdict = unasked == MST_ROW_NONE
-                                    ? mst_eval_verdict(eval, pod, row)
-                                    : mst_eval_verdict_without(eval, unasked, pod, row);
+    const mst_verdict verdict = mst_eval_verdict(eval, pod, row);
     eval->counting = counting;
     if (verdict == MST_VERDICT_OK)
         return true;
@@ -206,20 +203,13 @@ static bool passes(struct mst_probe *probe, struct mst_probe_class *class, uint3
 bool mst_probe_fits(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
                     uint32_t row)
 {
-    return passes(probe, class, pod, row, 0, MST_ROW_NONE);
+    return passes(probe, class, pod, row, 0);
 }
 
 bool mst_probe_fits_locally(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
                             uint32_t row)
 {
-    return passes(probe, class, pod, row, class->shared, MST_ROW_NONE);
-}
-
-bool mst_probe_fits_but_for_devices(struct mst_probe *probe, struct mst_probe_class *class,
-                                    uint32_t pod, uint32_t row)
-{
-    return passes(probe, class, pod, row, class->shared,
-                  mst_framework_slot(probe->placer.fw, "DynamicResources"));
+    return passes(probe, class, pod, row, class->shared);
 }
 
 static bool exceeds_rest(const struct mst_eval *eval, uint32_t other, uint32_t row)
@@ -254,18 +244,13 @@ bool mst_probe_lacks_room_beside(struct mst_probe *probe, const struct mst_probe
     return true;
 }
 
-void mst_probe_push_unreserved(struct mst_probe *probe, uint32_t pod, uint32_t row)
-{
-    (void)mst_txn_begin(probe->placer.cluster);
-    mst_cluster_place(probe->placer.cluster, pod, row);
-    mst_probe_row_changed(probe, row);
-}
-
 bool mst_probe_push(struct mst_probe *probe, const struct mst_probe_class *class, uint32_t pod,
                     uint32_t row, const struct mst_device_choice *devices)
 {
     const struct mst_placer *placer = &probe->placer;
-    mst_probe_push_unreserved(probe, pod, row);
+    (void)mst_txn_begin(placer->cluster);
+    mst_cluster_place(placer->cluster, pod, row);
+    mst_probe_row_changed(probe, row);
     if (devices)
         mst_devices_choose(placer->cluster->devices, pod, devices);
     probe->steps += class->stateful ? RESERVE_STEPS : 1;

@@ -68,9 +68,6 @@ bool mst_probe_fits(struct mst_probe *probe, struct mst_probe_class *class, uint
 /* The same without inter-pod affinity and spreading. */
 bool mst_probe_fits_locally(struct mst_probe *probe, struct mst_probe_class *class, uint32_t pod,
                             uint32_t row);
-/* Locally, without asking DynamicResources. */
-bool mst_probe_fits_but_for_devices(struct mst_probe *probe, struct mst_probe_class *class,
-                                    uint32_t pod, uint32_t row);
 
 /*
  * Returns true if the requests alone show that the class does not fit on the row once `other` is
@@ -88,8 +85,6 @@ void mst_probe_row_changed(struct mst_probe *probe, uint32_t row);
  */
 bool mst_probe_push(struct mst_probe *probe, const struct mst_probe_class *class, uint32_t pod,
                     uint32_t row, const struct mst_device_choice *devices);
-/* The same without Reserve. */
-void mst_probe_push_unreserved(struct mst_probe *probe, uint32_t pod, uint32_t row);
 /* Undoes the latest push, which was to `row`. */
 void mst_probe_pop(struct mst_probe *probe, uint32_t row);
 

@@ -69,8 +69,7 @@ void mst_group_try_expand(const struct mst_cluster *cluster, struct mst_group_tr
                           struct mst_arena *arena)
 {
     mst_assert(cluster->groups.v[t->group].composite);
-    if (cluster->groups.v[t->group].tree.cyclic ||
-        mst_tree_depth_error(cluster, t->group, MST_ATTEMPT_DEPTH_MAX, arena).p)
+    if (cluster->groups.v[t->group].tree.cyclic || mst_tree_depth_error(cluster, t->group, arena).p)
         return;
     const uint32_t n = t->member_count;
     struct queued *pods = MST_NEW_N(arena, struct queued, n);
@@ -174,13 +173,16 @@ void mst_place_children(const struct mst_placer *placer, struct mst_group_try *t
             return;
         if (child->code == MST_ERROR) {
             t->code = MST_ERROR;
-            t->text =
-                mst_arena_printf(placer->arena,
-                                 "composite pod group evaluation failed due to child error: %.*s",
-                                 MST_ARG(child->text));
+            const struct mst_group_row *groups = placer->cluster->groups.v;
+            t->text = mst_arena_printf(
+                placer->arena,
+                "composite pod group \"%.*s\" evaluation failed due to child \"%.*s\" error: %.*s",
+                MST_ARG(groups[t->group].name), MST_ARG(groups[child->group].name),
+                MST_ARG(child->text));
             return;
         }
         progress.scheduled += placed;
+        progress.unschedulable += !placed;
         *(placed ? &t->placed : &discarded) += child->placed;
     }
     if (t->code == MST_WAIT)

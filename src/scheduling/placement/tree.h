@@ -10,7 +10,6 @@
 #include "cluster/tree.h"
 #include "placement/placement.h"
 
-/* kube-scheduler v1.37 also schedules five levels, one more than its API allows. */
 enum { MST_ATTEMPT_DEPTH_MAX = MST_TREE_DEPTH_MAX };
 
 /* The mst_placer.turn of a child that may place only what its minimum needs. */

@@ -3,9 +3,7 @@
  * enough of them find a node.
  * Reads: the pod's group row.  Requeue on: a pod of the group added or assigned, the group
  * added, its minCount lowered. In a tree, the same for any of its groups.
- * Source: kubernetes v1.37 pkg/scheduler/framework/plugins/gangscheduling/gangscheduling.go
- *
- * Not here: Permit (the cycle counts the quorum once after submission).
+ * Source: kubernetes v1.38 pkg/scheduler/framework/plugins/gangscheduling/gangscheduling.go
  */
 #include "cluster/split.h"
 #include "cluster/tree.h"
@@ -24,47 +22,56 @@ static const struct mst_group_row *group_of(const struct mst_view *view, uint32_
     return group == MST_ROW_NONE ? NULL : &view->cluster->groups.v[group];
 }
 
-/*
- * Upstream words it differently when it would look for a tree. Profile muster keeps the sentence
- * that says what is waited for.
- */
-static struct mst_str unknown_group_text(const struct mst_view *view,
-                                         const struct mst_group_row *group, struct mst_arena *arena)
+static bool is_held(const struct mst_cluster *cluster, const struct mst_group_row *group)
 {
-    if (group->hold.n)
-        return mst_arena_str(arena, group->hold);
-    if (!view->behaviour.name_missing_group && view->gates->on[MST_GATE_CompositePodGroup])
+    if (!group->known)
+        return true;
+    if (!mst_in_tree(group))
+        return group->policy == MST_POLICY_GANG && (int64_t)group->all_count < group->min_count;
+    /* Only the root counts: the pods of a branch that is not ready pass too, and fail in the cycle. */
+    return group->tree.root == MST_ROW_NONE || !cluster->groups.v[group->tree.root].tree.ready;
+}
+
+static struct mst_str held_text_upstream(const struct mst_cluster *cluster, uint32_t leaf,
+                                         struct mst_arena *arena)
+{
+    const struct mst_group_row *group = &cluster->groups.v[leaf];
+    const uint32_t root = mst_in_tree(group) ? group->tree.root : leaf;
+    if (!group->known || root == MST_ROW_NONE)
         return mst_arena_printf(arena,
-                                "failed to build hierarchy snapshot: pod group object not found in "
-                                "state for podgroup/%.*s/%.*s",
-                                MST_ARG(mst_sym_str(view->syms, group->ns)), MST_ARG(group->name));
-    return mst_arena_printf(arena,
-                            "waiting for pods's pod group \"%.*s\" to appear in scheduling queue",
-                            MST_ARG(group->name));
+                                "pod group \"%.*s\" or one of its composite pod group ancestors "
+                                "has not been created yet",
+                                MST_ARG(group->name));
+    const struct mst_str key = mst_group_key(cluster, root, arena);
+    return mst_arena_printf(arena, "waiting for %.*s %s", MST_ARG(key),
+                            cluster->groups.v[root].policy == MST_POLICY_GANG
+                                ? "to meet its quorum"
+                                : "tree to have at least one ready child group");
 }
 
 #define TOO_FEW_PODS "waiting for minCount pods from a gang to appear in scheduling queue"
 
-/* Only the root counts: the pods of a branch that is not ready pass too, and fail in the cycle. */
-static void pre_enqueue_tree(const struct mst_cluster *cluster, uint32_t leaf,
-                             struct mst_arena *arena, struct mst_status *out)
+static struct mst_str held_text(const struct mst_cluster *cluster, uint32_t leaf,
+                                struct mst_arena *arena)
 {
-    const struct mst_group_row *groups = cluster->groups.v;
-    const uint32_t root = groups[leaf].tree.root;
-    if (root != MST_ROW_NONE && groups[root].tree.ready)
-        return;
-    out->code = MST_UNRESOLVABLE;
+    const struct mst_group_row *groups = cluster->groups.v, *group = &groups[leaf];
+    if (!group->known && group->hold.n)
+        return mst_arena_str(arena, group->hold);
+    if (!group->known)
+        return mst_arena_printf(
+            arena, "waiting for pods's pod group \"%.*s\" to appear in scheduling queue",
+            MST_ARG(group->name));
+    if (!mst_in_tree(group))
+        return MST_STR(TOO_FEW_PODS);
+    const uint32_t root = group->tree.root;
     if (root == MST_ROW_NONE)
-        out->reason = mst_tree_rootless_text(cluster, leaf, arena);
-    else if (mst_split_lacks_master(cluster, root))
-        out->reason =
-            MST_STR("waiting for the master or rank 0 of a gang to appear in scheduling queue");
-    else if (groups[root].split)
-        out->reason = MST_STR(TOO_FEW_PODS);
-    else
-        out->reason =
-            mst_arena_printf(arena, "waiting for composite pod group \"%.*s\" tree to meet quorum",
-                             MST_ARG(groups[root].name));
+        return mst_tree_rootless_text(cluster, leaf, arena);
+    if (mst_split_lacks_master(cluster, root))
+        return MST_STR("waiting for the master or rank 0 of a gang to appear in scheduling queue");
+    if (groups[root].split)
+        return MST_STR(TOO_FEW_PODS);
+    return mst_arena_printf(arena, "waiting for composite pod group \"%.*s\" tree to meet quorum",
+                            MST_ARG(groups[root].name));
 }
 
 static void pre_enqueue(const struct mst_view *view, const void *instance, uint32_t pod,
@@ -73,19 +80,13 @@ static void pre_enqueue(const struct mst_view *view, const void *instance, uint3
     (void)instance;
     *out = (struct mst_status){ .code = MST_SUCCESS, .plugin = MST_ROW_NONE };
     const struct mst_group_row *group = group_of(view, pod);
-    if (!group)
+    if (!group || !is_held(view->cluster, group))
         return;
-    if (!group->known) {
-        out->code = MST_UNRESOLVABLE;
-        out->reason = unknown_group_text(view, group, arena);
-        return;
-    }
-    if (mst_in_tree(group)) {
-        pre_enqueue_tree(view->cluster, view->cluster->pods.v[pod].group, arena, out);
-    } else if (group->policy == MST_POLICY_GANG && (int64_t)group->all_count < group->min_count) {
-        out->code = MST_UNRESOLVABLE;
-        out->reason = MST_STR(TOO_FEW_PODS);
-    }
+    const uint32_t leaf = view->cluster->pods.v[pod].group;
+    out->code = MST_UNRESOLVABLE;
+    out->reason = view->behaviour.own_group_messages
+                      ? held_text(view->cluster, leaf, arena)
+                      : held_text_upstream(view->cluster, leaf, arena);
 }
 
 static void placement_feasible(const struct mst_view *view, const void *instance, uint32_t group,
@@ -104,14 +105,19 @@ static void placement_feasible(const struct mst_view *view, const void *instance
         out->reason = MST_STR("minCount is not yet satisfied");
         return;
     }
-    out->reason =
-        mst_arena_printf(arena, "%s (%lld) cannot be satisfied: %u %s, %u remaining",
-                         row->composite && view->behaviour.name_failed_children ? "minGroupCount"
-                                                                                : "minCount",
-                         (long long)min, progress.scheduled,
-                         progress.scheduled && view->behaviour.concise_group_messages ? "would fit"
-                                                                                      : "scheduled",
-                         progress.remaining);
+    if (view->behaviour.own_group_messages)
+        out->reason =
+            mst_arena_printf(arena, "%s (%lld) cannot be satisfied: %u %s, %u remaining",
+                             row->composite ? "minGroupCount" : "minCount", (long long)min,
+                             progress.scheduled, progress.scheduled ? "would fit" : "scheduled",
+                             progress.remaining);
+    else
+        out->reason =
+            mst_arena_printf(arena,
+                             "scheduling policy's minimum threshold (%lld) cannot be satisfied: "
+                             "%u scheduled, %u unschedulable, %u not-evaluated",
+                             (long long)min, progress.scheduled, progress.unschedulable,
+                             progress.remaining);
 }
 
 static mst_hint pod_added(const struct mst_view *view, const void *instance, uint32_t pod,

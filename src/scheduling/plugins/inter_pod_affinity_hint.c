@@ -25,8 +25,6 @@ static answer means(const struct mst_view *view, const struct mst_pod_affinity_t
     if (!by_labels->set)
         return NO;
     bool bad;
-    if (!view->behaviour.hint_by_namespace_labels)
-        return mst_label_selector_matches(by_labels, (mst_labels){ 0 }, &bad);
     if (!mst_cluster_namespace_known(view->cluster, other->ns))
         return UNKNOWN;
     return mst_label_selector_matches(by_labels,

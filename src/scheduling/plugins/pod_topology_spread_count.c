@@ -23,16 +23,6 @@ static mst_sym class_label(const struct mst_view *view, const struct mst_class *
     return mst_labels_get((mst_labels){ (struct mst_label *)set->v, set->n }, key);
 }
 
-/* Some key of matchLabelKeys that the class has a label for. */
-static bool has_merged_key(const struct mst_view *view, const struct mst_class *klass,
-                           const struct spread_constraint *c)
-{
-    for (uint32_t i = 0; c->merges_keys && i < c->from->match_label_keys.n; i++)
-        if (class_label(view, klass, c->from->match_label_keys.v[i]) != MST_SYM_NONE)
-            return true;
-    return false;
-}
-
 bool mst_spread_matches(const struct mst_view *view, const struct mst_class *klass,
                         const struct spread_constraint *c, uint32_t labels)
 {
@@ -63,8 +53,6 @@ static void describe(const struct mst_view *view, const struct mst_class *klass,
         .honor_taints = from->node_taints_policy == honor,
     };
     out->sought = mst_sketch_sought_by(out->selector);
-    out->counts_nothing = !view->behaviour.empty_spread_selects_all && out->selector->set &&
-                          is_empty(out->selector) && !has_merged_key(view, klass, out);
 }
 
 uint32_t mst_spread_constraints(const struct mst_view *view, const struct spread_instance *instance,
@@ -242,14 +230,14 @@ static void count_pod(const struct mst_view *view, struct spread_state *state,
         const struct spread_constraint *c = &state->hard.v[i];
         if (!(bits[c->bit / 64] >> c->bit % 64 & 1))
             continue;
-        if (pod->as_nominee || (!pod->deleting && !c->counts_nothing))
+        if (pod->as_nominee || !pod->deleting)
             state->now[c->bit]++;
         else if (pod->assigned || pod->assumed)
             state->uncounted_now[c->bit]++;
     }
     for (uint32_t i = 0; i < state->soft.n && !pod->deleting; i++) {
         const struct spread_constraint *c = &state->soft.v[i];
-        state->now[c->bit] += (bits[c->bit / 64] >> c->bit % 64 & 1) && !c->counts_nothing;
+        state->now[c->bit] += bits[c->bit / 64] >> c->bit % 64 & 1;
     }
 }
 

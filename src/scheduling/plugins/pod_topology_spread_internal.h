@@ -37,8 +37,7 @@ struct spread_constraint {
     const struct mst_spread_constraint *from;
     const struct mst_label_selector *selector;
     struct mst_sketch_bits sought;
-    bool merges_keys;    /* matchLabelKeys count: not in default constraints */
-    bool counts_nothing; /* profile upstream: an empty selector counts no pod */
+    bool merges_keys; /* matchLabelKeys count: not in default constraints */
     bool honor_affinity, honor_taints;
     uint32_t bit; /* of the answers by label */
 

@@ -125,13 +125,12 @@ static void find_running(struct generating *g, uint32_t group)
 
 static bool is_domain(const struct mst_view *view, mst_sym value)
 {
-    return value != MST_SYM_NONE &&
-           (!view->behaviour.empty_value_is_no_domain || mst_sym_str(view->syms, value).n);
+    return value != MST_SYM_NONE && mst_sym_str(view->syms, value).n;
 }
 
 #define NO_DOMAIN "cannot determine domain for already scheduled pods: "
 
-/* Sets g->pin, or returns an error text. As upstream, an empty value gives way to a later one. */
+/* Sets g->pin, or returns an error text. */
 static struct mst_str find_pin(struct generating *g)
 {
     const struct mst_syms *syms = g->view->syms;
@@ -151,9 +150,10 @@ static struct mst_str find_pin(struct generating *g)
                                     NO_DOMAIN "%s topology domain found for pod %.*s/%.*s",
                                     value == MST_SYM_NONE ? "no" : "empty", MST_ARG(ns),
                                     MST_ARG(pod->name));
-        if (i > 0 && value != g->pin && mst_sym_str(syms, g->pin).n)
+        if (i > 0 && value != g->pin)
             return mst_arena_printf(g->arena,
-                                    NO_DOMAIN "more than 1 domain found for pod group: %.*s, %.*s",
+                                    NO_DOMAIN
+                                    "more than 1 domain found for pod group: \"%.*s\", \"%.*s\"",
                                     MST_ARG(mst_sym_str(syms, g->pin)),
                                     MST_ARG(mst_sym_str(syms, value)));
         g->pin = value;

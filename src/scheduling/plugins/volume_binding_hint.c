@@ -91,16 +91,14 @@ static mst_hint capacity_changed(const struct mst_view *view, const void *instan
     (void)instance;
     (void)pod;
     (void)klass;
+    (void)view;
     if (!event->old_object)
         return MST_HINT_QUEUE;
     const struct mst_quantity *was = mst_capacity_limit(&event->old_object->u.csi_storage_capacity);
     const struct mst_quantity *now = mst_capacity_limit(&event->object->u.csi_storage_capacity);
     if (!now)
         return MST_HINT_SKIP;
-    const bool larger = !was || (view->behaviour.exact_storage_capacity
-                                     ? mst_quantity_cmp(now, was) > 0
-                                     : mst_quantity_value(now) > mst_quantity_value(was));
-    return larger ? MST_HINT_QUEUE : MST_HINT_SKIP;
+    return !was || mst_quantity_cmp(now, was) > 0 ? MST_HINT_QUEUE : MST_HINT_SKIP;
 }
 
 const struct mst_event_registration mst_binding_events[MST_BINDING_EVENT_COUNT] = {

@@ -30,7 +30,7 @@ uint32_t mst_units_violations(const struct mst_preempt *x, const struct mst_unit
     for (uint32_t i = victims->n; i-- > 0;)
         for (uint32_t k = 0; k < victims->v[i].n; k++)
             if (!c->pods.v[victims->v[i].pods[k]].deleting)
-                violations += mst_budgets_charge(x, MST_AS_MUSTER, victims->v[i].pods[k], left);
+                violations += mst_budgets_charge(x, victims->v[i].pods[k], left);
     return violations;
 }
 
@@ -94,7 +94,7 @@ static int by_importance(const struct mst_preempt *x, const struct mst_units *a,
                          const struct mst_units *b)
 {
     for (uint32_t i = 0; i < a->n && i < b->n; i++) {
-        const int order = mst_unit_weigh(x, MST_AS_MUSTER, &b->v[i], &a->v[i]);
+        const int order = mst_unit_weigh(x, &b->v[i], &a->v[i]);
         if (order)
             return order;
     }

@@ -66,7 +66,7 @@ void mst_domain_cost_normalize(const struct mst_preempt *x, struct mst_domain_co
     struct mst_units *victims = &cost->victims;
     mst_units_drop_leaving(x, victims);
     (void)mst_units_settle(x, victims);
-    mst_units_sort(x, MST_AS_MUSTER, victims->v, victims->n);
+    mst_units_sort(x, victims->v, victims->n);
 }
 
 static bool is_cheaper(const struct mst_preempt *x, const struct mst_domain_cost *a,
@@ -79,8 +79,7 @@ static bool is_cheaper(const struct mst_preempt *x, const struct mst_domain_cost
     const int difference = mst_victims_compare_losses(x, &a->victims, &b->victims);
     if (difference)
         return difference < 0;
-    return same_tier && a->victims.n &&
-           mst_unit_compare(x, MST_AS_MUSTER, a->victims.v, b->victims.v) > 0;
+    return same_tier && a->victims.n && mst_unit_compare(x, a->victims.v, b->victims.v) > 0;
 }
 
 bool mst_domain_costs_more(const struct mst_preempt *x, const struct mst_domain_cost *a,

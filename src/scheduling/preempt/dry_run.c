@@ -92,11 +92,11 @@ uint32_t mst_reprieve(struct mst_seats *seats, const struct mst_units *units,
 static uint32_t choose_as_upstream(const struct mst_preempt *x, struct mst_seats *seats,
                                    struct mst_units *units, struct mst_unit *victims)
 {
-    mst_units_sort(x, MST_AS_UPSTREAM, units->v, units->n);
-    uint32_t violating = mst_units_charge(x, MST_AS_UPSTREAM, units);
+    mst_units_sort(x, units->v, units->n);
+    uint32_t violating = mst_units_charge(x, units);
     uint32_t n = mst_reprieve(seats, units, victims);
     if (violating && violating < units->n)
-        mst_units_sort(x, MST_AS_UPSTREAM, victims, n);
+        mst_units_sort(x, victims, n);
     return n;
 }
 
@@ -123,7 +123,7 @@ bool mst_choose_better(struct mst_seats *seats, struct mst_units *units, bool mo
     uint32_t *rows = MST_NEW_N(x->arena, uint32_t, seats->n);
     for (uint32_t i = 0; i < seats->n; i++)
         rows[i] = seats->v[i].a.node;
-    mst_units_sort(x, MST_AS_MUSTER, units->v, units->n);
+    mst_units_sort(x, units->v, units->n);
     struct mst_choice best, other;
     bool proven = mst_improve(seats, units, order, movable, steps, &best);
     if (!proven && !seats->starved) {
@@ -199,14 +199,7 @@ static void choose(const struct mst_preempt *x, struct mst_seats *seats, uint32_
     mst_units_drop_leaving(x, &settled); /* nodes are compared by the others */
     out->units = settled.v;
     out->unit_count = settled.n;
-    if (n)
-        return;
-    struct mst_str name = mst_sym_str(x->fw->view.syms, x->fw->view.nodes->name[row]);
-    if (!x->fw->view.behaviour.allow_victimless_nodes)
-        say(out, MST_ERROR,
-            mst_arena_printf(x->arena, "expected at least one victim pod on node \"%.*s\"",
-                             MST_ARG(name)));
-    else
+    if (!n)
         say(out, mst_preempt_extended(x, seats->v[0].a.pod) ? MST_SUCCESS : MST_UNRESOLVABLE,
             MST_STR(MST_NO_VICTIMS_TEXT));
 }

@@ -176,7 +176,7 @@ static bool name_units(struct turn *t, const struct mst_ext_kept *kept, struct m
                                                         : "non-preemptible gang below its minimum");
         return false;
     }
-    mst_units_sort(x, MST_AS_MUSTER, all.v, all.n);
+    mst_units_sort(x, all.v, all.n);
     if (all.n && !mst_dry_fits(x, t->seats, row, &all)) {
         t->error = mst_arena_printf(x->arena,
                                     "extender: %s claims that the pod fits on node: %.*s without "

@@ -4,7 +4,7 @@
  *
  * Invariants: the placement is made once, on the emptied cluster, and stays; a unit comes back if
  *             every placed member still passes its filters, asked in scheduling order.
- * Source:     kubernetes v1.37 pkg/scheduler/framework/preemption
+ * Source:     kubernetes v1.38 pkg/scheduler/framework/preemption
  *             (podgrouppreemption.go).
  */
 #include "base/sort.h"
@@ -64,13 +64,11 @@ static void keep_seats(const struct mst_preempt *x, const struct mst_preempting_
     say(out, MST_SUCCESS, MST_STR("ongoing preemption on nominated nodes"));
 }
 
-/* True when there is an answer already. Upstream asks in the other order. */
+/* True when there is an answer already. */
 static bool answer_early(const struct mst_preempt *x, const struct mst_preempting_group *g,
                          struct mst_preemption *out)
 {
-    bool ongoing_first = x->fw->view.behaviour.ongoing_before_policy;
-    bool ongoing = (!g->never || ongoing_first) && is_ongoing(&x->fw->view, g);
-    if (ongoing) {
+    if (is_ongoing(&x->fw->view, g)) {
         keep_seats(x, g, out);
         return true;
     }
@@ -105,7 +103,8 @@ static void found(struct search *s, struct mst_preemption *out)
 {
     const struct mst_preempt *x = s->x;
     struct mst_units victims = { .v = s->victims, .n = s->victim_count };
-    mst_units_sort(x, mst_manner_of(x), victims.v, victims.n);
+    if (x->fw->view.behaviour.improve_victims) /* Upstream lists those that break a budget first. */
+        mst_units_sort(x, victims.v, victims.n);
     const mst_loss loss = mst_units_settle(x, &victims);
     s->forbidden = loss >= MST_LOSS_PROTECTED;
     if (s->forbidden) {
@@ -113,9 +112,8 @@ static void found(struct search *s, struct mst_preemption *out)
         return;
     }
     mst_units_victims(x, victims.v, victims.n, MST_ROW_NONE, &out->victims);
-    if (x->fw->view.behaviour.victim_order_and_budgets)
-        out->victims.violations =
-            victims.v == s->victims ? s->violations : mst_units_violations(x, &victims);
+    out->victims.violations =
+        victims.v == s->victims ? s->violations : mst_units_violations(x, &victims);
     struct mst_nomination *seats = MST_NEW_N(x->arena, struct mst_nomination, s->seats.n);
     for (uint32_t i = 0; i < s->seats.n; i++)
         seats[i] = (struct mst_nomination){ s->seats.v[i].a.pod, s->seats.v[i].a.node };
@@ -179,7 +177,13 @@ static void place_group(struct search *s, const struct mst_ranking *ranking, str
     *out = (struct trial){ .code = t->waits ? MST_WAIT : t->code,
                            .attempt = t,
                            .v = MST_NEW_N(placer->arena, struct mst_assignment, t->member_count) };
-    out->n = mst_assignments_of(&placer->fw->view, t, out->v);
+    for (const struct mst_member *m = t->members; m < t->members + t->member_count; m++)
+        if (m->state == MST_MEMBER_PLACED) /* That of a failed branch would not be bound. */
+            out->v[out->n++] = (struct mst_assignment){ .pod = m->pod,
+                                                        .node = m->pick.node,
+                                                        .skips = m->pick.skips,
+                                                        .nodes = m->nodes,
+                                                        .devices = m->pick.devices };
 }
 
 static void fail(const struct trial *trial, struct mst_preemption *out)
@@ -205,20 +209,18 @@ static void take_all(struct search *s)
 static void search_as_upstream(struct search *s, struct mst_preemption *out)
 {
     const struct mst_preempt *x = s->x;
-    struct trial placed = { .code = MST_UNSCHEDULABLE };
+    struct trial placed;
     take_all(s);
-    if (x->fw->view.behaviour.rank_nodes_by_victims)
-        place_ranked(s, &placed);
+    place_ranked(s, &placed);
     /* What ranking costs in scores it may cost in members: then the scores decide alone. */
-    if (placed.code == MST_UNSCHEDULABLE)
+    if (placed.code == MST_UNSCHEDULABLE && x->fw->view.behaviour.improve_victims)
         place_group(s, NULL, &placed);
     if (placed.code != MST_SUCCESS) {
         fail(&placed, out);
         return;
     }
-    mst_manner manner = mst_manner_of(x);
-    mst_units_sort(x, manner, s->units.v, s->units.n);
-    (void)mst_units_charge(x, manner, &s->units);
+    mst_units_sort(x, s->units.v, s->units.n);
+    (void)mst_units_charge(x, &s->units);
     mst_seats_set(&s->seats, placed.v, placed.n);
     s->victim_count = mst_reprieve(&s->seats, &s->units, s->victims);
     if (gives_up(s, out))
@@ -562,7 +564,7 @@ static void prefer_compact(const struct search *first, struct mst_preemption *ou
     x.coarse = true;
     struct mst_domain_cost limit = cost_of(first, out);
     limit.victims = ranked_anew(&x, limit.victims);
-    mst_units_sort(&x, MST_AS_MUSTER, limit.victims.v, limit.victims.n);
+    mst_units_sort(&x, limit.victims.v, limit.victims.n);
     struct search s = { .x = &x, .g = g, .units = ranked_anew(&x, first->units), .others = &wide };
     struct mst_preemption other = { .code = MST_WAIT, .victims.node = MST_ROW_NONE };
     if (choose_domain(&s, (struct mst_domain_survey){
@@ -659,23 +661,19 @@ static void preempt_on(const struct mst_preempt *x, const struct mst_preempting_
     struct mst_cluster *c = x->fw->view.cluster;
     *out =
         (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims = { .node = MST_ROW_NONE } };
-    const bool may_err = !x->fw->view.behaviour.evict_on_unknown_nodes;
     struct mst_units units;
     mst_units_find_on(x, rows, mst_group_ref(c, g->attempt->group), &units);
-    if (units.unknown_node != MST_SYM_NONE && may_err) {
-        struct mst_str name = mst_sym_str(c->syms, units.unknown_node);
+    if (units.unknown_node != MST_SYM_NONE && !x->fw->view.behaviour.evict_on_unknown_nodes) {
         say(out, MST_ERROR,
-            mst_arena_printf(x->arena,
-                             "failed to create domain: failed to get node info for node \"%.*s\" "
-                             "from snapshot: nodeinfo not found for node name \"%.*s\"",
-                             MST_ARG(name), MST_ARG(name)));
+            mst_arena_printf(x->arena, "node \"%.*s\" not found in the snapshot",
+                             MST_ARG(mst_sym_str(c->syms, units.unknown_node))));
         return;
     }
-    if (may_err && answer_early(x, g, out))
-        return;
     g = units.n ? narrowed(x, g, false) : g;
     if (!units.n || !g->attempt->member_count) {
-        say(out, MST_UNRESOLVABLE, MST_STR("No preemption victims found for incoming preemptor"));
+        /* Unresolvable keeps the texts of the other plugins out of the message. */
+        say(out, x->fw->view.behaviour.own_group_messages ? MST_UNRESOLVABLE : MST_UNSCHEDULABLE,
+            MST_STR("No preemption victims found for incoming preemptor"));
         return;
     }
     x = mst_preempt_for(x, mst_group_ref(c, g->attempt->group));
@@ -700,8 +698,7 @@ void mst_preempt_group(const struct mst_preempt *x, const struct mst_preempting_
                        struct mst_preemption *out)
 {
     *out = (struct mst_preemption){ .code = MST_UNSCHEDULABLE, .victims.node = MST_ROW_NONE };
-    /* Upstream reports a member on an unknown node before anything else. */
-    if (x->fw->view.behaviour.evict_on_unknown_nodes && answer_early(x, g, out))
+    if (answer_early(x, g, out))
         return;
     const int64_t steps = *g->placer->steps;
     struct mst_second_search s = { mst_group_ref(x->fw->view.cluster, g->attempt->group),

@@ -2,7 +2,7 @@
  * pod_preempt.c - for one pod: which node, and who has to leave it.
  *
  * Differs:    profile muster and upstream differ in what a dry run says (dry_run.c), not here.
- * Source:     kubernetes v1.37 pkg/scheduler/framework/preemption
+ * Source:     kubernetes v1.38 pkg/scheduler/framework/preemption
  *             (preemption.go), plugins/defaultpreemption.
  */
 #include "base/vector.h"

@@ -45,7 +45,7 @@ struct mst_victims {
     const uint32_t *groups; /* see mst_victims_unit; NULL: those of mst_pod_victim_unit */
     uint32_t n;
     uint32_t violations;        /* of disruption budgets, counted as upstream does */
-    uint32_t group_disruptions; /* units that are groups, or pods of groups in upstream's count */
+    uint32_t group_disruptions; /* units that are groups */
 };
 
 /* The group that is evicted whole with victim `i`, or MST_ROW_NONE. */
@@ -106,7 +106,6 @@ struct mst_assignment {
     uint64_t skips;                          /* mst_pick.skips */
     const struct mst_node_set *nodes;        /* where it may be moved */
     const struct mst_device_choice *devices; /* mst_pick.devices */
-    uint32_t unseen; /* earlier ones that their failed branch had taken back by then */
 };
 
 struct mst_preempting_group {

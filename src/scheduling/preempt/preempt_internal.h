@@ -20,9 +20,9 @@ enum { MST_FIRM_CARDS_BITS = 6, MST_FIRM_CARDS_MAX = (1 << MST_FIRM_CARDS_BITS) 
 /* What is evicted as one, or not at all. Lists of them are sorted and copied: 64 bytes. */
 struct mst_unit {
     int32_t priority; /* or the importance that a rule gives it (cluster/victim_rule.h) */
-    uint8_t rank, upstream_rank; /* mst_unit_rank; upstream ranks a single member as a group */
-    bool counts : 1;             /* towards `minimum` */
-    bool stuck : 1;              /* None of its pods does any work. */
+    uint8_t rank;     /* mst_unit_rank */
+    bool counts : 1;  /* towards `minimum` */
+    bool stuck : 1;   /* None of its pods does any work. */
     /* Of a single filler: the accelerators of the pods on its node that are no fillers. */
     uint8_t firm_cards : MST_FIRM_CARDS_BITS;
     bool spare;     /* its gang keeps its minimum without it; of a candidate: it may */
@@ -77,30 +77,19 @@ void mst_units_distribute(const struct mst_preempt *x, const struct mst_units *u
 /* For a standalone pod: those on the row, and those elsewhere that hold devices of the row. */
 void mst_units_find_for(const struct mst_preempt *x, uint32_t pod, uint32_t row,
                         struct mst_units *out);
-/*
- * How v1.37.2 orders and charges, or how profile muster does: there a lone pod of a group ranks as
- * a pod, the smallest UID breaks ties, and budgets mean what policy/v1 says.
- */
-typedef enum { MST_AS_UPSTREAM, MST_AS_MUSTER } mst_manner;
-static inline mst_manner mst_manner_of(const struct mst_preempt *x)
-{
-    return x->fw->view.behaviour.victim_order_and_budgets ? MST_AS_MUSTER : MST_AS_UPSTREAM;
-}
 /* Most important first. 0: only their UIDs tell them apart. */
-int mst_unit_weigh(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *a,
-                   const struct mst_unit *b);
-/* Likewise, but a total order in profile muster. */
-int mst_unit_compare(const struct mst_preempt *x, mst_manner manner, const struct mst_unit *a,
+int mst_unit_weigh(const struct mst_preempt *x, const struct mst_unit *a, const struct mst_unit *b);
+/* Likewise, but a total order. */
+int mst_unit_compare(const struct mst_preempt *x, const struct mst_unit *a,
                      const struct mst_unit *b);
-void mst_units_sort(const struct mst_preempt *x, mst_manner manner, struct mst_unit *v, uint32_t n);
+void mst_units_sort(const struct mst_preempt *x, struct mst_unit *v, uint32_t n);
 /*
  * Charges disruption budgets in order, notes each unit's violations and moves the violating units
  * to the front, keeping the order. Returns how many there are.
  */
-uint32_t mst_units_charge(const struct mst_preempt *x, mst_manner manner, struct mst_units *units);
+uint32_t mst_units_charge(const struct mst_preempt *x, struct mst_units *units);
 /* Charges every budget that covers the pod, up to the first with nothing left: then true. */
-bool mst_budgets_charge(const struct mst_preempt *x, mst_manner manner, uint32_t pod,
-                        int64_t *left);
+bool mst_budgets_charge(const struct mst_preempt *x, uint32_t pod, int64_t *left);
 struct mst_unit mst_unit_alone(const struct mst_preempt *x, uint32_t pod);
 /* All running pods at or below a group, as one unit. There must be one. */
 struct mst_unit mst_unit_of_group(const struct mst_preempt *x, uint32_t group);
@@ -269,12 +258,6 @@ void mst_units_reprieve(const struct mst_preempt *x, const struct mst_units *uni
                         const struct mst_reprieval *how, bool *evicted);
 /* Leaves out enough members of each protected gang for its minimum. */
 void mst_units_exclude_protected(const struct mst_preempt *x, struct mst_units *units);
-
-/* ---- what a trial placed (assignments.c) ---- */
-
-/* Fills `v`, which has room for every member; returns how many there are. */
-uint32_t mst_assignments_of(const struct mst_view *view, const struct mst_group_try *t,
-                            struct mst_assignment *v);
 
 /* ---- places of several pods at once (seats.c) ---- */
 

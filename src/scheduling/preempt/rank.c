@@ -196,18 +196,18 @@ static void limit_spares(const struct mst_preempt *x, struct mst_units *units)
             mst_minimums_count(&units->v[i], +1);
 }
 
-/* The units, charged and by importance; those that leave anyway cost nothing. */
+/* The units, charged and by importance; in profile muster, those that leave anyway cost nothing. */
 static uint32_t order_units(struct mst_ranking *r, const struct mst_units *units)
 {
     const struct mst_preempt *x = r->x;
     struct mst_units copy = { .v = MST_NEW_N(x->arena, struct mst_unit, units->n) };
     for (uint32_t i = 0; i < units->n; i++)
-        if (!mst_unit_leaves(x, &units->v[i]))
+        if (!x->fw->view.behaviour.improve_victims || !mst_unit_leaves(x, &units->v[i]))
             copy.v[copy.n++] = units->v[i];
-    mst_units_sort(x, MST_AS_MUSTER, copy.v, copy.n);
+    mst_units_sort(x, copy.v, copy.n);
     limit_spares(x, &copy);
-    (void)mst_units_charge(x, MST_AS_MUSTER, &copy);
-    mst_units_sort(x, MST_AS_MUSTER, copy.v, copy.n);
+    (void)mst_units_charge(x, &copy);
+    mst_units_sort(x, copy.v, copy.n);
     r->units = copy.v;
     return copy.n;
 }

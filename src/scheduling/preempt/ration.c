@@ -71,7 +71,7 @@ static int by_row(const void *a, const void *b, void *x)
     const struct mst_unit *u = a, *v = b;
     if (u->rows[0] != v->rows[0])
         return u->rows[0] < v->rows[0] ? -1 : 1;
-    return mst_unit_compare(x, MST_AS_MUSTER, v, u);
+    return mst_unit_compare(x, v, u);
 }
 
 static struct mst_units sorted_by_row(const struct mst_preempt *x, const struct mst_units *units)
@@ -112,7 +112,7 @@ static bool trim(struct round *r)
 static int by_cost(const void *a, const void *b, void *x)
 {
     const struct mst_units *u = a, *v = b;
-    return mst_unit_compare(x, MST_AS_MUSTER, &v->v[v->n - 1], &u->v[u->n - 1]);
+    return mst_unit_compare(x, &v->v[v->n - 1], &u->v[u->n - 1]);
 }
 
 static void grant(struct round *r, const struct mst_units *victims)

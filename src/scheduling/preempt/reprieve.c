@@ -140,8 +140,7 @@ struct core {
 
 static int by_importance(const void *a, const void *b, void *x)
 {
-    return mst_unit_compare(x, MST_AS_MUSTER, &((const struct core *)a)->unit,
-                            &((const struct core *)b)->unit);
+    return mst_unit_compare(x, &((const struct core *)a)->unit, &((const struct core *)b)->unit);
 }
 
 /* One for each gang with a unit in [from, to), the most important first. */
@@ -180,7 +179,7 @@ static void reprieve_level(struct pass *p, uint32_t from, uint32_t to)
         if (p->v[i].minimum)
             continue;
         while (!p->how->minimums_last && done < count &&
-               mst_unit_compare(p->x, MST_AS_MUSTER, &cores[done].unit, &p->v[i]) < 0)
+               mst_unit_compare(p->x, &cores[done].unit, &p->v[i]) < 0)
             secure(p, cores[done++].minimum);
         (void)try_unit(p, i);
     }

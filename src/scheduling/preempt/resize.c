@@ -82,7 +82,6 @@ static void drop(void *ctx, const struct mst_unit *unit)
 static void choose_victims(const struct mst_preempt *x, struct resizing *r,
                            struct mst_preemption *out)
 {
-    const mst_manner manner = mst_manner_of(x);
     struct mst_units units;
     mst_units_find(x, r->node, mst_pod_ref(r->request->pod), &units);
     for (uint32_t i = 0; i < units.n; i++)
@@ -91,8 +90,8 @@ static void choose_victims(const struct mst_preempt *x, struct resizing *r,
         out->message = MST_STR("pods of lower priority do not hold enough.");
         return;
     }
-    mst_units_sort(x, manner, units.v, units.n);
-    (void)mst_units_charge(x, manner, &units);
+    mst_units_sort(x, units.v, units.n);
+    (void)mst_units_charge(x, &units);
     const struct mst_reprieval how = { .keep = keep, .drop = drop, .ctx = r };
     const struct mst_choice choice = { &units, MST_NEW_N(x->arena, bool, units.n), 0 };
     mst_units_reprieve(x, &units, &how, choice.evicted);
@@ -106,7 +105,7 @@ static void choose_victims(const struct mst_preempt *x, struct resizing *r,
         out->message = MST_STR("it would take a non-preemptible gang below its minimum.");
         return;
     }
-    mst_units_sort(x, manner, victims.v, victims.n);
+    mst_units_sort(x, victims.v, victims.n);
     mst_units_victims(x, victims.v, victims.n, r->node, &out->victims);
     out->code = MST_SUCCESS;
     out->message = mst_arena_printf(x->arena, "preempting %u victims.", out->victims.n);

@@ -236,54 +236,6 @@ static bool row_fits(struct mst_seats *s, uint32_t row)
     return fit;
 }
 
-/*
- * Profile upstream gives seats to the members of failed branches, too. Later members were placed
- * without them, so the seats may not hold even on the emptied cluster.
- */
-static bool has_unseen(const struct mst_seats *s)
-{
-    return s->n && s->v[s->n - 1].a.unseen;
-}
-
-/* Unseen members take room and volumes. Upstream ignores the result of Reserve. */
-static bool all_have_room(struct mst_seats *s)
-{
-    uint32_t placed = 0;
-    for (; placed < s->n; placed++) {
-        const struct mst_seat *seat = &s->v[placed];
-        seat->eval->skips_now = skips_of(s, seat);
-        if (!mst_probe_fits_but_for_devices(&s->probe, seat->class, seat->a.pod, seat->a.node))
-            break;
-        if (!mst_probe_push(&s->probe, seat->class, seat->a.pod, seat->a.node, seat->a.devices))
-            mst_probe_push_unreserved(&s->probe, seat->a.pod, seat->a.node);
-    }
-    const bool fit = placed == s->n;
-    while (placed-- > 0)
-        mst_probe_pop(&s->probe, s->v[placed].a.node);
-    return fit;
-}
-
-/* Affinity, spreading and devices count only the members that one was placed with. */
-static bool all_fit_as_placed(struct mst_seats *s)
-{
-    MST_VEC(uint32_t) rows = { 0 };
-    bool fit = true;
-    for (uint32_t i = 0; i < s->n && fit; i++) {
-        const struct mst_seat *seat = &s->v[i];
-        while (rows.n > i - seat->a.unseen)
-            mst_probe_pop(&s->probe, rows.v[--rows.n]);
-        seat->eval->skips_now = skips_of(s, seat);
-        fit = mst_probe_fits(&s->probe, seat->class, seat->a.pod, seat->a.node) &&
-              mst_probe_push(&s->probe, seat->class, seat->a.pod, seat->a.node, seat->a.devices);
-        if (fit)
-            mst_vec_push(&rows, seat->a.node);
-    }
-    while (rows.n)
-        mst_probe_pop(&s->probe, rows.v[--rows.n]);
-    mst_vec_done(&rows);
-    return fit;
-}
-
 /* The first check of an assignment is always made; further ones only within the budget. */
 static bool check_all(struct mst_seats *s)
 {
@@ -291,7 +243,7 @@ static bool check_all(struct mst_seats *s)
         s->starved = true;
         return false;
     }
-    const bool fit = has_unseen(s) ? all_have_room(s) && all_fit_as_placed(s) : all_fit(s);
+    const bool fit = all_fit(s);
     s->verified |= fit;
     return fit;
 }
@@ -305,7 +257,7 @@ static bool group_holds(struct mst_seats *s, const struct mst_unit *unit)
         if (unit->rows[i] != MST_ROW_NONE && !row_fits(s, unit->rows[i]))
             return false;
     if (s->all_local) /* the other rows are the same for every unit */
-        return !has_unseen(s) || s->verified || (!s->checks && check_all(s));
+        return true;
     const reach r = reach_of(s, unit);
     return r != REACH_CONFLICT && ((r == REACH_OWN_NODES && s->verified) || check_all(s));
 }

@@ -93,5 +93,5 @@ bool mst_shortlist_suffices(const struct mst_preempt *x, const struct mst_shortl
                             const struct mst_units *victims)
 {
     return !list->next || !victims->n ||
-           (list->next->n && mst_unit_weigh(x, MST_AS_MUSTER, list->next->v, victims->v) <= 0);
+           (list->next->n && mst_unit_weigh(x, list->next->v, victims->v) <= 0);
 }

@@ -24,7 +24,7 @@ double mst_unit_size(const struct mst_preempt *x, const struct mst_unit *unit)
 static uint32_t tie_end(const struct mst_preempt *x, const struct mst_units *units, uint32_t from)
 {
     uint32_t to = from + 1;
-    while (to < units->n && !mst_unit_weigh(x, MST_AS_MUSTER, &units->v[from], &units->v[to]))
+    while (to < units->n && !mst_unit_weigh(x, &units->v[from], &units->v[to]))
         to++;
     return to;
 }
@@ -37,8 +37,7 @@ static bool splits_a_tie(const struct mst_preempt *x, const struct mst_choice *c
     for (uint32_t i = 0; i < choice->units->n; i++)
         victims += choice->evicted[i];
     for (uint32_t i = 1; i < choice->units->n && victims > 1; i++)
-        if (choice->evicted[i - 1] != choice->evicted[i] &&
-            !mst_unit_weigh(x, MST_AS_MUSTER, &v[i - 1], &v[i]))
+        if (choice->evicted[i - 1] != choice->evicted[i] && !mst_unit_weigh(x, &v[i - 1], &v[i]))
             return true;
     return false;
 }

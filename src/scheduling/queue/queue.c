@@ -167,7 +167,6 @@ void mst_q_drop_group_entity(struct mst_queue *queue, uint32_t group)
     mst_q_note_move(queue, mst_q_group_id(group));
     g->e = ENTITY_NONE;
     g->any_unschedulable = g->any_pending = 0;
-    g->marked = 0;
     mst_q_members_done(&g->members);
 }
 
@@ -181,8 +180,6 @@ void mst_q_join(struct mst_queue *queue, uint32_t group, uint32_t pod)
     g->any_pending |= p->e.pending;
     mst_q_members_insert(queue, &g->members, pod);
     mst_q_weigh_group(queue, group);
-    if (mst_q_member(&g->members, g->members.n - 1) != pod)
-        g->marked = 0;
 }
 
 void mst_q_add_member(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
@@ -248,7 +245,6 @@ void mst_q_detach_member(struct mst_queue *queue, uint32_t pod)
     else
         take_from_list(queue, g->incomplete.v, &g->incomplete.n, pod);
     p->at = MST_AT_NONE;
-    g->marked = 0;
     if (g->e.gate_pod == pod)
         g->e.gate_pod = MST_ROW_NONE;
 }
@@ -361,8 +357,6 @@ void mst_q_pod_changed(struct mst_queue *queue, uint32_t pod, int64_t now_ns)
     struct mst_q_pod *p = &queue->pods.v[pod];
     uint32_t group = mst_pod_root(queue->o.cluster, pod);
     if (group == p->group) {
-        if (group != MST_ROW_NONE)
-            queue->groups.v[group].marked = 0;
         refresh_pod(queue, pod);
         mst_queue_weigh_pod(queue, pod);
         text_changed(queue, pod);

@@ -120,22 +120,17 @@ static mst_requeue judge_members(struct mst_queue *queue, const struct mst_q_gro
     return best;
 }
 
-/* Whether some member has rejectors or, if not `rejected`, whether some member has none. */
-static bool has_member(const struct mst_queue *queue, const struct mst_q_group *group,
-                       bool rejected)
+static bool has_rejected_member(const struct mst_queue *queue, const struct mst_q_group *group)
 {
-    for (uint32_t i = rejected ? 0 : group->marked; i < group->members.n; i++) {
+    for (uint32_t i = 0; i < group->members.n; i++) {
         const struct mst_entity *e = &queue->pods.v[mst_q_member(&group->members, i)].e;
-        if ((e->unschedulable || e->pending) == rejected)
+        if (e->unschedulable || e->pending)
             return true;
     }
     return false;
 }
 
-/*
- * Steps 4 and 5 for a gated group. Upstream lets a member without rejectors wake the group, 1.38
- * and profile muster do not.
- */
+/* Steps 4 and 5 for a gated group. A member without rejectors does not wake it. */
 static mst_requeue judge_group(struct mst_queue *queue, uint32_t group,
                                const struct mst_cluster_event *event)
 {
@@ -145,13 +140,8 @@ static mst_requeue judge_group(struct mst_queue *queue, uint32_t group,
                     (event->pod < queue->pods.n && queue->pods.v[event->pod].group == group);
         return ours ? MST_REQUEUE_AFTER_BACKOFF : MST_REQUEUE_SKIP;
     }
-    mst_requeue best = MST_REQUEUE_SKIP;
-    if (g->e.gate_pod != MST_ROW_NONE)
-        best = ask_hints(queue, g->e.gate_pod, event);
-    if (best == MST_REQUEUE_SKIP &&
-        (queue->o.config->behaviour.gate_by_first_member ? g->e.gate_pod == MST_ROW_NONE
-                                                         : has_member(queue, g, false)))
-        best = MST_REQUEUE_AFTER_BACKOFF;
+    const mst_requeue best = g->e.gate_pod == MST_ROW_NONE ? MST_REQUEUE_AFTER_BACKOFF
+                                                           : ask_hints(queue, g->e.gate_pod, event);
     if (best == MST_REQUEUE_NOW || (best == MST_REQUEUE_AFTER_BACKOFF && !g->any_pending))
         return best;
     mst_requeue members = judge_members(queue, g, event);
@@ -261,7 +251,7 @@ static bool wakes_group(struct mst_queue *queue, uint32_t group,
 {
     const struct mst_q_group *g = &queue->groups.v[group];
     /* any_unschedulable cannot tell: it keeps the rejectors of members that have left. */
-    if (g->e.errors_count == 0 && may_make_placements(event) && !has_member(queue, g, true))
+    if (g->e.errors_count == 0 && may_make_placements(event) && !has_rejected_member(queue, g))
         return true;
     return judge_members(queue, g, event) != MST_REQUEUE_SKIP;
 }
@@ -314,8 +304,8 @@ void mst_queue_pod_updated(struct mst_queue *queue, uint32_t pod,
         mst_q_cause(queue, events[i].label);
         const struct mst_entity *own = &queue->pods.v[pod].e;
         bool blamed = own->unschedulable != 0 || own->pending != 0;
-        /* 1.38 and profile muster: a member that nobody rejected does not wake its gated group. */
-        if (!blamed && mst_q_is_group(id) && queue->o.config->behaviour.ignore_unrejected_updates)
+        /* A member that nobody rejected does not wake its gated group. */
+        if (!blamed && mst_q_is_group(id))
             continue;
         mst_requeue how = judge_pod(queue, pod, &events[i]);
         if (how != MST_REQUEUE_SKIP)

@@ -119,7 +119,7 @@ static void add_charge(struct mst_cluster *cluster, uint32_t pod, int change)
     struct mst_budgets *budgets = cluster->budgets;
     for (uint32_t i = 0; budgets && i < budgets->list.n; i++) {
         struct mst_budget *b = &budgets->list.v[i];
-        if (b->charged + change < 0 || !mst_budget_covers(cluster, b, pod, true))
+        if (b->charged + change < 0 || !mst_budget_covers(cluster, b, pod))
             continue;
         b->charged += change;
         b->allowed -= change;
@@ -156,15 +156,10 @@ static bool is_charged(const struct mst_budget *b, struct mst_str name)
     return false;
 }
 
-bool mst_budget_covers(const struct mst_cluster *cluster, const struct mst_budget *b, uint32_t pod,
-                       bool api_meaning)
+bool mst_budget_covers(const struct mst_cluster *cluster, const struct mst_budget *b, uint32_t pod)
 {
     const struct mst_pod_row *p = &cluster->pods.v[pod];
     if (b->ns != p->ns || p->evictions) /* a victim is charged once */
-        return false;
-    bool empty = !b->selector.match_labels.n && !b->selector.match_expressions.n;
-    bool bare = !mst_cluster_labels(cluster, p->labels)->set.n;
-    if (!api_meaning && (empty || bare))
         return false;
     return mst_selector_means(cluster, &b->selector, p->labels) && !is_charged(b, p->name);
 }
@@ -176,8 +171,8 @@ const struct mst_budget *mst_budget_exceeded(const struct mst_cluster *cluster,
         const struct mst_budget *budget = &cluster->budgets->list.v[i];
         int64_t taken = 0;
         for (uint32_t k = 0; k < n; k++)
-            taken += !cluster->pods.v[pods[k]].deleting &&
-                     mst_budget_covers(cluster, budget, pods[k], true);
+            taken +=
+                !cluster->pods.v[pods[k]].deleting && mst_budget_covers(cluster, budget, pods[k]);
         if (taken > MST_MAX(budget->allowed, (int64_t)0))
             return budget;
     }

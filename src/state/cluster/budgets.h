@@ -39,12 +39,10 @@ void mst_cluster_budgets_refund(struct mst_cluster *cluster, uint32_t pod);
 
 /*
  * Evicting the pod would be charged to the budget.
- *
- * api_meaning  policy/v1: an empty selector means every pod of the namespace, pods without labels
- *              are matched like others. False: as v1.37.2's scheduler, where neither matches.
+ * An empty selector means every pod of the namespace.
  */
 bool mst_budget_covers(const struct mst_cluster *cluster, const struct mst_budget *budget,
-                       uint32_t pod, bool api_meaning);
+                       uint32_t pod);
 /* The first budget that allows fewer evictions than it covers of these pods, or NULL. */
 const struct mst_budget *mst_budget_exceeded(const struct mst_cluster *cluster,
                                              const uint32_t *pods, uint32_t n);

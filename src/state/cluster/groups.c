@@ -189,7 +189,8 @@ uint32_t mst_cluster_group_set(struct mst_cluster *cluster, const struct mst_pod
     g->owns_preferred = g->topology_preferred != MST_SYM_NONE;
     apply_lent(g);
     if (!g->adapted) { /* else the row is the only record of its conditions */
-        if (!cluster->scheduled_is_final || !mst_str_is(g->initially_scheduled.status, "True"))
+        /* A group that was scheduled stays so, whatever an older object still says. */
+        if (!mst_str_is(g->initially_scheduled.status, "True"))
             mst_cond_set(&g->initially_scheduled, &group->conditions,
                          mst_scheduled_condition_type(g->composite));
         mst_cond_set(&g->disruption, &group->conditions, "DisruptionTarget");

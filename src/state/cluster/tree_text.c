@@ -99,60 +99,16 @@ struct mst_str mst_tree_unready_text(const struct mst_cluster *cluster, uint32_t
 }
 
 struct mst_str mst_tree_depth_error(const struct mst_cluster *cluster, uint32_t root,
-                                    uint32_t depth_max, struct mst_arena *arena)
+                                    struct mst_arena *arena)
 {
     for (uint32_t at = root; at != MST_ROW_NONE; at = mst_tree_next(cluster, root, at)) {
-        if (!cluster->groups.v[at].composite || cluster->groups.v[at].tree.depth < depth_max)
+        if (!cluster->groups.v[at].composite ||
+            cluster->groups.v[at].tree.depth < MST_TREE_DEPTH_MAX)
             continue;
         const struct mst_str key = mst_group_key(cluster, at, arena);
         return mst_arena_printf(arena,
-                                "hierarchy depth exceeds maximum allowed depth %u at \"%.*s\"",
-                                depth_max, MST_ARG(key));
+                                "hierarchy depth exceeds maximum allowed depth %d at \"%.*s\"",
+                                MST_TREE_DEPTH_MAX, MST_ARG(key));
     }
     return MST_STR_NONE;
-}
-
-static struct mst_str policy_of(const struct mst_cluster *cluster, const struct mst_group_row *g)
-{
-    return g->preemption_policy == MST_SYM_NONE ? MST_STR("PreemptLowerPriority")
-                                                : mst_sym_str(cluster->syms, g->preemption_policy);
-}
-
-static struct mst_str mismatch(const struct mst_cluster *cluster, uint32_t root, uint32_t group,
-                               struct mst_arena *arena)
-{
-    const struct mst_group_row *g = &cluster->groups.v[group], *r = &cluster->groups.v[root];
-    const bool same_workload = mst_str_eq(g->workload, r->workload);
-    const bool same_policy = g->preemption_policy == MST_SYM_NONE ||
-                             mst_str_eq(policy_of(cluster, g), policy_of(cluster, r));
-    if (same_workload && g->priority == r->priority && same_policy)
-        return MST_STR_NONE;
-    const struct mst_str key = mst_group_key(cluster, group, arena);
-    const struct mst_str root_key = mst_group_key(cluster, root, arena);
-    if (!same_workload)
-        return mst_arena_printf(arena,
-                                "pod group workload does not match root workload, got: "
-                                "\"%.*s\" (\"%.*s\") and \"%.*s\" (\"%.*s\")",
-                                MST_ARG(g->workload), MST_ARG(key), MST_ARG(r->workload),
-                                MST_ARG(root_key));
-    if (g->priority != r->priority)
-        return mst_arena_printf(
-            arena,
-            "all pod groups in a hierarchy should have the same priority as "
-            "the root pod group's priority, got %d (\"%.*s\") and %d (\"%.*s\")",
-            g->priority, MST_ARG(key), r->priority, MST_ARG(root_key));
-    return mst_arena_printf(arena,
-                            "all pod groups in a hierarchy should have the same preemption "
-                            "policy, got %.*s (\"%.*s\") and %.*s",
-                            MST_ARG(policy_of(cluster, g)), MST_ARG(key),
-                            MST_ARG(policy_of(cluster, r)));
-}
-
-struct mst_str mst_tree_layout_error(const struct mst_cluster *cluster, uint32_t root,
-                                     struct mst_arena *arena)
-{
-    struct mst_str text = mst_tree_depth_error(cluster, root, MST_TREE_DEPTH_MAX, arena);
-    for (uint32_t at = root; !text.p && at != MST_ROW_NONE; at = mst_tree_next(cluster, root, at))
-        text = mismatch(cluster, root, at, arena);
-    return text;
 }
