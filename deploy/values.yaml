@@ -58,7 +58,7 @@ imagePullSecrets: []
 # Default: those that nodeSelector or affinity names, or else amd64 and arm64.
 architectures: []
 
-# muster, or upstream for the decisions of kube-scheduler v1.37.2.
+# muster, or upstream for the decisions of kube-scheduler v1.38.0.
 profile: muster
 featureGates: {}
 verbosity: 2

@@ -21,7 +21,7 @@ spec:
       schedulingConstraints:
         topology: [{key: example.com/rack}]
 ---
-apiVersion: scheduling.k8s.io/v1alpha3
+apiVersion: scheduling.k8s.io/v1beta1
 kind: CompositePodGroup
 metadata:
   name: llm

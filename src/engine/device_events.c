@@ -24,7 +24,6 @@ void mst_engine_devices_init(struct mst_engine *engine)
         .extended_resources = gate[MST_GATE_DRAExtendedResource],
         .preempt_for_devices = behaviour->preempt_for_devices,
         .fix_device_allocator = behaviour->fix_device_allocator,
-        .newer_device_fields = behaviour->newer_device_fields,
         .share_pending_claims = behaviour->share_pending_claims,
         .limit_claim_consumers = behaviour->limit_claim_consumers,
         .release_unused_claims = behaviour->release_unused_claims,

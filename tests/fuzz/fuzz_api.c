@@ -61,7 +61,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         .diags = &diags,
         .composite = data[0] & 2,
         .topology = data[0] & 4,
-        .preemption_policy = data[0] & 8,
         .claims = data[0] & 16,
         .upstream = data[0] & 32,
     };

@@ -37,8 +37,8 @@ expect 2 'unknown command "job"; did you mean jobs?' job
 expect 0 'usage: muster simulate' simulate --help
 expect 0 'usage: muster explain' help explain
 expect 2 'unknown command "nope"' help nope
-expect 0 'kube-scheduler v1.37.2' version
-expect 0 'kube-scheduler v1.37.2' --version
+expect 0 'kube-scheduler v1.38.0' version
+expect 0 'kube-scheduler v1.38.0' --version
 expect 2 'unknown command "simulat"; did you mean simulate?' simulat
 expect 2 'unknown flag --untill; did you mean --until?' simulate --untill 5s
 expect 2 'flag --output: invalid value "tabel"; allowed: table, wide, json, yaml, effects, html; did you mean table?' \
@@ -93,7 +93,12 @@ expect 2 'positive duration in whole seconds' scheduler --pod-max-in-unschedulab
 expect 2 'flag --v: invalid value "x"' scheduler -v=x
 expect 1 'warning: flag --profiling has no effect' --profiling=true --kubeconfig="$work/absent"
 expect 1 'KUBERNETES_SERVICE_HOST' scheduler
-expect 2 'cannot be emulated; allowed: 1.34 to 1.37' scheduler --emulated-version=1.33
+expect 2 'is not supported; allowed: 1.34 to 1.38' scheduler --emulated-version=1.33
+for minor in 34 37 38; do
+    expect 1 'KUBERNETES_SERVICE_HOST' scheduler --emulated-version=1.$minor --min-compatibility-version=kube=1.34
+done
+expect 2 'allowed: 1.34 to 1.37' scheduler --emulated-version=1.37 --min-compatibility-version=1.38
+expect 1 'turns on the feature gate DRANodeAllocatableResources' scheduler --min-compatibility-version=1.38
 expect 2 'feature is locked to true' scheduler --feature-gates=NodeDeclaredFeatures=false
 expect 1 'KUBERNETES_SERVICE_HOST' scheduler --emulated-version=1.36 --feature-gates=NodeDeclaredFeatures=false
 ln -s "$(command -v "$MUSTER")" "$work/kube-scheduler"

@@ -131,8 +131,8 @@ said 2 'two documents' '4:1: error: a configuration is one document, here are mo
 printf '%s\n' "$head" >"$work/c.yaml"
 said 0 'valid' ' valid'
 said 2 'gates' '--feature-gates: error: unrecognized feature gate: NoSuch
---feature-gates: error: cannot set feature gate DynamicResourceAllocation to false, feature is locked to true' \
-    --profile upstream --feature-gates NoSuch=true,DynamicResourceAllocation=false
+--feature-gates: error: cannot set feature gate NodeDeclaredFeatures to false, feature is locked to true' \
+    --profile upstream --feature-gates NoSuch=true,NodeDeclaredFeatures=false
 said 2 'a gate without what it needs' '--feature-gates: error: CompositePodGroup is enabled, but depends on features that are disabled: [GenericWorkload TopologyAwareWorkloadScheduling]' \
     --profile upstream --feature-gates CompositePodGroup=true
 said 0 'an unknown gate in profile muster' '--feature-gates: warning: unrecognized feature gate: NoSuch

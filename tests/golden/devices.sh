@@ -76,7 +76,7 @@ on 0 '1 bound' simulate
 on 3 '0 bound' simulate --profile upstream
 { node n1 '{name: a}' 2; node n2 '{name: a}'; claim c 'allocationMode: All'; pod p c; } >in.yaml
 on 0 '1 bound' simulate
-on 3 '0 bound' simulate --profile upstream
+on 0 '1 bound' simulate --profile upstream
 
 # explain tells the causes apart.
 {

@@ -15,7 +15,7 @@ pod() { printf -- '---\n{apiVersion: v1, kind: Pod, metadata: {name: %s}, spec: 
 
 pod api 'containers: [{command: [kube-apiserver, "--feature-gates=GangScheduling=true,JobManagedBy=true"]}]' >in.yaml
 finds 0 'name no removed gate' --to 1.36
-finds 3 'GangScheduling was removed in v1.37'
+finds 3 'GangScheduling was removed in v1.37' --to 1.37
 absent JobManagedBy
 finds 3 'JobManagedBy was removed in v1.38' --to v1.38.1
 finds 3 'GangScheduling needs v1.35' --to 1.34
@@ -38,9 +38,11 @@ data:
     kind: KubeSchedulerConfiguration
     profiles: [{plugins: {permit: {enabled: [{name: GangScheduling}]}}}]
 YAML
-finds 0 'no query uses a renamed metric'
+finds 0 'no query uses a renamed metric' --to 1.37
 finds 3 'has no label type' --to 1.38
 finds 3 'refuses GangScheduling under plugins.permit' --to 1.38
+sed -i 's/_entities/&{job=\\"muster-metrics\\"}/' in.yaml
+finds 0 'has no label type' --to 1.37
 
 printf '%s\n' '{apiVersion: scheduling.k8s.io/v1alpha2, kind: PodGroup, metadata: {name: "a\e[2J"}}' >in.yaml
 finds 0 'muster does not read' --to 1.36
@@ -48,7 +50,7 @@ expect 3 'group-objects' preflight -f in.yaml
 absent "$(printf '\033')"
 echo '{apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup,
   spec: {schedulingPolicy: {basic: {}}, disruptionMode: {all: {}}}}' >in.yaml
-finds 0 'no object has an obsolete'
+finds 0 'no object has an obsolete' --to 1.37
 finds 3 'refuses to create a basic group' --to 1.38
 
 pod volcano 'nodeName: n1, containers: [{image: "example.com/vc-scheduler:v1"}]' >in.yaml

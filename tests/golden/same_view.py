@@ -143,7 +143,7 @@ class Smaller(Case):
 
     def test_preflight(self):
         pods = [ev.pod(nodeName="n1", schedulerName="muster"), ev.pod("own", nodeName="n1")]
-        says(ask(pods, "preflight", "--to", "1.38"), "both have pods", "release candidate")
+        says(ask(pods, "preflight", "--to", "1.38"), "both have pods", "supported")
         pods[1]["spec"]["containers"][0]["image"] = "muster:1"
         says(ask(pods, "preflight", "--to", "1.38"), "no node is shared")
 

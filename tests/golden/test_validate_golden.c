@@ -53,7 +53,6 @@ static void validate_text(struct mst_test *t, struct mst_str text, struct mst_bu
         .diags = &diags,
         .composite = true,
         .topology = true,
-        .preemption_policy = true,
         .claims = true,
         .upstream = true,
     };

@@ -63,11 +63,9 @@ struct rows *rows_new(const char *yaml)
     r->syms = mst_syms_new();
     mst_cluster_init(&r->cluster, r->syms);
     r->cluster.groups_enabled = true;
-    r->api = (struct mst_api){ .syms = r->syms,
-                               .arena = &r->arena,
-                               .diags = &r->diags,
-                               .topology = true,
-                               .preemption_policy = true };
+    r->api = (struct mst_api){
+        .syms = r->syms, .arena = &r->arena, .diags = &r->diags, .topology = true
+    };
     rows_apply(r, yaml);
     return r;
 }

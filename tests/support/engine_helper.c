@@ -42,12 +42,11 @@ struct host *host_with(bool upstream, const char *config, const char *gates)
         mst_config_default(&h->config, &h->registry);
     else if (!mst_config_read(&h->config, &h->registry, h->syms, mst_str_of(config), &h->diags))
         host_die(h, "configuration");
-    h->api =
-        (struct mst_api){ .syms = h->syms,
-                          .arena = &h->arena,
-                          .diags = &h->diags,
-                          .topology = h->config.gates.on[MST_GATE_TopologyAwareWorkloadScheduling],
-                          .preemption_policy = true };
+    h->api = (struct mst_api){ .syms = h->syms,
+                               .arena = &h->arena,
+                               .diags = &h->diags,
+                               .topology =
+                                   h->config.gates.on[MST_GATE_TopologyAwareWorkloadScheduling] };
     h->now = INT64_C(1700000000) * HOST_SECOND;
     host_start(h);
     return h;

@@ -14,7 +14,7 @@ void mark_zero(void *ctx, uint32_t parts)
 void mark_go(void *ctx, mst_part part)
 {
     struct mark_recorder *r = ctx;
-    mst_assert(!r->goes[part]);
+    mst_assert(!r->goes[part] || part == MST_PART_TREE_PLACEMENT);
     r->goes[part] = r->ran[part] = true;
 }
 

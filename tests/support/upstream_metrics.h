@@ -1,10 +1,11 @@
 /*
- * upstream_metrics.h - the families of metrics that kube-scheduler v1.37.2 serves, and which of
+ * upstream_metrics.h - the families of metrics that kube-scheduler v1.38.0 serves, and which of
  * them `muster scheduler` has.
  *
- * Facts, written down from the pages of a kube-scheduler that led, bound pods, failed to, and
- * preempted, with GenericWorkload on; go_* are left out. Families whose series come only with
- * something that did not happen then are not in it, except those of DRA, taken from the source.
+ * Facts, written down from the pages of a kube-scheduler v1.37.2 that led, bound pods, failed to,
+ * and preempted, with GenericWorkload on; go_* are left out. Families whose series come only with
+ * something that did not happen then are not in it. Those of DRA, and the changes of v1.38.0 to
+ * scheduler_*, are taken from the source.
  */
 #ifndef MST_UPSTREAM_METRICS_H
 #define MST_UPSTREAM_METRICS_H
@@ -159,25 +160,34 @@ static const struct upstream_family upstream_families[] = {
       "0.01 0.02 0.04 0.08 0.16 0.32 0.64 1.28 2.56 5.12 10.24 20.48 40.96 81.92 "
       "163.84 327.68 655.36 1310.72 2621.44 5242.88", HAVE },
     { "/metrics", "scheduler_podgroup_scheduling_algorithm_duration_seconds", "histogram", "ALPHA",
-      "", "0.001 0.002 0.004 0.008 0.016 0.032 0.064 0.128 0.256 0.512 1.024 2.048 "
-      "4.096 8.192 16.384", HAVE },
+      "entity,profile", "0.001 0.002 0.004 0.008 0.016 0.032 0.064 0.128 0.256 0.512 1.024 "
+      "2.048 4.096 8.192 16.384", HAVE },
     { "/metrics", "scheduler_preemption_attempts_total", "counter", "STABLE", "", NULL, HAVE },
     { "/metrics", "scheduler_preemption_evaluation_duration_seconds", "histogram", "ALPHA",
-      "preemptor,result",
+      "operation,preemptor,result",
       "0.001 0.002 0.004 0.008 0.016 0.032 0.064 0.128 0.256 0.512 1.024 2.048 4.096 "
       "8.192 16.384 32.768", HAVE },
     { "/metrics", "scheduler_preemption_execution_duration_seconds", "histogram", "ALPHA",
-      "preemptor,result", "0.001 0.002 0.004 0.008 0.016 0.032 0.064 0.128 0.256 0.512 1.024 2.048 "
+      "operation,preemptor,result",
+      "0.001 0.002 0.004 0.008 0.016 0.032 0.064 0.128 0.256 0.512 1.024 2.048 "
       "4.096 8.192 16.384 32.768", HAVE },
-    { "/metrics", "scheduler_preemption_goroutines_execution_total", "counter", "ALPHA", "result",
-      NULL, HAVE },
+    { "/metrics", "scheduler_preemption_goroutines_execution_total", "counter", "ALPHA",
+      "operation,result", NULL, HAVE },
     { "/metrics", "scheduler_preemption_victims", "histogram", "STABLE", "", "1 2 4 8 16 32 64",
       HAVE },
-    { "/metrics", "scheduler_queue_incoming_entities_total", "counter", "ALPHA", "event,queue,type",
-      NULL, HAVE },
+    { "/metrics", "scheduler_queue_incoming_entities_total", "counter", "ALPHA",
+      "entity,event,queue", NULL, HAVE },
     { "/metrics", "scheduler_queue_incoming_pods_total", "counter", "STABLE", "event,queue", NULL,
       HAVE },
-    { "/metrics", "scheduler_queued_entities", "gauge", "ALPHA", "queue,type", NULL, HAVE },
+    { "/metrics", "scheduler_queued_entities", "gauge", "ALPHA", "entity,operation,queue", NULL,
+      HAVE },
+    { "/metrics", "scheduler_resize_preemption_attempts_total", "counter", "ALPHA", "", NULL,
+      HAVE },
+    { "/metrics", "scheduler_resize_preemption_victims", "histogram", "ALPHA", "",
+      "1 2 4 8 16 32 64", HAVE },
+    { "/metrics", "scheduler_resize_scheduling_algorithm_duration_seconds", "histogram", "ALPHA",
+      "", "0.001 0.002 0.004 0.008 0.016 0.032 0.064 0.128 0.256 0.512 1.024 2.048 "
+      "4.096 8.192 16.384", HAVE },
     { "/metrics", "scheduler_schedule_attempts_total", "counter", "STABLE", "profile,result", NULL,
       HAVE },
     { "/metrics", "scheduler_scheduling_algorithm_duration_seconds", "histogram", "BETA", "",
@@ -190,8 +200,10 @@ static const struct upstream_family upstream_families[] = {
       "profile",
       "1e-05 2e-05 4e-05 8e-05 0.00016 0.00032 0.00064 0.00128 0.00256 0.00512 0.01024 "
       "0.02048", HAVE },
+    { "/metrics", "scheduler_store_schedule_results_total", "counter", "ALPHA", "profile,result",
+      NULL, HAVE },
     { "/metrics", "scheduler_unschedulable_pods", "gauge", "BETA", "plugin,profile", NULL, HAVE },
-    { "/metrics", "scheduler_workload_preemption_victims", "histogram", "ALPHA", "",
+    { "/metrics", "scheduler_workload_preemption_victims", "histogram", "ALPHA", "preemptor",
       "1 2 4 8 16 32 64 128 256 512 1024", HAVE },
     { "/metrics", "version_info", "gauge", "ALPHA", "binary,component,emulation,min_compat", NULL,
       HAVE },

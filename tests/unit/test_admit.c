@@ -66,52 +66,47 @@ static void test_admit_priority(struct mst_test *t)
 {
     static const struct {
         const char *yaml;
-        bool default_class, gate, upstream;
+        bool default_class, upstream;
         int64_t priority;
         const char *error, *policy; /* policy "" is none */
     } cases[] = {
-        { POD("{}"), false, false, false, 0, NULL, "PreemptLowerPriority" },
-        { POD("{}"), true, false, false, 100, NULL, "PreemptLowerPriority" },
-        { POD("{priorityClassName: never}"), true, false, false, -5, NULL, "Never" },
-        { POD("{priorityClassName: system-node-critical}"), false, false, false, 2000001000, NULL,
+        { POD("{}"), false, false, 0, NULL, "PreemptLowerPriority" },
+        { POD("{}"), true, false, 100, NULL, "PreemptLowerPriority" },
+        { POD("{priorityClassName: never}"), true, false, -5, NULL, "Never" },
+        { POD("{priorityClassName: system-node-critical}"), false, false, 2000001000, NULL,
           "PreemptLowerPriority" },
-        { POD("{priorityClassName: gone}"), false, false, false, 0,
+        { POD("{priorityClassName: gone}"), false, false, 0,
           "no PriorityClass with name gone was found", NULL },
-        { POD("{priority: 0}"), false, false, false, 0, NULL, "PreemptLowerPriority" },
-        { POD("{priority: 7}"), false, false, false, 0,
+        { POD("{priority: 0}"), false, false, 0, NULL, "PreemptLowerPriority" },
+        { POD("{priority: 7}"), false, false, 0,
           "the integer value of priority (7) must not be provided in pod spec; priority admission "
           "controller computed 0 from the given PriorityClass name",
           NULL },
         { POD("{priorityClassName: never, preemptionPolicy: PreemptLowerPriority}"), false, false,
-          false, 0,
+          0,
           "the string value of PreemptionPolicy (PreemptLowerPriority) must not be provided in pod "
           "spec; "
           "priority admission controller computed Never from the given PriorityClass name",
           NULL },
-        { GROUP("{priority: 7}"), false, true, false, 0,
+        { GROUP("{priority: 7}"), false, false, 0,
           "priority set in the pod group (7) must match the priority computed (0) based on the "
           "priority "
           "class set in the spec",
           NULL },
-        { COMPOSITE("{priority: 7}"), false, true, false, 0,
+        { COMPOSITE("{priority: 7}"), false, false, 0,
           "priority set in the composite pod group (7) must match the priority computed (0) based "
           "on the "
           "priority class set in the spec",
           NULL },
-        { GROUP("{priorityClassName: never}"), false, true, false, -5, NULL, "Never" },
-        /* the trap of 1.37: the decode default is there before the class is looked at */
-        { GROUP("{priorityClassName: never}"), false, true, true, 0,
-          "the string value of PreemptionPolicy (PreemptLowerPriority) must not be provided in pod "
-          "group "
-          "spec; priority admission controller computed Never from the given PriorityClass name",
-          NULL },
-        { GROUP("{priorityClassName: never}"), false, false, false, -5, NULL, "" },
-        { GROUP("{}"), false, true, false, 0, NULL, "PreemptLowerPriority" },
+        { GROUP("{priorityClassName: never}"), false, false, -5, NULL, "Never" },
+        { GROUP("{priorityClassName: never}"), false, true, -5, NULL, "Never" },
+        { GROUP("{priorityClassName: system-cluster-critical}"), false, false, 2000000000, NULL,
+          "PreemptLowerPriority" },
+        { GROUP("{}"), false, false, 0, NULL, "PreemptLowerPriority" },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct setup s = { .api = { .claims = cases[i].default_class,
-                                    .upstream = cases[i].upstream,
-                                    .preemption_policy = cases[i].gate } };
+                                    .upstream = cases[i].upstream } };
         t_case(t, cases[i].yaml);
         admit(t, &s, cases[i].yaml);
         t_bool(t, s.ok, cases[i].error == NULL);
@@ -183,9 +178,7 @@ static void test_admit_drops_what_is_gated(struct mst_test *t)
         GROUP("{parentCompositePodGroupName: up, schedulingConstraints: {topology: [{key: zone}]}, "
               "resourceClaims: [{name: c}], preemptionPolicy: PreemptLowerPriority}");
     for (int on = 0; on < 2; on++) {
-        struct setup s = {
-            .api = { .composite = on, .topology = on, .claims = on, .preemption_policy = on }
-        };
+        struct setup s = { .api = { .composite = on, .topology = on, .claims = on } };
         t_case(t, on ? "gates on" : "gates off");
         admit(t, &s, group);
         const struct mst_group_spec *spec = &s.object->u.group.spec;
@@ -193,7 +186,7 @@ static void test_admit_drops_what_is_gated(struct mst_test *t)
         t_bool(t, spec->constraints_set, on);
         t_int(t, spec->topology_keys.n, on);
         t_int(t, spec->claims.n, on);
-        t_bool(t, spec->preemption_policy != MST_SYM_NONE, on);
+        t_ok(t, spec->preemption_policy != MST_SYM_NONE);
         t_int(t, s.object->u.meta.finalizers.n, 1);
         t_str(t, s.object->u.meta.finalizers.v[0], "scheduling.k8s.io/podgroup-protection");
         done(&s);
@@ -205,7 +198,7 @@ static void test_admit_composite(struct mst_test *t)
     for (int upstream = 0; upstream < 2; upstream++) {
         struct setup s = { .api = { .composite = true, .upstream = upstream } };
         admit(t, &s, COMPOSITE("{schedulingConstraints: {topology: [{key: zone}]}}"));
-        t_int(t, s.object->u.meta.finalizers.n, !upstream);
+        t_int(t, s.object->u.meta.finalizers.n, 1);
         t_bool(t, s.object->u.group.spec.constraints_set, true);
         done(&s);
     }

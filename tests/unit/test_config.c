@@ -62,7 +62,7 @@ static const struct mst_plugin fakes[] = {
     { .name = "NodeResourcesBalancedAllocation", .init = any_init, SCORES },
     { .name = "ImageLocality", SCORES },
     { .name = "DefaultBinder", .points = MST_POINT_BIND },
-    { .name = "GangScheduling", .points = MST_POINT_PERMIT, .pre_enqueue = any_pre_enqueue },
+    { .name = "GangScheduling", .pre_enqueue = any_pre_enqueue },
     /* not upstream's: an embedder's own */
     { .name = "OwnRule",
       FILTERS,
@@ -160,7 +160,7 @@ static void test_config_default_profile(struct mst_test *t)
     t_str(t, runs(&r, 0, MST_CFG_SCORE),
           "TaintToleration=3 NodeAffinity=2 NodeResourcesFit=1 "
           "NodeResourcesBalancedAllocation=1 ImageLocality=1");
-    t_str(t, runs(&r, 0, MST_CFG_PERMIT), "GangScheduling");
+    t_str(t, runs(&r, 0, MST_CFG_PLACEMENT_FEASIBLE), "GangScheduling");
     t_str(t, runs(&r, 0, MST_CFG_BIND), "DefaultBinder");
     t_str(t, runs(&r, 0, MST_CFG_PLACEMENT_SCORE), "NodeResourcesFit=1");
     t_int(t, p->missing,
@@ -175,7 +175,7 @@ static void test_config_default_set_follows_gates(struct mst_test *t)
     begin(&r, true); /* GenericWorkload is off */
     mst_config_default(&r.config, &r.registry);
     t_str(t, runs(&r, 0, MST_CFG_PRE_ENQUEUE), "SchedulingGates");
-    t_str(t, runs(&r, 0, MST_CFG_PERMIT), "");
+    t_str(t, runs(&r, 0, MST_CFG_PLACEMENT_FEASIBLE), "");
     t_int(t, r.config.profiles.v[0].plugin_count, 11);
     end(&r);
 }

@@ -145,18 +145,16 @@ static void test_defaults_groups(struct mst_test *t)
 {
     static const struct {
         const char *mode;
-        bool upstream, gate;
+        bool upstream;
         mst_disruption disruption;
-        bool policy;
     } cases[] = {
-        { "null", false, true, MST_DISRUPT_SINGLE, false },
-        { "{}", false, false, MST_DISRUPT_EMPTY, false },
-        { "{all: {}}", true, false, MST_DISRUPT_ALL, false },
-        { "{single: null}", true, true, MST_DISRUPT_EMPTY, true },
+        { "null", false, MST_DISRUPT_SINGLE },
+        { "{}", false, MST_DISRUPT_EMPTY },
+        { "{all: {}}", true, MST_DISRUPT_ALL },
+        { "{single: null}", true, MST_DISRUPT_EMPTY },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
-        struct setup s = { .api = { .upstream = cases[i].upstream,
-                                    .preemption_policy = cases[i].gate } };
+        struct setup s = { .api = { .upstream = cases[i].upstream } };
         MST_AUTO(mst_buf) yaml = { 0 };
         t_case(t, cases[i].mode);
         mst_buf_printf(&yaml,
@@ -165,7 +163,7 @@ static void test_defaults_groups(struct mst_test *t)
                        cases[i].mode, 0);
         setup(t, &s, yaml.p);
         t_int(t, s.object->u.group.spec.disruption, cases[i].disruption);
-        t_bool(t, s.object->u.group.spec.preemption_policy != MST_SYM_NONE, cases[i].policy);
+        t_ok(t, s.object->u.group.spec.preemption_policy == MST_SYM_NONE); /* Admission sets it. */
         done(&s);
     }
 }

@@ -25,21 +25,26 @@ static void test_gates_defaults(struct mst_test *t)
     t_int(t, errors.n, 0);
 }
 
-/* Defaults and locks of the versions that v1.37 can emulate. */
+/* Defaults and locks of the versions that can be emulated. */
 static void test_gates_emulated(struct mst_test *t)
 {
     static const struct {
         mst_gate gate;
-        bool on[4]; /* in 1.34, 1.35, 1.36, 1.37 */
+        bool on[5]; /* in 1.34 to 1.38 */
         uint32_t locked_since;
     } cases[] = {
-        { MST_GATE_NodeDeclaredFeatures, { false, false, true, true }, 37 },
-        { MST_GATE_OpportunisticBatching, { false, true, true, true }, 99 },
-        { MST_GATE_StorageCapacityScoring, { false, false, false, true }, 99 },
-        { MST_GATE_DynamicResourceAllocation, { true, true, true, true }, 35 },
-        { MST_GATE_DRAExtendedResource, { false, false, true, true }, 37 },
-        { MST_GATE_SchedulerAsyncPreemption, { true, true, true, true }, 99 },
-        { MST_GATE_GenericWorkload, { false, false, false, false }, 99 },
+        { MST_GATE_NodeDeclaredFeatures, { false, false, true, true, true }, 37 },
+        { MST_GATE_OpportunisticBatching, { false, true, true, true, true }, 99 },
+        { MST_GATE_StorageCapacityScoring, { false, false, false, true, true }, 99 },
+        { MST_GATE_DynamicResourceAllocation, { true, true, true, true, true }, 35 },
+        { MST_GATE_DRAExtendedResource, { false, false, true, true, true }, 37 },
+        { MST_GATE_DRAPartitionableDevices, { false, false, true, true, true }, 99 },
+        { MST_GATE_DRAListTypeAttributes, { false, false, false, false, true }, 99 },
+        { MST_GATE_InPlacePodVerticalScalingSchedulerPreemption,
+          { false, false, false, false, true },
+          99 },
+        { MST_GATE_SchedulerAsyncPreemption, { true, true, true, true, true }, 99 },
+        { MST_GATE_GenericWorkload, { false, false, false, false, false }, 99 },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         for (uint32_t minor = MST_GATES_OLDEST_MINOR; minor <= MST_GATES_MINOR; minor++) {
@@ -86,7 +91,21 @@ static const struct {
       "unrecognized feature gate: A\n"
       "invalid value of GenericWorkload=, err: strconv.ParseBool: parsing \"\": invalid syntax\n"
       "cannot set feature gate DynamicResourceAllocation to false, feature is locked to true\n",
-      "" },
+      "feature gate DynamicResourceAllocation was removed in Kubernetes v1.38\n" },
+    { "removed", "PodGroupPreemptionPolicy=true,NodeSwap=true", true, true, "",
+      "feature gate PodGroupPreemptionPolicy was removed in Kubernetes v1.38\n"
+      "feature gate NodeSwap was removed in Kubernetes v1.38\n" },
+    { "removed before", "GangScheduling=true", true, false,
+      "unrecognized feature gate: GangScheduling\n", "" },
+    { "newly locked", "DRAPartitionableDevices=false,DRADeviceTaints=true", true, true, "",
+      "feature gate DRAPartitionableDevices is locked to true in Kubernetes v1.38\n" },
+    { "off by default here", "WatchListClient=false", false, true, "", "" },
+    { "new, of other components", "PerPodPIDLimit=true", true, true, "", "" },
+    { "not supported", "DRAPreemption=true,DRANodeAllocatableResources=true", true, true, "",
+      "feature gate DRAPreemption has no effect: only profile muster preempts for devices\n"
+      "feature gate DRANodeAllocatableResources has no effect: devices with "
+      "nodeAllocatableResources are not supported\n" },
+    { "built in here", "DRAPreemption=true", false, true, "", "" },
 };
 
 static void test_gates_lists(struct mst_test *t)
@@ -116,11 +135,13 @@ static void test_gates_stages(struct mst_test *t)
     mst_gates_default(&gates, true);
     /* a gate by name wins over its stage, whatever the order */
     t_bool(t,
-           mst_gates_set(&gates, MST_STR("CompositePodGroup=false,AllAlpha=true,AllBeta=false"),
-                         true, &text, &text),
+           mst_gates_set(
+               &gates,
+               MST_STR("TaintTolerationComparisonOperators=false,AllAlpha=true,AllBeta=false"),
+               true, &text, &text),
            true);
-    t_bool(t, gates.on[MST_GATE_TopologyAwareWorkloadScheduling], true);
-    t_bool(t, gates.on[MST_GATE_CompositePodGroup], false);
+    t_bool(t, gates.on[MST_GATE_InterPodAffinityHostnameFastPath], true);
+    t_bool(t, gates.on[MST_GATE_TaintTolerationComparisonOperators], false);
     t_bool(t, gates.on[MST_GATE_SchedulerAsyncPreemption], false);
     t_bool(t, gates.on[MST_GATE_GenericWorkload], false);
     t_bool(t, gates.on[MST_GATE_DynamicResourceAllocation], true);
@@ -146,46 +167,44 @@ static void test_gates_dependencies(struct mst_test *t)
     t_bool(t, mst_gates_check(&gates, &text), true);
 }
 
-/* What kube-scheduler v1.37.2 prints with --emulated-version, and without. */
+/* Source: the tables of pkg/features in v1.37.2 and v1.38.0. */
 static void test_stages(struct mst_test *t)
 {
     static const struct {
         mst_gate gate;
-        const char *stages; /* of 1.34 to 1.37; '-': not there yet, 'G': finished */
+        const char *stages; /* of 1.34 to 1.38; '-': not there yet, 'G': finished */
     } cases[] = {
-        { MST_GATE_GenericWorkload, "-AAB" },
-        { MST_GATE_TopologyAwareWorkloadScheduling, "--AA" },
-        { MST_GATE_CompositePodGroup, "---A" },
-        { MST_GATE_PodGroupPreemptionPolicy, "---A" },
-        { MST_GATE_DRAWorkloadResourceClaims, "--AB" },
-        { MST_GATE_WorkloadWithJob, "--AA" },
-        { MST_GATE_DynamicResourceAllocation, "GGGG" },
-        { MST_GATE_NodeDeclaredFeatures, "-ABG" },
-        { MST_GATE_OpportunisticBatching, "-BBB" },
-        { MST_GATE_NominatedNodeNameForExpectation, "ABBB" },
-        { MST_GATE_ClearingNominatedNodeNameAfterBinding, "ABBB" },
-        { MST_GATE_SchedulerAsyncPreemption, "BBBB" },
-        { MST_GATE_SchedulerPopFromBackoffQ, "BBBB" },
-        { MST_GATE_SchedulerAsyncAPICalls, "BBBB" },
-        { MST_GATE_StorageCapacityScoring, "AAAB" },
-        { MST_GATE_VolumeLimitScaling, "-AAB" },
-        { MST_GATE_PodLevelResources, "BBBB" },
-        { MST_GATE_InPlacePodVerticalScaling, "BGGG" },
-        { MST_GATE_InPlacePodLevelResourcesVerticalScaling, "-ABB" },
-        { MST_GATE_SchedulerPreQueueingHints, "---A" },
-        { MST_GATE_InterPodAffinityHostnameFastPath, "---A" },
-        { MST_GATE_InPlacePodVerticalScalingSchedulerPreemption, "---A" },
-        { MST_GATE_TaintTolerationComparisonOperators, "-AAA" },
-        { MST_GATE_DRAConsumableCapacity, "AABB" },
-        { MST_GATE_DRADeviceBindingConditions, "AABB" },
-        { MST_GATE_DRADeviceTaintRules, "-ABG" },
-        { MST_GATE_DRADeviceTaints, "AABG" },
-        { MST_GATE_DRAFractionalCapacityRange, "---B" },
-        { MST_GATE_DRAListTypeAttributes, "--AA" },
-        { MST_GATE_DRAPartitionableDevices, "AABB" },
-        { MST_GATE_DRAExtendedResource, "AABG" },
-        { MST_GATE_DRANodeAllocatableResources, "--AA" },
-        { MST_GATE_WatchListClient, "BBBB" },
+        { MST_GATE_GenericWorkload, "-AABB" },
+        { MST_GATE_TopologyAwareWorkloadScheduling, "--AAB" },
+        { MST_GATE_CompositePodGroup, "---AB" },
+        { MST_GATE_DRAWorkloadResourceClaims, "--ABB" },
+        { MST_GATE_WorkloadWithJob, "--AAB" },
+        { MST_GATE_DynamicResourceAllocation, "GGGGG" },
+        { MST_GATE_NodeDeclaredFeatures, "-ABGG" },
+        { MST_GATE_OpportunisticBatching, "-BBBB" },
+        { MST_GATE_NominatedNodeNameForExpectation, "ABBBB" },
+        { MST_GATE_ClearingNominatedNodeNameAfterBinding, "ABBBB" },
+        { MST_GATE_SchedulerAsyncPreemption, "BBBBB" },
+        { MST_GATE_SchedulerPopFromBackoffQ, "BBBBB" },
+        { MST_GATE_SchedulerAsyncAPICalls, "BBBBB" },
+        { MST_GATE_StorageCapacityScoring, "AAABB" },
+        { MST_GATE_VolumeLimitScaling, "-AABB" },
+        { MST_GATE_PodLevelResources, "BBBBG" },
+        { MST_GATE_InPlacePodLevelResourcesVerticalScaling, "-ABBG" },
+        { MST_GATE_SchedulerPreQueueingHints, "---AB" },
+        { MST_GATE_InterPodAffinityHostnameFastPath, "---AA" },
+        { MST_GATE_InPlacePodVerticalScalingSchedulerPreemption, "---AB" },
+        { MST_GATE_TaintTolerationComparisonOperators, "-AAAA" },
+        { MST_GATE_DRAConsumableCapacity, "AABBG" },
+        { MST_GATE_DRADeviceBindingConditions, "AABBG" },
+        { MST_GATE_DRADeviceTaintRules, "-ABGG" },
+        { MST_GATE_DRADeviceTaints, "AABGG" },
+        { MST_GATE_DRAFractionalCapacityRange, "---BG" },
+        { MST_GATE_DRAListTypeAttributes, "--AAB" },
+        { MST_GATE_DRAPartitionableDevices, "AABBG" },
+        { MST_GATE_DRAExtendedResource, "AABGG" },
+        { MST_GATE_DRANodeAllocatableResources, "--AAB" },
+        { MST_GATE_WatchListClient, "BBBBG" },
     };
     t_int(t, MST_COUNT(cases), MST_GATE_COUNT);
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
@@ -204,6 +223,19 @@ static void test_stages(struct mst_test *t)
     }
 }
 
+static void test_compatibility_with_v138_turns_a_gate_on(struct mst_test *t)
+{
+    for (uint32_t minor = 37; minor <= 38; minor++) {
+        struct mst_gates gates;
+        MST_AUTO(mst_buf) warnings = { 0 };
+        mst_gates_default(&gates, true);
+        mst_gates_require(&gates, minor, &warnings);
+        t_int(t, gates.compatible_minor, minor);
+        t_bool(t, gates.on[MST_GATE_DRANodeAllocatableResources], minor == 38);
+        t_bool(t, warnings.n > 0, minor == 38);
+    }
+}
+
 static void test_coordinated_election_is_rejected(struct mst_test *t)
 {
     struct mst_gates gates;
@@ -218,4 +250,4 @@ static void test_coordinated_election_is_rejected(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_coordinated_election_is_rejected), T(test_stages), T(test_gates_defaults),
               T(test_gates_emulated), T(test_gates_lists), T(test_gates_stages),
-              T(test_gates_dependencies))
+              T(test_gates_dependencies), T(test_compatibility_with_v138_turns_a_gate_on))

@@ -174,32 +174,32 @@ static void test_versions_and_gates(struct mst_test *t)
     for (int i = 0; i < 2; i++) {
         print(&w);
         t_ok(t, memmem(w.page.p, w.page.n,
-                       ",git_version=\"v1.37.2\",go_version=\"\",major=\"1\","
-                       "minor=\"37\",platform=\"linux/",
+                       ",git_version=\"v1.38.0\",go_version=\"\",major=\"1\","
+                       "minor=\"38\",platform=\"linux/",
                        72));
         want(t, &w,
              "muster_build_info{commit=\"abc\\\"\\\\\",compiler=\"GNU 12\",version=\"0.1.0\"} 1");
         want(t, &w,
-             "version_info{binary=\"1.37.2\",component=\"kube\",emulation=\"1.37\","
-             "min_compat=\"1.36\"} 1");
+             "version_info{binary=\"1.38.0\",component=\"kube\",emulation=\"1.38\","
+             "min_compat=\"1.37\"} 1");
         want(t, &w, "kubernetes_feature_enabled{name=\"GenericWorkload\",stage=\"BETA\"} 1");
         want(t, &w, "kubernetes_feature_enabled{name=\"NodeDeclaredFeatures\",stage=\"\"} 1");
         want(t, &w,
-             "kubernetes_feature_enabled{name=\"SchedulerPreQueueingHints\",stage=\"ALPHA\"} 0");
+             "kubernetes_feature_enabled{name=\"SchedulerPreQueueingHints\",stage=\"BETA\"} 1");
         mst_component_metrics_reset(w.m);
     }
     stop(&w);
     start(&w, 35);
     print(&w);
     want(t, &w,
-         "version_info{binary=\"1.37.2\",component=\"kube\",emulation=\"1.35\","
+         "version_info{binary=\"1.38.0\",component=\"kube\",emulation=\"1.35\","
          "min_compat=\"1.34\"} 1");
     want(t, &w, "kubernetes_feature_enabled{name=\"NodeDeclaredFeatures\",stage=\"ALPHA\"} 0");
     stop(&w);
     start(&w, 34);
     print(&w);
     want(t, &w,
-         "version_info{binary=\"1.37.2\",component=\"kube\",emulation=\"1.34\","
+         "version_info{binary=\"1.38.0\",component=\"kube\",emulation=\"1.34\","
          "min_compat=\"1.34\"} 1");
     stop(&w);
 }

@@ -95,7 +95,7 @@ static void test_families_are_upstreams(struct mst_test *t)
         if (want->bounds)
             same_bounds(t, got, want->bounds);
     }
-    t_int(t, have, 53);
+    t_int(t, have, 57);
 }
 
 /* What dashboards and alerts of kubernetes-mixin look at is there, whatever else is not. */

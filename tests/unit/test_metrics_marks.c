@@ -115,11 +115,13 @@ static const struct {
     { "preemption for a pod",
       MST_PART_PREEMPTION,
       { .code = MST_SUCCESS },
-      "preemption_evaluation_duration_seconds_count{preemptor=\"pod\",result=\"Success\"}" },
+      "preemption_evaluation_duration_seconds_count{operation=\"initial_placement\","
+      "preemptor=\"pod\",result=\"Success\"}" },
     { "preemption for a group",
       MST_PART_PREEMPTION,
       { .code = MST_UNSCHEDULABLE, .preemptor = MST_ENTITY_GROUP },
-      "preemption_evaluation_duration_seconds_count{preemptor=\"podgroup\","
+      "preemption_evaluation_duration_seconds_count{operation=\"initial_placement\","
+      "preemptor=\"podgroup\","
       "result=\"Unschedulable\"}" },
     { "a node hint",
       MST_PART_NODE_HINT,
@@ -303,14 +305,17 @@ static void test_preemption_takes_the_search(struct mst_test *t)
     print(&w);
     want(t, &w, POINT("count", "PostFilter", "Success") " 1");
     want(t, &w,
-         "preemption_evaluation_duration_seconds_count{preemptor=\"pod\",result=\"Success\"} 1");
+         "preemption_evaluation_duration_seconds_count{operation=\"initial_placement\","
+         "preemptor=\"pod\",result=\"Success\"} 1");
     t_ok(t, value(&w, POINT("sum", "PostFilter", "Success")) >= 1e-6);
     stop(&w);
 }
 
 static void test_gates(struct mst_test *t)
 {
-    struct host *h = host_with(true, NULL, "GenericWorkload=false");
+    struct host *h = host_with(true, NULL,
+                               "GenericWorkload=false,"
+                               "InPlacePodVerticalScalingSchedulerPreemption=false");
     struct mst_sched_metrics *m = mst_sched_metrics_new(&h->config);
     const struct mst_marks *marks = mst_sched_metrics_marks(m);
     MST_AUTO(mst_buf) text = { 0 };
@@ -333,14 +338,41 @@ static void test_placements(struct mst_test *t)
     host_add(w.h, (struct host_pod_spec){ .name = "a", .group = "g" });
     host_run(w.h);
     print(&w);
-    want(t, &w, "generated_placements_total{profile=\"default-scheduler\"} 2");
-    want(t, &w, "placement_evaluations_total{profile=\"default-scheduler\",result=\"feasible\"} 1");
+    want(t, &w, "generated_placements_total{entity=\"podgroup\",profile=\"default-scheduler\"} 2");
+    want(t, &w,
+         "placement_evaluations_total{entity=\"podgroup\","
+         "profile=\"default-scheduler\",result=\"feasible\"} 1");
     want(t, &w, POINT("count", "PlacementGenerate", "Success") " 1");
     want(t, &w, POINT("count", "PlacementScore", "Success") " 1");
     stop(&w);
 }
 
-MST_TEST_MAIN(T(test_placements), T(test_stopwatches), T(test_labels), T(test_points_have_names),
-              T(test_a_point_of_one_plugin), T(test_reset), T(test_an_attempt),
-              T(test_a_bind_that_fails), T(test_the_binder_as_a_plugin),
-              T(test_preemption_takes_the_search), T(test_gates))
+static void test_placements_of_trees_nest(struct mst_test *t)
+{
+    struct world w;
+    start(&w, false, NULL);
+    const struct mst_marks *marks = w.marks;
+    mst_mark_begin(marks, MST_PART_TREE_PLACEMENT);
+    w.now_ns += 3 * MS;
+    mst_mark_begin(marks, MST_PART_TREE_PLACEMENT);
+    w.now_ns += MS;
+    mst_mark_sample(marks, MST_PART_TREE_PLACEMENT,
+                    &(struct mst_sample){ .code = MST_UNSCHEDULABLE });
+    mst_mark_halt(marks, MST_PART_TREE_PLACEMENT);
+    mst_mark_sample(marks, MST_PART_TREE_PLACEMENT, &(struct mst_sample){ .code = MST_SUCCESS });
+    mst_mark_halt(marks, MST_PART_TREE_PLACEMENT);
+    print(&w);
+#define TREE(name, result)                                                                         \
+    "placement_" name                                                                              \
+    "{entity=\"compositepodgroup\",profile=\"default-scheduler\",result=\"" result "\"}"
+    want(t, &w, TREE("evaluations_total", "feasible") " 1");
+    want(t, &w, TREE("evaluations_total", "infeasible") " 1");
+    want(t, &w, TREE("evaluation_duration_seconds_sum", "feasible") " 0.004");
+    want(t, &w, TREE("evaluation_duration_seconds_sum", "infeasible") " 0.001");
+    stop(&w);
+}
+
+MST_TEST_MAIN(T(test_placements_of_trees_nest), T(test_placements), T(test_stopwatches),
+              T(test_labels), T(test_points_have_names), T(test_a_point_of_one_plugin),
+              T(test_reset), T(test_an_attempt), T(test_a_bind_that_fails),
+              T(test_the_binder_as_a_plugin), T(test_preemption_takes_the_search), T(test_gates))

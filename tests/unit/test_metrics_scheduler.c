@@ -52,10 +52,9 @@ static void test_scheduled_pods(struct mst_test *t)
     want(t, &w, "pod_scheduling_attempts_sum 1");
     want(t, &w, "pod_scheduling_sli_duration_seconds_sum{attempts=\"1\"} 2");
     want(t, &w, "queue_incoming_pods_total{event=\"UnscheduledPodAdd\",queue=\"active\"} 1");
-    want(
-        t, &w,
-        "queue_incoming_entities_total{entity=\"pod\",event=\"UnscheduledPodAdd\",queue=\"active\","
-        "type=\"pod\"} 1");
+    want(t, &w,
+         "queue_incoming_entities_total{entity=\"pod\",event=\"UnscheduledPodAdd\",queue="
+         "\"active\"} 1");
     want(t, &w, "cache_size{type=\"nodes\"} 1");
     want(t, &w, "cache_size{type=\"pods\"} 1");
     want(t, &w, "pending_pods{queue=\"active\"} 0");
@@ -80,7 +79,7 @@ static void test_a_failed_bind_is_an_error(struct mst_test *t)
          "result=\"error\"} 0.5");
     want(t, &w, "queue_incoming_pods_total{event=\"ScheduleAttemptFailure\",queue=\"backoff\"} 1");
     want(t, &w, "pending_pods{queue=\"backoff\"} 1");
-    want_none(t, &w, "queue=\"backoff\",type=\"pod\"} 1\nscheduler_queue_incoming_pods");
+    want_none(t, &w, "entity=\"pod\",event=\"ScheduleAttemptFailure\"");
     stop(&w);
 }
 
@@ -101,10 +100,12 @@ static void test_unschedulable_pods(struct mst_test *t)
          "result=\"unschedulable\"} 0.003");
     want(t, &w, "unschedulable_pods{plugin=\"NodeResourcesFit\",profile=\"default-scheduler\"} 1");
     want(t, &w, "pending_pods{queue=\"unschedulable\"} 1");
-    want(t, &w, "queued_entities{entity=\"pod\",queue=\"unschedulable\",type=\"pod\"} 1");
+    want(t, &w,
+         "queued_entities{entity=\"pod\",operation=\"initial_placement\","
+         "queue=\"unschedulable\"} 1");
     want(t, &w,
          "queue_incoming_pods_total{event=\"ScheduleAttemptFailure\",queue=\"unschedulable\"} 1");
-    want_none(t, &w, "event=\"ScheduleAttemptFailure\",queue=\"unschedulable\",type");
+    want_none(t, &w, "entity=\"pod\",event=\"ScheduleAttemptFailure\",queue=\"unschedulable\"");
     want(t, &w, "preemption_attempts_total 1");
     host_wait(w.h, 20);
     host_node(w.h, "n2", "cpu: 2", NULL);
@@ -112,8 +113,7 @@ static void test_unschedulable_pods(struct mst_test *t)
     print(&w);
     want(t, &w, "queue_incoming_pods_total{event=\"NodeAdd\",queue=\"active\"} 1");
     want(t, &w,
-         "queue_incoming_entities_total{entity=\"pod\",event=\"NodeAdd\",queue=\"active\",type="
-         "\"pod\"} 1");
+         "queue_incoming_entities_total{entity=\"pod\",event=\"NodeAdd\",queue=\"active\"} 1");
     want(t, &w, "pod_scheduling_attempts_sum 2");
     want(t, &w, "pod_scheduling_sli_duration_seconds_count{attempts=\"2\"} 1");
     want(t, &w, "unschedulable_pods{plugin=\"NodeResourcesFit\",profile=\"default-scheduler\"} 0");
@@ -134,14 +134,17 @@ static void test_gated_pods_and_groups(struct mst_test *t)
     print(&w);
     want(t, &w, "pending_pods{queue=\"incomplete\"} 1");
     want(t, &w, "pending_pods{queue=\"gated\"} 2");
-    want(t, &w, "queued_entities{entity=\"podgroup\",queue=\"gated\",type=\"podgroup\"} 1");
+    want(t, &w,
+         "queued_entities{entity=\"podgroup\",operation=\"initial_placement\",queue=\"gated\"} 1");
     host_add(w.h, (struct host_pod_spec){ .name = "c", .group = "g", .cpu = "1" });
     host_run(w.h);
     print(&w);
     want(t, &w,
          "podgroup_schedule_attempts_total{entity=\"podgroup\",profile=\"default-scheduler\","
          "result=\"scheduled\"} 1");
-    want(t, &w, "podgroup_scheduling_algorithm_duration_seconds_count{entity=\"podgroup\"} 1");
+    want(t, &w,
+         "podgroup_scheduling_algorithm_duration_seconds_count{entity=\"podgroup\","
+         "profile=\"default-scheduler\"} 1");
     want(t, &w, "schedule_attempts_total{profile=\"default-scheduler\",result=\"scheduled\"} 3");
     want(t, &w, "pending_pods{queue=\"gated\"} 0");
     want(t, &w, "pod_scheduling_attempts_count 3");
@@ -162,9 +165,12 @@ static void test_preemption(struct mst_test *t)
     want(t, &w, "preemption_attempts_total 1");
     want(t, &w, "preemption_victims_sum 2");
     want(t, &w, "preemption_victims_count 1");
-    want(t, &w, "preemption_goroutines_execution_total{result=\"success\"} 1");
     want(t, &w,
-         "preemption_execution_duration_seconds_count{preemptor=\"pod\",result=\"success\"} 1");
+         "preemption_goroutines_execution_total{operation=\"initial_placement\","
+         "result=\"success\"} 1");
+    want(t, &w,
+         "preemption_execution_duration_seconds_count{operation=\"initial_placement\","
+         "preemptor=\"pod\",result=\"success\"} 1");
     host_gang(w.h, "g", 2, "priorityClassName: p20");
     host_add(w.h, (struct host_pod_spec){ .name = "m1", .cpu = "3", .group = "g", .priority = 20 });
     host_add(w.h, (struct host_pod_spec){ .name = "m2", .cpu = "3", .group = "g", .priority = 20 });
@@ -175,6 +181,59 @@ static void test_preemption(struct mst_test *t)
     want(t, &w,
          "podgroup_schedule_attempts_total{entity=\"podgroup\",profile=\"default-scheduler\","
          "result=\"unschedulable\"} 1");
+    stop(&w);
+}
+
+static void test_victims_of_a_group_by_kind(struct mst_test *t)
+{
+    struct world w;
+    start(&w, NULL);
+    host_node(w.h, "n1", "cpu: 4", NULL);
+    host_gang(w.h, "low", 2, "disruptionMode: {all: {}}");
+    host_add(w.h, (struct host_pod_spec){ .name = "l1", .cpu = "1", .group = "low" });
+    host_add(w.h, (struct host_pod_spec){ .name = "l2", .cpu = "1", .group = "low" });
+    host_add(w.h, (struct host_pod_spec){ .name = "p1", .cpu = "1" });
+    host_add(w.h, (struct host_pod_spec){ .name = "p2", .cpu = "1" });
+    host_run(w.h);
+    host_gang(w.h, "g", 1, "priorityClassName: p20");
+    host_add(w.h, (struct host_pod_spec){ .name = "m", .cpu = "4", .group = "g", .priority = 20 });
+    host_run(w.h);
+    print(&w);
+    want(t, &w, "workload_preemption_victims_sum{preemptor=\"podgroup\"} 4");
+    want(t, &w, "preemption_workload_disruptions_sum{preemptor=\"podgroup\",victim=\"pod\"} 2");
+    want(t, &w,
+         "preemption_workload_disruptions_sum{preemptor=\"podgroup\",victim=\"podgroup\"} 1");
+    stop(&w);
+}
+
+static void test_a_resize_has_its_own_series(struct mst_test *t)
+{
+    struct world w;
+    metrics_world_init(&w, false, NULL);
+    w.h->marks = mst_sched_metrics_marks(w.m);
+    host_start(w.h);
+    host_apply(w.h, "{apiVersion: v1, kind: Node, metadata: {name: n1}, status: {allocatable: "
+                    "{cpu: 2, pods: 9}, nodeInfo: {kubeletVersion: v1.38.0}}}");
+    host_add(w.h, (struct host_pod_spec){ .name = "low", .cpu = "1" });
+    host_run(w.h);
+    host_apply(w.h, "{apiVersion: v1, kind: Pod, metadata: {name: grow}, spec: {nodeName: n1, "
+                    "priorityClassName: p7, containers: [{name: c, image: i, resources: {requests: "
+                    "{cpu: 2}}}]}, status: {conditions: [{type: PodResizePending, status: 'True', "
+                    "reason: Deferred}]}}");
+    host_run(w.h);
+    print(&w);
+    want(t, &w, "resize_preemption_attempts_total 1");
+    want(t, &w, "resize_scheduling_algorithm_duration_seconds_count 1");
+    want(t, &w, "resize_preemption_victims_sum 1");
+    want(t, &w, "preemption_attempts_total 0");
+    want(t, &w, "preemption_victims_count 0");
+    want(t, &w,
+         "queued_entities{entity=\"pod\",operation=\"pod_resize\",queue=\"unschedulable\"} 1");
+    want(t, &w,
+         "preemption_goroutines_execution_total{operation=\"pod_resize\",result=\"success\"} 1");
+    want(t, &w,
+         "preemption_evaluation_duration_seconds_count{operation=\"pod_resize\","
+         "preemptor=\"pod\",result=\"Success\"} 1");
     stop(&w);
 }
 
@@ -196,6 +255,7 @@ static void test_batching(struct mst_test *t)
     print(&w);
     want(t, &w, "batch_attempts_total{profile=\"default-scheduler\",result=\"no_hint\"} 1");
     want(t, &w, "batch_attempts_total{profile=\"default-scheduler\",result=\"hint_used\"} 2");
+    want(t, &w, "store_schedule_results_total{profile=\"default-scheduler\",result=\"stored\"} 1");
     print(&w); /* nothing is counted twice */
     want(t, &w, "batch_attempts_total{profile=\"default-scheduler\",result=\"hint_used\"} 2");
     stop(&w);
@@ -384,5 +444,6 @@ static void test_a_held_node_is_not_whole(struct mst_test *t)
 MST_TEST_MAIN(T(test_fragmentation), T(test_a_held_node_is_not_whole), T(test_reservations),
               T(test_search_results), T(test_scheduled_pods), T(test_a_failed_bind_is_an_error),
               T(test_unschedulable_pods), T(test_gated_pods_and_groups), T(test_preemption),
+              T(test_victims_of_a_group_by_kind), T(test_a_resize_has_its_own_series),
               T(test_batching), T(test_reset), T(test_gates), T(test_accelerators_without_a_gate),
               T(test_counting_changes_nothing))

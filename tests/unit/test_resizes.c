@@ -62,8 +62,12 @@ static void test_follows_the_gate_or_the_kubelet(struct mst_test *t)
         { GATE "=false", "v1.38.0", false, false, false },
         { GATE "=true", "v1.37.2", false, true, false },
         { "SchedulerAsyncPreemption=false", "v1.38.0", false, true, true },
-        { NULL, "v1.38.0", true, false, false },
-        { GATE "=true", "v1.38.0", true, true, false },
+        { "AllBeta=true", "v1.37.2", false, false, false },
+        { NULL, "v1.38.0", true, true, true },
+        { NULL, "v1.37.2", true, false, false },
+        { "AllBeta=true", "v1.37.2", true, false, false },
+        { GATE "=false", "v1.38.0", true, false, false },
+        { GATE "=true", "v1.37.2", true, true, false },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct host *h = crowded(cases[i].upstream, cases[i].gates, cases[i].version);

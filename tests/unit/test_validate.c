@@ -51,9 +51,6 @@ static void test_validate_gates_off(struct mst_test *t)
           "{schedulingPolicy: {basic: {}}, schedulingConstraints: {topology: [{}, {}]}}}",
           "spec.schedulingConstraints: Forbidden" },
         { "{apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: g}, spec: "
-          "{schedulingPolicy: {basic: {}}, preemptionPolicy: Other}}",
-          "spec.preemptionPolicy: Forbidden" },
-        { "{apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: g}, spec: "
           "{schedulingPolicy: {basic: {}}, parentCompositePodGroupName: A, workloadRef: "
           "{workloadName: "
           "w, templateName: t}}}",

@@ -35,8 +35,7 @@ static void test_events_references(struct mst_test *t)
           "\"name\":\"g\",\"namespace\":\"ns\"},");
     e.related = MST_STR("CompositePodGroup ns/g");
     rig_want(&r, e);
-    t_has(t, &r, 1,
-          "{\"apiVersion\":\"scheduling.k8s.io/v1alpha3\",\"kind\":\"CompositePodGroup\"");
+    t_has(t, &r, 1, "{\"apiVersion\":\"scheduling.k8s.io/v1beta1\",\"kind\":\"CompositePodGroup\"");
     e.related = MST_STR("PersistentVolumeClaim ns/c");
     r.pvc.u.pvc.meta = (struct mst_meta){ .name = MST_STR("c"), .uid = MST_STR("cu") };
     rig_want(&r, e);

@@ -25,6 +25,7 @@ var roots = []root{
 	{"v1", "Namespace", &corev1.Namespace{}},
 	{"scheduling.k8s.io/v1beta1", "PodGroup", &schedulingv1beta1.PodGroup{}},
 	{"scheduling.k8s.io/v1alpha3", "PodGroup", &schedulingv1alpha3.PodGroup{}},
+	{"scheduling.k8s.io/v1beta1", "CompositePodGroup", &schedulingv1beta1.CompositePodGroup{}},
 	{"scheduling.k8s.io/v1alpha3", "CompositePodGroup", &schedulingv1alpha3.CompositePodGroup{}},
 	{"scheduling.k8s.io/v1beta1", "Workload", &schedulingv1beta1.Workload{}},
 	{"scheduling.k8s.io/v1alpha3", "Workload", &schedulingv1alpha3.Workload{}},

@@ -284,7 +284,8 @@ static const struct mst_flag flags[] = {
     { .name = "profile",
       .arg = "NAME",
       .values = "muster|upstream",
-      .help = "behaviour: muster (default), or upstream to match kube-scheduler v1.37.2" },
+      .help = "behaviour: muster (default), or upstream to match kube-scheduler "
+              "v" MST_KUBERNETES_VERSION },
     { .name = "feature-gates",
       .arg = "A=true,B=false",
       .help = "feature gates to apply to the configuration" },

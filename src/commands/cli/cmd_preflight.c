@@ -169,7 +169,7 @@ static int run(const struct mst_args *args)
 static const struct mst_flag flags[] = {
     { .name = "to",
       .arg = "1.N",
-      .help = "Kubernetes version to check for; default: the server's, or 1.37 for files" },
+      .help = "Kubernetes version to check for; default: the server's, or 1.38 for files" },
     { .name = "scheduler-name",
       .arg = "NAME",
       .help = "the schedulerName that muster serves (default muster)" },

@@ -48,11 +48,13 @@ static void explain_one(struct mst_explaining *x, struct mst_ref entity)
     struct mst_explanation e = { 0 };
     mst_diagnosis_explain(&x->diagnosis, entity, &arena, &e);
     mst_diagnosis_find_deciding(&x->diagnosis, entity, &arena, &e);
-    if (!x->target.any && !x->shown) /* The first entry has the risk of the whole target. */
-        note_risk(x,
-                  x->target.workload ? running_members(x)
-                                     : mst_running_pods_of(&x->diagnosis, entity, &arena),
-                  &arena, &e.situation);
+    if (!x->target.any && !x->shown) { /* The first entry has the risk of the whole target. */
+        const mst_served_pods running = x->target.workload
+                                            ? running_members(x)
+                                            : mst_running_pods_of(&x->diagnosis, entity, &arena);
+        note_risk(x, running, &arena, &e.situation);
+        mst_note_deferred_resize(&x->diagnosis, running, &arena, &e);
+    }
     if (!x->target.any && !mst_ref_is_group(entity))
         mst_note_leaving(&x->diagnosis, entity.row, &arena, &e);
     if (x->target.workload && !x->shown && !e.situation.pending)
@@ -104,6 +106,7 @@ static void explain_running(struct mst_explaining *x)
     };
     e.state = e.cause = e.short_cause = MST_STR("scheduled");
     note_risk(x, pods, &x->arena, &e.situation);
+    mst_note_deferred_resize(&x->diagnosis, pods, &x->arena, &e);
     mst_note_later_stage(&x->diagnosis, pods, &x->arena, &e);
     const bool has_news = e.situation.risk.text.n || e.situation.evicted.n || e.situation.rules.n;
     if (has_news || (x->json && pods.n)) /* JSON lacks the line that counts the pods. */

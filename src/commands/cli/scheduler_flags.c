@@ -5,6 +5,8 @@
 
 #include <stdio.h>
 
+#include "framework/gates.h"
+
 const struct mst_flag mst_scheduler_flags[] = {
     { .name = "config",
       .arg = "FILE",
@@ -31,7 +33,8 @@ const struct mst_flag mst_scheduler_flags[] = {
       .arg = "NAME",
       .values = "muster|upstream",
       .repeats = true,
-      .help = "behaviour: muster (default), or upstream to match kube-scheduler v1.37.2" },
+      .help = "behaviour: muster (default), or upstream to match kube-scheduler "
+              "v" MST_KUBERNETES_VERSION },
     { .name = "dry-run",
       .repeats = true,
       .boolean = true,
@@ -257,11 +260,11 @@ const struct mst_flag mst_scheduler_flags[] = {
     { .name = "emulated-version",
       .arg = "VERSION",
       .repeats = true,
-      .help = "1.34 to 1.37: use that release's feature gate defaults and locks" },
+      .help = "1.34 to 1.38: use that release's feature gate defaults and locks" },
     { .name = "min-compatibility-version",
       .arg = "VERSION",
       .repeats = true,
-      .help = "has no effect: this is v1.37 only" },
+      .help = "1.34 to the emulated version: the oldest release to stay compatible with" },
 };
 static_assert(MST_COUNT(mst_scheduler_flags) == MST_SCHEDULER_FLAG_COUNT, "count the flags");
 
@@ -284,7 +287,6 @@ static const struct {
     { "allow-metric-labels", false },
     { "allow-metric-labels-manifest", false },
     { "disabled-metrics", false },
-    { "min-compatibility-version", false },
 };
 
 static const char *help_of(const char *name)

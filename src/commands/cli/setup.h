@@ -53,7 +53,8 @@
         { .name = "profile",                                                                       \
           .arg = "NAME",                                                                           \
           .values = "muster|upstream",                                                             \
-          .help = "behaviour: muster (default), or upstream to match kube-scheduler v1.37.2" },    \
+          .help = "behaviour: muster (default), or upstream to match kube-scheduler "              \
+                  "v" MST_KUBERNETES_VERSION },                                                    \
         { .name = "feature-gates",                                                                 \
           .arg = "A=true,B=false",                                                                 \
           .help = "set feature gates; group scheduling is off by default in profile\n"             \
@@ -101,6 +102,7 @@ struct mst_setup_words {
     bool upstream;
     const char *gates, *config; /* NULL: none */
     uint32_t minor;             /* of the version 1.x to emulate; 0: this one */
+    uint32_t compatible_minor;  /* of --min-compatibility-version; 0: the default */
     int64_t level;              /* of the log; negative: none */
     bool json_log;
 };

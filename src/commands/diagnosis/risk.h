@@ -49,6 +49,9 @@ struct mst_str mst_past_eviction_of(const struct mst_diagnosis *d, mst_served_po
 /* evictions.c: adds the eviction of a terminating pod, which has no risks left. */
 void mst_note_leaving(const struct mst_diagnosis *d, uint32_t pod, struct mst_arena *arena,
                       struct mst_explanation *e);
+/* resize_notes.c: adds a rule if the kubelet has deferred a resize of one of these pods. */
+void mst_note_deferred_resize(const struct mst_diagnosis *d, mst_served_pods pods,
+                              struct mst_arena *arena, struct mst_explanation *e);
 /* later_stages.c: adds a rule if the JobSet of these pods has a stage that waits for them. */
 void mst_note_later_stage(struct mst_diagnosis *d, mst_served_pods pods, struct mst_arena *arena,
                           struct mst_explanation *e);

@@ -257,8 +257,9 @@ static void inspect_group(const struct inspection *in, const struct mst_document
                        : MST_PREFLIGHT_TEXT(p,
                                             "delete it before the API server changes, then "
                                             "recreate it as scheduling.k8s.io/%s",
-                                            mst_str_is(d->kind, "CompositePodGroup") ? "v1alpha3"
-                                                                                     : "v1beta1"));
+                                            mst_str_is(d->kind, "CompositePodGroup") && p->to < 38
+                                                ? "v1alpha3"
+                                                : "v1beta1"));
     } else if (p->to < 37) {
         MST_PREFLIGHT_ADD(p, WARNING, "group-objects", in->object,
                           MST_PREFLIGHT_TEXT(p, "muster does not read %.*s",
@@ -340,9 +341,8 @@ static const struct {
     uint32_t since;
     const char *remedy;
 } RENAMED[] = {
-    { "scheduler_queued_entities", "type", 38, "use label entity; profile muster exports both" },
-    { "scheduler_queue_incoming_entities_total", "type", 38,
-      "use label entity; profile muster exports both" },
+    { "scheduler_queued_entities", "type", 38, "use label entity" },
+    { "scheduler_queue_incoming_entities_total", "type", 38, "use label entity" },
     { "scheduler_scheduler_cache_size", NULL, 0, "use scheduler_cache_size" },
     { "scheduler_pod_scheduling_duration_seconds", NULL, 0,
       "use scheduler_pod_scheduling_sli_duration_seconds" },
@@ -360,17 +360,18 @@ static void check_metrics(const struct inspection *in, const struct mst_value *r
         p->monitors += query.n > 0;
         for (size_t i = 0; query.n && i < MST_COUNT(RENAMED); i++) {
             const char *name = RENAMED[i].name, *label = RENAMED[i].label;
-            if (reported[i] || p->to < RENAMED[i].since || !mst_str_find(query, name) ||
-                (label && (!mst_str_find(query, label) || mst_str_find(query, "muster-metrics"))))
+            /* muster has the new labels on every server. */
+            const bool applies = p->to >= RENAMED[i].since || mst_str_find(query, "muster-metrics");
+            if (reported[i] || !applies || !mst_str_find(query, name) ||
+                (label && !mst_str_find(query, label)))
                 continue;
             reported[i] = true;
-            MST_PREFLIGHT_ADD(p, WARNING, "metrics", in->object,
-                              label
-                                  ? MST_PREFLIGHT_TEXT(p,
-                                                       "kube-scheduler v1.%u has no label %s on %s",
-                                                       RENAMED[i].since, label, name)
-                                  : MST_PREFLIGHT_TEXT(p, "%s was renamed", name),
-                              mst_str_of(RENAMED[i].remedy));
+            MST_PREFLIGHT_ADD(
+                p, WARNING, "metrics", in->object,
+                label ? MST_PREFLIGHT_TEXT(p, "a scheduler for v1.%u has no label %s on %s",
+                                           RENAMED[i].since, label, name)
+                      : MST_PREFLIGHT_TEXT(p, "%s was renamed", name),
+                mst_str_of(RENAMED[i].remedy));
         }
     }
 }

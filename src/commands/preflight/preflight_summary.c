@@ -23,10 +23,7 @@ static void check_version(struct mst_preflight *p, const char *role, uint32_t mi
                                              MST_SERVER_NEWEST),
                           MST_STR("use a newer release of muster"));
     else
-        MST_PREFLIGHT_ADD(p, OK, "version", object,
-                          mst_str_of(minor == 38 ? "supported; tested on a release candidate"
-                                                 : "supported"),
-                          NONE);
+        MST_PREFLIGHT_ADD(p, OK, "version", object, MST_STR("supported"), NONE);
 }
 
 static void check_native_gangs(struct mst_preflight *p)
@@ -157,10 +154,9 @@ static void describe_order(struct mst_preflight *p)
         MST_STR("on v1.38 nodes, a deferred in-place resize evicts pods of lower priority"),
         MST_STR("to opt out, run each scheduler with "
                 "--feature-gates=InPlacePodVerticalScalingSchedulerPreemption=false"));
-    MST_PREFLIGHT_ADD(
-        p, INFO, "messages", NONE,
-        MST_STR("kube-scheduler v1.38 rewords the conditions of groups; muster's do not change"),
-        MST_STR("let scripts match a condition's type and reason, not its message"));
+    MST_PREFLIGHT_ADD(p, INFO, "messages", NONE,
+                      MST_STR("kube-scheduler v1.38 rewords the conditions of groups"),
+                      MST_STR("let scripts match a condition's type and reason, not its message"));
 }
 
 static bool has_finding(const struct mst_preflight *p, const char *check)

@@ -121,7 +121,7 @@ static void fill_pre_filter(const struct mst_eval *eval, struct mst_arena *arena
 {
     const struct mst_framework *fw = eval->fw;
     out->pre_filter = eval->pre_code;
-    out->skipped_filters = new_strs(arena, fw->slot_count);
+    out->skipped_filters = new_strs(arena, fw->slot_count + 1);
     if (eval->pre_code != MST_SUCCESS) {
         if (eval->pre_slot != MST_ROW_NONE)
             out->pre_filter_plugin = mst_str_of(mst_framework_slot_name(fw, eval->pre_slot));
@@ -132,6 +132,8 @@ static void fill_pre_filter(const struct mst_eval *eval, struct mst_arena *arena
     for (uint32_t slot = 0; slot < fw->slot_count; slot++)
         if ((eval->skipped | eval->skips_now) >> slot & 1)
             add_str(&out->skipped_filters, mst_str_of(fw->slots[slot].plugin->name));
+    if (fw->filters_resizes) /* The pod has no node yet, and so no resize. */
+        add_str(&out->skipped_filters, MST_STR(MST_CFG_RESIZE_PLUGIN));
     mst_sort_strs(out->skipped_filters.v, out->skipped_filters.n);
 }
 

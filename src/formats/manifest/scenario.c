@@ -31,7 +31,6 @@ struct mst_api mst_scenario_api(struct mst_syms *syms, const struct mst_gates *g
         .diags = diags,
         .composite = gates->on[MST_GATE_CompositePodGroup],
         .topology = gates->on[MST_GATE_TopologyAwareWorkloadScheduling],
-        .preemption_policy = gates->on[MST_GATE_PodGroupPreemptionPolicy],
         .claims = gates->on[MST_GATE_DRAWorkloadResourceClaims],
         .comparison = gates->on[MST_GATE_TaintTolerationComparisonOperators],
         .upstream = upstream,

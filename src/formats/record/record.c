@@ -73,7 +73,7 @@ void mst_recorder_begin(struct mst_recorder *recorder, FILE *file, const char *p
     mst_jw_put_str(&w, "profile", head->upstream ? MST_STR("upstream") : MST_STR("muster"));
     MST_AUTO(mst_buf) gates = { 0 };
     for (int i = 0; i < MST_GATE_COUNT; i++)
-        if (i != MST_GATE_InPlacePodVerticalScalingSchedulerPreemption || head->gates->on[i] ||
+        if (i != MST_GATE_InPlacePodVerticalScalingSchedulerPreemption || !head->gates->on[i] ||
             !head->gates->resize_by_kubelet)
             mst_buf_printf(&gates, "%s%s=%s", i ? "," : "", mst_gate_name((mst_gate)i),
                            head->gates->on[i] ? "true" : "false");

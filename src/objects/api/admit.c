@@ -1,12 +1,9 @@
 /*
  * admit.c - what the API server's admission plugins and creation strategies do to a new object.
  *
- * v1.37 fills in a group's default preemptionPolicy before admission, and so refuses a group whose
- * class says Never unless the group says so too. Profile muster fills it in afterwards, as v1.38
- * does. Like v1.38, it also gives a CompositePodGroup a finalizer, so that deleting it does not
- * orphan its children.
+ * A CompositePodGroup gets a finalizer, so that deleting it does not orphan its children.
  *
- * Source: kubernetes v1.37 plugin/pkg/admission/priority and the
+ * Source: kubernetes v1.38 plugin/pkg/admission/priority and the
  *         strategies of pkg/registry.
  */
 #include "api/admit.h"
@@ -32,7 +29,6 @@ struct priority_fields {
     struct mst_str *class_name;
     struct mst_opt_int *priority;
     mst_sym *preemption_policy;
-    bool policy_too; /* false: the gate for the policy of groups is off */
 };
 
 static bool find_class(struct mst_api *api, struct mst_str name, mst_class_lookup *lookup,
@@ -119,7 +115,7 @@ static bool admit_priority(struct mst_api *api, const struct mst_object *object,
     if (f->priority->set && f->priority->value != class.value)
         return refuse(api, object,
                       priority_text(api, object->kind, f->priority->value, class.value));
-    bool check_policy = f->policy_too && class.preemption_policy != MST_SYM_NONE;
+    bool check_policy = class.preemption_policy != MST_SYM_NONE;
     if (check_policy && *f->preemption_policy != MST_SYM_NONE &&
         *f->preemption_policy != class.preemption_policy)
         return refuse(api, object,
@@ -218,7 +214,7 @@ bool mst_admit_pod(struct mst_api *api, struct mst_object *object, mst_class_loo
 {
     struct mst_pod *pod = &object->u.pod;
     struct priority_fields fields = { &pod->spec.priority_class_name, &pod->spec.priority,
-                                      &pod->spec.preemption_policy, true };
+                                      &pod->spec.preemption_policy };
     if (!admit_priority(api, object, &fields, lookup, ctx))
         return false;
     if (pod->meta.generation == 0)
@@ -257,8 +253,6 @@ static void drop_gated(const struct mst_api *api, struct mst_group_spec *spec, b
         spec->claims.v = NULL;
         spec->claims.n = 0;
     }
-    if (!api->preemption_policy)
-        spec->preemption_policy = MST_SYM_NONE;
     if (!api->composite && !composite)
         spec->parent = MST_STR_NONE;
 }
@@ -269,14 +263,14 @@ bool mst_admit_group(struct mst_api *api, struct mst_object *object, mst_class_l
     struct mst_pod_group *group = &object->u.group;
     struct mst_group_spec *spec = &group->spec;
     struct priority_fields fields = { &spec->priority_class_name, &spec->priority,
-                                      &spec->preemption_policy, api->preemption_policy };
+                                      &spec->preemption_policy };
     if (!admit_priority(api, object, &fields, lookup, ctx))
         return false;
-    if (api->preemption_policy && spec->preemption_policy == MST_SYM_NONE)
+    if (spec->preemption_policy == MST_SYM_NONE)
         spec->preemption_policy = mst_sym_of(api->syms, MST_STR("PreemptLowerPriority"));
     if (!group->composite)
         add_finalizer(api, &group->meta, MST_STR(GROUP_FINALIZER));
-    else if (!api->upstream)
+    else
         add_finalizer(api, &group->meta, MST_STR(COMPOSITE_FINALIZER));
     mst_api_prepare_spec(api, object);
     return true;

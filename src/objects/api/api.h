@@ -16,12 +16,8 @@ struct mst_api {
     struct mst_arena *arena; /* where objects are made */
     struct mst_diags *diags; /* unknown fields and kinds, wrong types, validation errors */
     /* feature gates that change what a server keeps or fills in */
-    bool composite, topology, preemption_policy, claims, comparison;
-    /*
-     * The upstream profile: a group's preemptionPolicy is defaulted before admission instead of
-     * after it, and CompositePodGroups get no protection finalizer.
-     */
-    bool upstream;
+    bool composite, topology, claims, comparison;
+    bool upstream; /* the profile */
     /* Receives documents of kinds without a descriptor; true means no warning. May be NULL. */
     bool (*other)(void *ctx, struct mst_str api_version, struct mst_str kind,
                   const struct mst_value *document);
@@ -102,6 +98,9 @@ typedef enum {
     MST_REQUEST_EXTRA = 16,         /* status.extraNodeAllocatableResources is added. */
     MST_REQUEST_OVERHEAD_ONCE = 32, /* The overhead within the pod-level status is left out. */
 } mst_request_mode;
+
+/* Whether the pod's first condition PodResizePending has this reason: Deferred or Infeasible. */
+bool mst_pod_resize_is(const struct mst_pod *pod, const char *reason);
 
 /*
  * A number that tells the sources of two volumes apart. `name` is the field of the source, `value`

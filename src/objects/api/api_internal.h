@@ -152,7 +152,7 @@ mst_resources mst_pod_aggregate(struct mst_syms *syms, const struct mst_pod *pod
                                 struct mst_arena *arena);
 /* Whether spec.resources of a pod may name it. */
 bool mst_resource_is_pod_level(struct mst_str name);
-/* Returns false for swap and pid, which can only be limited. */
+/* Returns false for swap and pids, which can only be limited. */
 bool mst_resource_is_requestable(struct mst_str name);
 
 /* Returns whether the list names the resource, even with an amount of 0. */

@@ -29,7 +29,7 @@ static void round_requirements(struct mst_requirements_resources *resources)
     round_resources(&resources->requests);
 }
 
-/* Appends those of `from` that `list` does not name and `wanted` (may be NULL) approves of. */
+/* Appends those of `from` that `list` does not name and `wanted` approves of. */
 static void add_missing(struct mst_api *api, mst_resources *list, const mst_resources *from,
                         bool (*wanted)(struct mst_str name))
 {
@@ -39,7 +39,7 @@ static void add_missing(struct mst_api *api, mst_resources *list, const mst_reso
     mst_resources result = { v, list->n };
     for (uint32_t i = 0; i < from->n; i++)
         if (!mst_resources_has(list, from->v[i].name) &&
-            (!wanted || wanted(mst_sym_str(api->syms, from->v[i].name))))
+            wanted(mst_sym_str(api->syms, from->v[i].name)))
             v[result.n++] = from->v[i];
     if (result.n > list->n || list->v)
         *list = result;
@@ -51,8 +51,7 @@ static void default_container(struct mst_api *api, struct mst_container *contain
     struct mst_requirements_resources *resources = &container->resources;
     round_requirements(resources);
     if (resources->limits.n > 0)
-        add_missing(api, &resources->requests, &resources->limits,
-                    api->upstream ? NULL : mst_resource_is_requestable);
+        add_missing(api, &resources->requests, &resources->limits, mst_resource_is_requestable);
     for (uint32_t i = 0; i < container->ports.n; i++) {
         struct mst_container_port *port = &container->ports.v[i];
         if (port->protocol == MST_SYM_EMPTY)
@@ -175,11 +174,10 @@ void mst_default_node(struct mst_api *api, struct mst_object *object)
 
 void mst_default_group(struct mst_api *api, struct mst_object *object)
 {
+    (void)api;
     struct mst_pod_group *group = &object->u.group;
     if (group->spec.disruption == MST_DISRUPT_NIL)
         group->spec.disruption = MST_DISRUPT_SINGLE;
-    if (api->upstream && api->preemption_policy && group->spec.preemption_policy == MST_SYM_NONE)
-        group->spec.preemption_policy = mst_sym_of(api->syms, MST_STR("PreemptLowerPriority"));
 }
 
 static void default_sym(struct mst_api *api, mst_sym *field, const char *value)

@@ -160,7 +160,6 @@ static struct mst_str advice(mst_kind kind, struct mst_str api_version, struct m
 {
     bool group_kind = kind == MST_KIND_POD_GROUP || kind == MST_KIND_COMPOSITE_POD_GROUP ||
                       kind == MST_KIND_WORKLOAD;
-    const char *now = kind == MST_KIND_COMPOSITE_POD_GROUP ? "v1alpha3" : "v1beta1";
     if (group_kind && mst_str_is(api_version, "scheduling.k8s.io/v1alpha2"))
         return mst_arena_printf(
             arena,
@@ -168,7 +167,7 @@ static struct mst_str advice(mst_kind kind, struct mst_str api_version, struct m
             "converted; write \"scheduling.k8s.io/%s\", with spec.workloadRef {workloadName, "
             "templateName} instead of spec.podGroupTemplateRef, and disruptionMode {single: {}} or "
             "{all: {}} instead of \"Pod\" or \"PodGroup\"",
-            now);
+            kinds[kind]->versions[0]);
     if (group_kind && mst_str_is(api_version, "scheduling.k8s.io/v1alpha1"))
         return mst_arena_printf(
             arena,
@@ -177,7 +176,7 @@ static struct mst_str advice(mst_kind kind, struct mst_str api_version, struct m
             "spec.podGroupTemplates[].schedulingPolicy "
             "instead of spec.podGroups[].policy, a PodGroup object per group, and "
             "spec.schedulingGroup.podGroupName instead of spec.workloadRef in pods",
-            now);
+            kinds[kind]->versions[0]);
     return device_advice(kind, api_version, arena);
 }
 

@@ -181,6 +181,28 @@ MESSAGE(m_alpha_pod_group_status, "PodGroupStatus", SUBS(1, m_condition, "condit
     SUBS(2, m_alpha_pod_group_resource_claim_status, "resourceClaimStatuses"))
 MESSAGE(m_alpha_pod_group, "PodGroup", SUB(1, mst_message_object_meta, "metadata"),
     SUB(2, m_alpha_pod_group_spec, "spec"), SUB(3, m_alpha_pod_group_status, "status"))
+BLANK(m_composite_basic_scheduling_policy, "CompositeBasicSchedulingPolicy")
+MESSAGE(m_composite_gang_scheduling_policy, "CompositeGangSchedulingPolicy",
+    ONE(1, INT32, "minGroupCount"))
+MESSAGE(m_composite_pod_group_scheduling_policy, "CompositePodGroupSchedulingPolicy",
+    SUB(1, m_composite_basic_scheduling_policy, "basic"),
+    SUB(2, m_composite_gang_scheduling_policy, "gang"))
+MESSAGE(m_composite_pod_group_scheduling_constraints, "CompositePodGroupSchedulingConstraints",
+    SUBS(1, m_topology_constraint, "topology"))
+BLANK(m_single_composite_disruption_mode, "SingleCompositeDisruptionMode")
+BLANK(m_all_composite_disruption_mode, "AllCompositeDisruptionMode")
+MESSAGE(m_composite_disruption_mode, "CompositeDisruptionMode",
+    SUB(1, m_single_composite_disruption_mode, "single"),
+    SUB(2, m_all_composite_disruption_mode, "all"))
+MESSAGE(m_composite_pod_group_spec, "CompositePodGroupSpec",
+    ONE(1, STRING, "parentCompositePodGroupName"), SUB(2, m_workload_reference, "workloadRef"),
+    SUB(3, m_composite_pod_group_scheduling_policy, "schedulingPolicy"),
+    SUB(4, m_composite_pod_group_scheduling_constraints, "schedulingConstraints"),
+    SUB(5, m_composite_disruption_mode, "disruptionMode"), OMIT(6, STRING, "priorityClassName"),
+    ONE(7, INT32, "priority"), ONE(8, STRING, "preemptionPolicy"))
+MESSAGE(m_composite_pod_group_status, "CompositePodGroupStatus", SUBS(1, m_condition, "conditions"))
+MESSAGE(m_composite_pod_group, "CompositePodGroup", SUB(1, mst_message_object_meta, "metadata"),
+    SUB(2, m_composite_pod_group_spec, "spec"), SUB(3, m_composite_pod_group_status, "status"))
 BLANK(m_alpha_composite_basic_scheduling_policy, "CompositeBasicSchedulingPolicy")
 MESSAGE(m_alpha_composite_gang_scheduling_policy, "CompositeGangSchedulingPolicy",
     ONE(1, INT32, "minGroupCount"))
@@ -215,19 +237,6 @@ MESSAGE(m_pod_group_template, "PodGroupTemplate", ONE(1, STRING, "name"),
     SUBS(4, m_pod_group_resource_claim, "resourceClaims"),
     SUB(5, m_disruption_mode, "disruptionMode"), OMIT(6, STRING, "priorityClassName"),
     ONE(7, INT32, "priority"), ONE(8, STRING, "preemptionPolicy"))
-BLANK(m_composite_basic_scheduling_policy, "CompositeBasicSchedulingPolicy")
-MESSAGE(m_composite_gang_scheduling_policy, "CompositeGangSchedulingPolicy",
-    ONE(1, INT32, "minGroupCount"))
-MESSAGE(m_composite_pod_group_scheduling_policy, "CompositePodGroupSchedulingPolicy",
-    SUB(1, m_composite_basic_scheduling_policy, "basic"),
-    SUB(2, m_composite_gang_scheduling_policy, "gang"))
-MESSAGE(m_composite_pod_group_scheduling_constraints, "CompositePodGroupSchedulingConstraints",
-    SUBS(1, m_topology_constraint, "topology"))
-BLANK(m_single_composite_disruption_mode, "SingleCompositeDisruptionMode")
-BLANK(m_all_composite_disruption_mode, "AllCompositeDisruptionMode")
-MESSAGE(m_composite_disruption_mode, "CompositeDisruptionMode",
-    SUB(1, m_single_composite_disruption_mode, "single"),
-    SUB(2, m_all_composite_disruption_mode, "all"))
 MESSAGE(m_composite_pod_group_template, "CompositePodGroupTemplate", ONE(1, STRING, "name"),
     SUB(2, m_composite_pod_group_scheduling_policy, "schedulingPolicy"),
     SUB(3, m_composite_pod_group_scheduling_constraints, "schedulingConstraints"),
@@ -339,6 +348,7 @@ const struct mst_proto_root mst_proto_roots[] = {
     { "v1", "Namespace", &m_namespace },
     { "scheduling.k8s.io/v1beta1", "PodGroup", &m_pod_group },
     { "scheduling.k8s.io/v1alpha3", "PodGroup", &m_alpha_pod_group },
+    { "scheduling.k8s.io/v1beta1", "CompositePodGroup", &m_composite_pod_group },
     { "scheduling.k8s.io/v1alpha3", "CompositePodGroup", &m_alpha_composite_pod_group },
     { "scheduling.k8s.io/v1beta1", "Workload", &m_workload },
     { "scheduling.k8s.io/v1alpha3", "Workload", &m_alpha_workload },

@@ -217,7 +217,7 @@ bool mst_resource_is_pod_level(struct mst_str name)
 
 bool mst_resource_is_requestable(struct mst_str name)
 {
-    return !mst_str_is(name, "swap") && !mst_str_is(name, "pid");
+    return !mst_str_is(name, "swap") && !mst_str_is(name, "pids");
 }
 
 static bool has_pod_level_requests(struct mst_syms *syms, const struct mst_pod *pod)
@@ -258,19 +258,18 @@ static void override_pod_level(struct mst_syms *syms, const struct context *c, s
     set_pod_level(syms, list, level.v, level.n);
 }
 
-/* The first PodResizePending condition decides. */
-static bool is_resize_infeasible(const struct mst_pod *pod)
+bool mst_pod_resize_is(const struct mst_pod *pod, const char *reason)
 {
     for (uint32_t i = 0; i < pod->status.conditions.n; i++)
         if (mst_str_is(pod->status.conditions.v[i].type, "PodResizePending"))
-            return mst_str_is(pod->status.conditions.v[i].reason, "Infeasible");
+            return mst_str_is(pod->status.conditions.v[i].reason, reason);
     return false;
 }
 
 static struct amounts exact_requests(struct mst_syms *syms, struct context *c, bool pod_level)
 {
     mst_sym always = mst_sym_find(syms, MST_STR("Always"));
-    c->infeasible |= c->with_status && is_resize_infeasible(c->pod);
+    c->infeasible |= c->with_status && mst_pod_resize_is(c->pod, "Infeasible");
     struct amounts list =
         c->with_status ? aggregate_status(c, always) : aggregate(c, FROM_SPEC, always);
     if (pod_level && has_pod_level_requests(syms, c->pod))

@@ -6,7 +6,7 @@
  */
 #include "api/validate_internal.h"
 
-enum { CLAIMS_MAX = 4, TOPOLOGY_MAX = 1, PRIORITY_MAX = 1000000000 };
+enum { CLAIMS_MAX = 4, TOPOLOGY_MAX = 1 };
 
 /* A required name: empty is "Required value", anything else must follow the rule. */
 static void required_name(struct mst_validator *v, const struct mst_path *path, mst_name_rule rule,
@@ -155,9 +155,7 @@ static void validate_policy_name(struct mst_validator *v, const struct mst_path 
     if (spec->preemption_policy == MST_SYM_NONE)
         return;
     struct mst_str text = mst_v_sym(v, spec->preemption_policy);
-    if (!v->api->preemption_policy)
-        mst_v_forbidden(v, path, NULL);
-    else if (!mst_str_is(text, "PreemptLowerPriority") && !mst_str_is(text, "Never"))
+    if (!mst_str_is(text, "PreemptLowerPriority") && !mst_str_is(text, "Never"))
         mst_v_unsupported(v, path, text, "\"Never\", \"PreemptLowerPriority\"");
 }
 
@@ -176,9 +174,6 @@ void mst_validate_group_spec(struct mst_validator *v, const struct mst_path *pat
     if (spec->priority_class_name.n > 0)
         mst_v_name(v, &MST_AT(path, "priorityClassName"), MST_NAME_SUBDOMAIN, MST_LENGTH_IN_BYTES,
                    spec->priority_class_name);
-    if (spec->priority.set && spec->priority.value > PRIORITY_MAX)
-        mst_v_invalid_int(v, &MST_AT(path, "priority"), spec->priority.value,
-                          "must be less than or equal to 1000000000");
     validate_policy_name(v, &MST_AT(path, "preemptionPolicy"), spec);
 }
 

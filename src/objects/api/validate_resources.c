@@ -182,7 +182,7 @@ static void validate_limit_only(struct mst_validator *v, const struct mst_path *
                                 const struct mst_resource *resource, bool request, bool of_pod)
 {
     enum { PIDS_MIN = 128, PIDS_MAX = 16384 };
-    const bool pid = mst_str_is(mst_v_sym(v, resource->name), "pid");
+    const bool pid = mst_str_is(mst_v_sym(v, resource->name), "pids");
     const int64_t value = mst_quantity_value(&resource->quantity);
     if (request)
         mst_v_forbidden(v, path, "may only be specified in limits, not requests");
@@ -207,7 +207,7 @@ static void validate_requirements(struct mst_validator *v, const struct mst_path
             const struct mst_resource *resource = &list->v[i];
             struct mst_str name = mst_v_sym(v, resource->name);
             const struct mst_path at = MST_AT_KEY(k ? &requests : &limits, name);
-            if (v->api->upstream || mst_resource_is_requestable(name))
+            if (mst_resource_is_requestable(name))
                 rule(v, &at, name);
             else
                 validate_limit_only(v, &at, resource, k, rule == validate_pod_name);

@@ -8,7 +8,6 @@
 
 #include "api/api.h"
 #include "cluster/aside.h"
-#include "context/counts.h"
 #include "effects/effects.h"
 #include "effects/evict.h"
 #include "effects/requeue.h"
@@ -41,11 +40,6 @@ struct mst_resizes {
     struct mst_map node_flags;         /* by name; only nodes that have a flag */
 };
 
-static bool gate_is_on(const struct mst_engine *engine)
-{
-    return engine->config->gates.on[MST_GATE_InPlacePodVerticalScalingSchedulerPreemption];
-}
-
 static uint32_t index_of(const struct mst_resizes *resizes, uint32_t pod)
 {
     uint32_t i = 0;
@@ -67,8 +61,9 @@ static void refresh(struct mst_engine *engine, mst_sym node)
 {
     uint64_t flags = 0;
     (void)mst_map_get(&engine->resizes->node_flags, mst_sym_str(engine->syms, node), &flags);
-    const bool on =
-        gate_is_on(engine) || (engine->config->gates.resize_by_kubelet && (flags & NODE_HANDSHAKE));
+    const struct mst_gates *gates = &engine->config->gates;
+    const bool on = gates->on[MST_GATE_InPlacePodVerticalScalingSchedulerPreemption] &&
+                    (!gates->resize_by_kubelet || (flags & NODE_HANDSHAKE));
     for (uint32_t i = 0; i < engine->resizes->pods.n; i++) {
         struct mst_resize *r = engine->resizes->pods.v[i];
         const struct mst_pod_row *p = &engine->cluster.pods.v[r->pod];
@@ -86,12 +81,19 @@ void mst_resizes_retry(struct mst_engine *engine)
         engine->resizes->pods.v[i]->stale = true;
 }
 
+uint32_t mst_resizes_waiting(const struct mst_engine *engine)
+{
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < engine->resizes->pods.n; i++)
+        n += engine->resizes->pods.v[i]->enabled && engine->resizes->pods.v[i]->reported.n;
+    return n;
+}
+
 static void node_set(struct mst_engine *engine, uint32_t row, const struct mst_node *node,
                      bool added)
 {
     (void)added;
-    const bool handshake = engine->config->behaviour.newer_resize_rules &&
-                           mst_kubernetes_minor(node->kubelet_version) >= HANDSHAKE_MINOR;
+    const bool handshake = mst_kubernetes_minor(node->kubelet_version) >= HANDSHAKE_MINOR;
     const uint32_t flags =
         (node->resize_disablers.n ? NODE_DISABLES : 0) | (handshake ? NODE_HANDSHAKE : 0);
     if (flags)
@@ -166,8 +168,7 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
     (void)added;
     if (!engine->cluster.pods.v[row].assigned)
         return;
-    const struct mst_condition *pending = condition_of(pod, MST_STR("PodResizePending"));
-    if (!pending || !mst_str_is(pending->reason, "Deferred")) {
+    if (!mst_pod_resize_is(pod, "Deferred")) {
         pod_removed(engine, row);
         return;
     }
@@ -184,14 +185,13 @@ static void lower_to_granted(const void *ctx, uint32_t pod, struct mst_resize_am
 {
     const struct mst_engine *engine = ctx;
     const uint32_t i = index_of(engine->resizes, pod);
-    if (i < engine->resizes->pods.n && engine->config->behaviour.newer_resize_rules)
+    if (i < engine->resizes->pods.n)
         *amounts = engine->resizes->pods.v[i]->granted;
 }
 
 static void report_failure(struct mst_engine *engine, struct mst_resize *r, struct mst_str reason)
 {
-    if (!engine->config->behaviour.newer_resize_rules ||
-        mst_str_eq(mst_buf_span(&r->reported), reason))
+    if (mst_str_eq(mst_buf_span(&r->reported), reason))
         return;
     r->reported.n = 0;
     mst_buf_str(&r->reported, reason);
@@ -229,7 +229,10 @@ static void evaluate(struct mst_engine *engine, struct mst_resize *r)
     const struct mst_preempt x = mst_engine_preempt(engine, fw);
     const struct mst_resize_request request = { r->pod, lower_to_granted, engine };
     struct mst_preemption preemption;
+    mst_mark_begin(engine->marks, MST_PART_RESIZE);
     const struct mst_resize_amounts lack = mst_preempt_resize(&x, &request, &preemption);
+    mst_mark_sample(engine->marks, MST_PART_RESIZE,
+                    &(struct mst_sample){ .code = preemption.code, .yes = !mst_resize_fits(lack) });
     /* The pause bounds the work on a busy node. A mere new stamp must not delay a real change. */
     if (lack.cpu_milli != r->lack.cpu_milli || lack.memory != r->lack.memory)
         r->not_before_ns = engine->now_ns + SECOND_NS;
@@ -245,8 +248,9 @@ static void evaluate(struct mst_engine *engine, struct mst_resize *r)
     report_failure(engine, r, text);
     if (preemption.code != MST_SUCCESS)
         return;
-    const struct mst_preemptor preemptor = { mst_pod_ref(r->pod), fw, text, false };
-    mst_count_preemption(engine, MST_ENTITY_POD, MST_SUCCESS);
+    const struct mst_preemptor preemptor = {
+        .entity = mst_pod_ref(r->pod), .fw = fw, .fit_text = text, .resize = true
+    };
     mst_engine_evict_begin(engine, &preemptor, &preemption);
     mst_engine_evict(engine, &preemptor, &preemption);
     /* A failed eviction changes nothing on the node, so check again after a backoff. */

@@ -14,5 +14,7 @@
 
 /* Makes every resize due. */
 void mst_resizes_retry(struct mst_engine *engine);
+/* The number of resizes that did not fit at their last evaluation. */
+uint32_t mst_resizes_waiting(const struct mst_engine *engine);
 
 #endif

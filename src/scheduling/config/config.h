@@ -24,6 +24,7 @@ typedef enum {
     MST_CFG_POST_BIND,
     MST_CFG_PLACEMENT_GENERATE,
     MST_CFG_PLACEMENT_SCORE,
+    MST_CFG_PLACEMENT_FEASIBLE,
     MST_CFG_POD_GROUP_POST_FILTER,
     MST_CFG_POINT_COUNT
 } mst_cfg_point;
@@ -174,5 +175,11 @@ void mst_config_write(const struct mst_config *config, struct mst_arena *arena,
 /* The same as YAML, appended to `out`. */
 mst_rc mst_config_write_yaml(const struct mst_config *config, struct mst_buf *out,
                              struct mst_err *err) MST_WARN_UNUSED;
+
+/* A default plugin that is not linked in: resize/resizes.h does its work. */
+#define MST_CFG_RESIZE_PLUGIN "DeferredPodScheduling"
+
+/* Whether the profile names the plugin at the point, linked in or not. */
+bool mst_cfg_runs_at(const struct mst_cfg_profile *profile, mst_cfg_point point, const char *name);
 
 #endif

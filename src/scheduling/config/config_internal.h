@@ -101,12 +101,8 @@ bool mst_cfg_percentage(const struct mst_reading *rd, const struct mst_value *v,
                         struct mst_str path, const char *key, int64_t *out);
 void mst_cfg_placement_percentage(const struct mst_reading *rd, const struct mst_value *v,
                                   struct mst_str path);
-void mst_cfg_placement_feasible(const struct mst_reading *rd, const struct mst_cfg_set *set,
-                                struct mst_str path);
-/* Warns of GangScheduling under `permit`; `path` is that of `plugins`. */
-void mst_cfg_check_permit(const struct mst_reading *rd, const struct mst_cfg_set *permit,
-                          struct mst_str path);
-/* Removes entries that v1.38 needs at reserve and bind for work that the engine does itself. */
-void mst_cfg_drop_built_in(struct mst_cfg_raw *raw);
+/* Moves GangScheduling from `permit` to `placementFeasible`; `path` is that of `plugins`. */
+void mst_cfg_check_gang_points(const struct mst_reading *rd, struct mst_cfg_raw *raw,
+                               struct mst_str path);
 
 #endif

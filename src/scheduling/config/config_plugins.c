@@ -6,7 +6,7 @@
  * Invariants: names resolve against that table first, then against the registry, so a plugin that
  *             this version lacks is known but not run, and a plugin of an embedder needs no row
  *             here.
- * Source:     kubernetes v1.37
+ * Source:     kubernetes v1.38
  *             pkg/scheduler/apis/config/v1/default_plugins.go,
  *             pkg/scheduler/framework/runtime/framework.go.
  */
@@ -36,6 +36,7 @@ static const struct {
     [MST_CFG_POST_BIND] = { "postBind", "PostBindPlugin" },
     [MST_CFG_PLACEMENT_GENERATE] = { "placementGenerate", "PlacementGeneratePlugin" },
     [MST_CFG_PLACEMENT_SCORE] = { "placementScore", "PlacementScorePlugin" },
+    [MST_CFG_PLACEMENT_FEASIBLE] = { "placementFeasible", "PlacementFeasiblePlugin" },
     [MST_CFG_POD_GROUP_POST_FILTER] = { "podGroupPostFilter", "PodGroupPostFilterPlugin" },
     [MST_CFG_MULTI_POINT] = { "multiPoint", "" },
 };
@@ -43,21 +44,14 @@ static_assert(MST_COUNT(points) == MST_CFG_SET_COUNT, "a row for every set");
 
 /* The order in which upstream looks at them: it decides which error is seen first. */
 static const mst_cfg_point checked_order[] = {
-    MST_CFG_PRE_FILTER,
-    MST_CFG_FILTER,
-    MST_CFG_POST_FILTER,
-    MST_CFG_RESERVE,
-    MST_CFG_PRE_SCORE,
-    MST_CFG_SCORE,
-    MST_CFG_PRE_BIND,
-    MST_CFG_BIND,
-    MST_CFG_POST_BIND,
-    MST_CFG_PERMIT,
-    MST_CFG_PRE_ENQUEUE,
-    MST_CFG_QUEUE_SORT,
-    MST_CFG_PLACEMENT_GENERATE,
-    MST_CFG_PLACEMENT_SCORE,
-    MST_CFG_POD_GROUP_POST_FILTER,
+    MST_CFG_PRE_FILTER,         MST_CFG_FILTER,
+    MST_CFG_POST_FILTER,        MST_CFG_RESERVE,
+    MST_CFG_PRE_SCORE,          MST_CFG_SCORE,
+    MST_CFG_PRE_BIND,           MST_CFG_BIND,
+    MST_CFG_POST_BIND,          MST_CFG_PERMIT,
+    MST_CFG_PRE_ENQUEUE,        MST_CFG_QUEUE_SORT,
+    MST_CFG_PLACEMENT_GENERATE, MST_CFG_PLACEMENT_SCORE,
+    MST_CFG_PLACEMENT_FEASIBLE, MST_CFG_POD_GROUP_POST_FILTER,
 };
 static_assert(MST_COUNT(checked_order) == MST_CFG_POINT_COUNT, "every point once");
 
@@ -90,6 +84,7 @@ enum {
     POST_BIND = 1 << MST_CFG_POST_BIND,
     PLACEMENT_GENERATE = 1 << MST_CFG_PLACEMENT_GENERATE,
     PLACEMENT_SCORE = 1 << MST_CFG_PLACEMENT_SCORE,
+    PLACEMENT_FEASIBLE = 1 << MST_CFG_PLACEMENT_FEASIBLE,
     GROUP_POST_FILTER = 1 << MST_CFG_POD_GROUP_POST_FILTER,
 
     FILTERS = PRE_FILTER | FILTER,
@@ -117,7 +112,7 @@ static const struct known_plugin in_tree[] = {
     { "TaintToleration", FILTERS | SCORES, 3, NO_GATE, 0 },
     { "NodeAffinity", FILTERS | SCORES, 2, NO_GATE, 0 },
     { "NodePorts", FILTERS, 0, NO_GATE, 0 },
-    { "DeferredPodScheduling", FILTERS | PERMIT, 0,
+    { "DeferredPodScheduling", FILTERS | BIND, 0,
       MST_GATE_InPlacePodVerticalScalingSchedulerPreemption, 0 },
     { "NodeResourcesFit", FILTERS | SCORES | PLACEMENT_SCORE, 1, NO_GATE, 0 },
     { "VolumeRestrictions", FILTERS, 0, NO_GATE, MST_NEEDS_VOLUMES },
@@ -129,12 +124,12 @@ static const struct known_plugin in_tree[] = {
     { "DynamicResources",
       PRE_ENQUEUE | FILTERS | POST_FILTER | GROUP_POST_FILTER | SCORE | RESERVE | PRE_BIND, 2,
       MST_GATE_DynamicResourceAllocation, MST_NEEDS_CLAIMS },
-    { "DefaultPreemption", PRE_ENQUEUE | POST_FILTER | GROUP_POST_FILTER, 0, NO_GATE, 0 },
+    { "DefaultPreemption", PRE_ENQUEUE | POST_FILTER | GROUP_POST_FILTER | RESERVE, 0, NO_GATE, 0 },
     { "NodeResourcesBalancedAllocation", SCORES, 1, NO_GATE, 0 },
     { "ImageLocality", SCORE, 1, NO_GATE, 0 },
     { "DefaultBinder", BIND, 0, NO_GATE, 0 },
     { "NodeDeclaredFeatures", FILTERS, 0, MST_GATE_NodeDeclaredFeatures, MST_NEEDS_FEATURES },
-    { "GangScheduling", PRE_ENQUEUE | PERMIT, 0, MST_GATE_GenericWorkload, 0 },
+    { "GangScheduling", PRE_ENQUEUE | PLACEMENT_FEASIBLE, 0, MST_GATE_GenericWorkload, 0 },
     { "TopologyPlacementGenerator", PLACEMENT_GENERATE, 0, MST_GATE_TopologyAwareWorkloadScheduling,
       0 },
     { "PodGroupPodsCount", PLACEMENT_SCORE, 1, MST_GATE_TopologyAwareWorkloadScheduling, 0 },
@@ -207,7 +202,8 @@ static uint32_t points_of_linked(const struct mst_plugin *p)
                   (p->score ? SCORE : 0) | (p->post_filter ? POST_FILTER : 0) |
                   (p->group_post_filter ? GROUP_POST_FILTER : 0) |
                   (p->placement_generate ? PLACEMENT_GENERATE : 0) |
-                  (p->placement_score ? PLACEMENT_SCORE : 0);
+                  (p->placement_score ? PLACEMENT_SCORE : 0) |
+                  (p->placement_feasible ? PLACEMENT_FEASIBLE : 0);
     for (size_t i = 0; i < MST_COUNT(bits); i++)
         if (p->points & bits[i].bit)
             at |= bits[i].points;
@@ -519,6 +515,14 @@ static void collect_names(const struct expansion *x)
     }
 }
 
+bool mst_cfg_runs_at(const struct mst_cfg_profile *profile, mst_cfg_point point, const char *name)
+{
+    for (uint32_t i = 0; i < profile->named[point].n; i++)
+        if (mst_str_is(profile->named[point].v[i].name, name))
+            return true;
+    return false;
+}
+
 static void final_checks(const struct expansion *x, const uint32_t *counts)
 {
     struct mst_arena *arena = x->rd->arena;
@@ -530,7 +534,8 @@ static void final_checks(const struct expansion *x, const uint32_t *counts)
                                        "scheduler name \"%.*s\", but got %u",
                                        MST_ARG(name), counts[MST_CFG_QUEUE_SORT])
                           .p);
-    if (counts[MST_CFG_BIND] == 0)
+    /* That plugin binds no pod, so alone it would leave all of them pending. */
+    if (counts[MST_CFG_BIND] == mst_cfg_runs_at(x->out, MST_CFG_BIND, MST_CFG_RESIZE_PLUGIN))
         profile_error(x, NULL,
                       mst_arena_printf(arena,
                                        "at least one bind plugin is needed for profile with "

@@ -5,6 +5,7 @@
 #define MST_COUNTS_H
 
 #include "context/context.h"
+#include "context/stats.h"
 
 /* An attempt is over (not: it has to wait for extenders). */
 void mst_count_cycle(struct mst_engine *engine, mst_entity_kind kind);
@@ -23,9 +24,9 @@ void mst_count_bound(struct mst_engine *engine, uint32_t pod, uint32_t profile);
 void mst_count_group(struct mst_engine *engine, uint32_t profile, mst_result result);
 /* The result of a search for victims. */
 void mst_count_preemption(struct mst_engine *engine, mst_entity_kind kind, mst_code code);
-void mst_count_victims(struct mst_engine *engine, mst_entity_kind kind,
-                       const struct mst_victims *victims);
-void mst_count_eviction(struct mst_engine *engine, mst_entity_kind kind, bool failed,
-                        int64_t began_ns);
+struct mst_stat_victims mst_stat_victims_of(const struct mst_cluster *cluster, mst_entity_kind kind,
+                                            bool resize, const struct mst_victims *victims);
+void mst_count_victims(struct mst_engine *engine, struct mst_stat_victims victims);
+void mst_count_eviction(struct mst_engine *engine, struct mst_stat_eviction eviction);
 
 #endif

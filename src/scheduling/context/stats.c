@@ -25,11 +25,10 @@ void mst_stats_done(struct mst_stats *stats)
 void mst_stats_reset(struct mst_stats *stats)
 {
     mst_queue_stats_reset(&stats->queue);
-    stats->pod_cycles = stats->group_cycles = stats->preemption_attempts = 0;
+    stats->pod_cycles = stats->preemption_attempts = 0;
     stats->pods.n = stats->groups.n = stats->bound.n = stats->points.n = 0;
     stats->missed_retries = stats->eviction_loops = 0;
     stats->device_budgets_spent = stats->claim_creates[0] = stats->claim_creates[1] = 0;
-    stats->device_waits.n = stats->jobs.n = 0;
     stats->searches = (struct mst_stat_searches){ 0 };
     stats->group_preemptions.n = stats->victims.n = stats->evictions.n = 0;
 }
@@ -39,7 +38,6 @@ void mst_count_cycle(struct mst_engine *engine, mst_entity_kind kind)
     if (engine->stats) {
         engine->stats->attempted = kind;
         engine->stats->pod_cycles += kind == MST_ENTITY_POD;
-        engine->stats->group_cycles += kind != MST_ENTITY_POD;
     }
 }
 
@@ -161,24 +159,34 @@ void mst_count_preemption(struct mst_engine *engine, mst_entity_kind kind, mst_c
         mst_vec_push(&engine->stats->group_preemptions, code);
 }
 
-void mst_count_victims(struct mst_engine *engine, mst_entity_kind kind,
-                       const struct mst_victims *victims)
+struct mst_stat_victims mst_stat_victims_of(const struct mst_cluster *cluster, mst_entity_kind kind,
+                                            bool resize, const struct mst_victims *victims)
 {
-    if (engine->stats)
-        mst_vec_push(&engine->stats->victims,
-                     (struct mst_stat_victims){ .kind = kind,
-                                                .victims = victims->n,
-                                                .violations = victims->violations,
-                                                .group_disruptions = victims->group_disruptions });
+    struct mst_stat_victims out = {
+        .kind = kind, .resize = resize, .victims = victims->n, .violations = victims->violations
+    };
+    uint32_t last = MST_ROW_NONE; /* The pods of a unit are adjacent. */
+    for (uint32_t i = 0; i < victims->n; i++) {
+        const uint32_t unit = mst_victims_unit(cluster, victims, i);
+        if (unit == MST_ROW_NONE)
+            out.units[MST_ENTITY_POD]++;
+        else if (unit != last)
+            out.units[mst_group_ref(cluster, unit).kind]++;
+        last = unit;
+    }
+    return out;
 }
 
-void mst_count_eviction(struct mst_engine *engine, mst_entity_kind kind, bool failed,
-                        int64_t began_ns)
+void mst_count_victims(struct mst_engine *engine, struct mst_stat_victims victims)
 {
     if (engine->stats)
-        mst_vec_push(&engine->stats->evictions,
-                     (struct mst_stat_eviction){
-                         .kind = kind, .failed = failed, .ns = engine->now_ns - began_ns });
+        mst_vec_push(&engine->stats->victims, victims);
+}
+
+void mst_count_eviction(struct mst_engine *engine, struct mst_stat_eviction eviction)
+{
+    if (engine->stats)
+        mst_vec_push(&engine->stats->evictions, eviction);
 }
 
 /* ---- what is ---- */

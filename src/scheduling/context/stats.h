@@ -42,13 +42,15 @@ struct mst_stat_bound {
 /* Victims chosen for somebody. */
 struct mst_stat_victims {
     mst_entity_kind kind;
-    uint32_t victims, violations, group_disruptions;
+    bool resize; /* The preemptor is a deferred resize. */
+    uint32_t victims, violations;
+    uint32_t units[MST_ENTITY_KINDS]; /* what is evicted as one, by its kind */
 };
 
 /* Evictions for somebody, from the first to the last answer. */
 struct mst_stat_eviction {
     mst_entity_kind kind;
-    bool failed;
+    bool resize, failed;
     int64_t ns;
 };
 
@@ -94,8 +96,8 @@ struct mst_stat_searches {
 
 struct mst_stats {
     struct mst_queue_stats queue;
-    uint32_t pod_cycles, group_cycles; /* attempts that ended in this step */
-    mst_entity_kind attempted;         /* the kind of the last of them */
+    uint32_t pod_cycles;       /* attempts for lone pods that ended in this step */
+    mst_entity_kind attempted; /* the kind of the last attempt */
     MST_VEC(struct mst_stat_attempt) pods;
     MST_VEC(struct mst_stat_attempt) groups;
     MST_VEC(struct mst_stat_bound) bound;

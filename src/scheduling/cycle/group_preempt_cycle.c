@@ -35,9 +35,8 @@ void mst_group_nominations(const struct mst_engine *engine, struct mst_group_try
 
 bool mst_group_policy_applies(const struct mst_engine *engine, const struct mst_group_row *group)
 {
-    if (engine->config->behaviour.ungated_group_policy)
-        return group->preemption_policy != MST_SYM_NONE;
-    return engine->config->gates.on[MST_GATE_PodGroupPreemptionPolicy];
+    (void)engine;
+    return group->preemption_policy != MST_SYM_NONE;
 }
 
 bool mst_group_never_preempts(const struct mst_engine *engine, const struct mst_group_try *t)

@@ -15,6 +15,7 @@ struct mst_preemptor {
     const struct mst_framework *fw;
     struct mst_str fit_text; /* of a standalone pod: why it fits nowhere */
     bool same_nodes;         /* of a group: no member is nominated to a new node */
+    bool resize;             /* The pod runs, and its resize is deferred. */
 };
 /*
  * Carries out what was decided, after the preemptor was handed back to the queue. Lower nominations

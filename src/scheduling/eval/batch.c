@@ -118,10 +118,12 @@ void mst_batch_chose(const struct mst_batch_ask *ask, mst_sym node, bool list)
     const bool hinted = ask->batch->hinted != MST_SYM_NONE, used = ask->batch->hinted == node;
     counts->hint_used += hinted && used;
     counts->hint_not_used += hinted && !used;
-    if (!used && !list)
-        counts->flushed[MST_BATCH_EMPTY_LIST]++;
-    else if (!used && !mst_signature_set(ask->signature))
-        counts->flushed[MST_BATCH_POD_NOT_BATCHABLE]++;
+    if (!used && !mst_signature_set(ask->signature))
+        counts->not_batchable++;
+    else if (!used && (!list || !ask->batch->names.n))
+        counts->empty_lists++;
+    else if (!used)
+        counts->stored++;
     ask->batch->hinted = MST_SYM_NONE;
     if (!list)
         forget(ask->batch);
@@ -139,7 +141,7 @@ static mst_batch_flush judge(const struct mst_batch_ask *ask, const struct mst_c
     if (ask->cycle != b->cycle + 1 && !(ask->groups && ask->cycle == b->cycle))
         return MST_BATCH_POD_SKIPPED;
     if (!b->chosen)
-        return MST_BATCH_POD_FAILED;
+        return MST_BATCH_POD_SKIPPED;
     if (cluster->pods.v[pod].status_nominated != MST_SYM_NONE)
         return MST_BATCH_POD_NOMINATED;
     if (!mst_signature_set(ask->signature) || !mst_signature_eq(ask->signature, b->signature))

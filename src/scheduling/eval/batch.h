@@ -11,7 +11,7 @@
  *
  * Owns:       the list of nodes by name with their scores.
  * Invariants: nothing here changes what a pod's own evaluation says of a node.
- * Source:     kubernetes v1.37 pkg/scheduler/framework/runtime/batch.go.
+ * Source:     kubernetes v1.38 pkg/scheduler/framework/runtime/batch.go.
  */
 #ifndef MST_BATCH_H
 #define MST_BATCH_H
@@ -19,23 +19,21 @@
 #include "eval/eval.h"
 #include "eval/signature.h"
 
-/* Why a list could not be used, or none was made. */
+/* Why a list could not be used. */
 typedef enum {
     MST_BATCH_USABLE,
-    MST_BATCH_POD_FAILED,
     MST_BATCH_POD_SKIPPED,
     MST_BATCH_POD_NOMINATED,
     MST_BATCH_NODE_MISSING,
-    MST_BATCH_EMPTY_LIST,
     MST_BATCH_EXPIRED,
     MST_BATCH_POD_INCOMPATIBLE,
-    MST_BATCH_POD_NOT_BATCHABLE,
     MST_BATCH_FLUSH_COUNT,
 } mst_batch_flush;
 
 /* For metrics, since the beginning; nothing reads it here. */
 struct mst_batch_counts {
     uint64_t no_hint, hint_used, hint_not_used, rescores;
+    uint64_t stored, empty_lists, not_batchable; /* pods that took no hinted node */
     uint64_t flushed[MST_BATCH_FLUSH_COUNT];
 };
 

@@ -27,6 +27,7 @@ struct mst_framework {
     struct mst_str scheduler_name; /* the configuration's */
     uint32_t profile;              /* its index */
     uint32_t missing;              /* MST_NEEDS_* that nobody here can judge */
+    bool filters_resizes;          /* MST_CFG_RESIZE_PLUGIN is at PreFilter. */
     int64_t percentage_of_nodes;   /* 0: adaptive */
     struct mst_slot slots[MST_SLOTS_MAX];
     uint32_t slot_count;

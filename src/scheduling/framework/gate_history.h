@@ -1,5 +1,5 @@
 /*
- * gate_history.h - feature gates that Kubernetes added or removed around v1.37.
+ * gate_history.h - feature gates that Kubernetes added or removed up to v1.38.
  */
 #ifndef MST_GATE_HISTORY_H
 #define MST_GATE_HISTORY_H

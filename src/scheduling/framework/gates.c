@@ -2,45 +2,43 @@
  * gates.c - feature gates: defaults, the --feature-gates list, dependencies.
  *
  * Owns:       nothing but the constant tables.
- * Invariants: a locked gate always has its default.
- * Source:     kubernetes v1.37 component-base
- *             featuregate.
+ * Invariants: a gate in the state L is always on.
+ * Source:     kubernetes v1.38 component-base featuregate, pkg/features.
  */
 #include "framework/gates.h"
 
 #include "framework/gate_history.h"
 
-typedef enum { STAGE_ALPHA, STAGE_BETA, STAGE_GA } gate_stage;
-
-struct gate_info {
-    const char *name;
-    bool upstream, muster, locked;
+enum {
+    ALPHA_OFF = 'a',
+    BETA_OFF = 'b',
+    BETA_ON = 'B',
+    LOCKED = 'L',
+    NEWLY_LOCKED = 'W',
 };
 
-static const struct gate_info infos[] = {
-#define X(name, upstream, muster, locked) { #name, upstream, muster, locked },
+typedef enum { OWN_SAME, OWN_ON, OWN_OFF } own_default;
+
+static const struct {
+    const char *name;
+    const char *states;
+    own_default muster;
+} infos[] = {
+#define X(name, states, muster) { #name, states, OWN_##muster },
     MST_GATES(X)
 #undef X
 };
-static_assert(MST_COUNT(infos) == MST_GATE_COUNT, "a row for every gate");
+
+#define X(name, states, muster)                                                                    \
+    static_assert(sizeof(states) - 1 == MST_GATES_MINOR - MST_GATES_OLDEST_MINOR + 1, #name);
+MST_GATES(X)
+#undef X
 
 static const char *const policy_names[] = {
 #define X(name, flag) #name,
     MST_POLICY_GATES(X)
 #undef X
 };
-
-static gate_stage stage_of(mst_gate gate)
-{
-    if (infos[gate].locked || gate == MST_GATE_DRADeviceTaints ||
-        gate == MST_GATE_DRADeviceTaintRules)
-        return STAGE_GA;
-    /* These are beta and off; the others follow the rule that beta is on and alpha off. */
-    const bool beta_off = gate == MST_GATE_GenericWorkload ||
-                          gate == MST_GATE_DRAWorkloadResourceClaims ||
-                          gate == MST_GATE_SchedulerAsyncAPICalls;
-    return beta_off || infos[gate].upstream ? STAGE_BETA : STAGE_ALPHA;
-}
 
 static const struct {
     mst_gate gate;
@@ -51,47 +49,33 @@ static const struct {
     { MST_GATE_CompositePodGroup,
       { MST_GATE_GenericWorkload, MST_GATE_TopologyAwareWorkloadScheduling },
       2 },
-    { MST_GATE_PodGroupPreemptionPolicy, { MST_GATE_GenericWorkload }, 1 },
-    { MST_GATE_DRAWorkloadResourceClaims,
-      { MST_GATE_GenericWorkload, MST_GATE_DynamicResourceAllocation },
-      2 },
+    { MST_GATE_DRAWorkloadResourceClaims, { MST_GATE_GenericWorkload }, 1 },
     { MST_GATE_WorkloadWithJob, { MST_GATE_GenericWorkload }, 1 },
 };
 
-/* Up to 1.`last`, from the row before on, the gate could be set and had this default. */
+#define NO_NODE_RESOURCES "devices with nodeAllocatableResources are not supported"
+
+/* Settings that change kube-scheduler's decisions, and not muster's. */
 static const struct {
-    mst_gate gate;
-    uint32_t last;
-    bool on;
-} earlier[] = {
-    { MST_GATE_DynamicResourceAllocation, 34, true },
-    { MST_GATE_NodeDeclaredFeatures, 35, false },
-    { MST_GATE_NodeDeclaredFeatures, 36, true },
-    { MST_GATE_OpportunisticBatching, 34, false },
-    { MST_GATE_NominatedNodeNameForExpectation, 34, false },
-    { MST_GATE_ClearingNominatedNodeNameAfterBinding, 34, false },
-    { MST_GATE_StorageCapacityScoring, 36, false },
-    { MST_GATE_VolumeLimitScaling, 36, false },
-    { MST_GATE_InPlacePodVerticalScaling, 34, true },
-    { MST_GATE_InPlacePodLevelResourcesVerticalScaling, 35, false },
-    { MST_GATE_DRAExtendedResource, 35, false },
-    { MST_GATE_DRAExtendedResource, 36, true },
-    { MST_GATE_DRAConsumableCapacity, 35, false },
-    { MST_GATE_DRADeviceBindingConditions, 35, false },
-    { MST_GATE_DRADeviceTaintRules, 36, false },
-    { MST_GATE_DRADeviceTaints, 35, false },
-    { MST_GATE_DRAFractionalCapacityRange, 36, false },
-    { MST_GATE_DRAPartitionableDevices, 35, false },
-    { MST_GATE_WatchListClient, 34, false },
+    const char *name;
+    bool value, upstream_only;
+    const char *why;
+} ignored[] = {
+    { "DRADerivedAttributes", true, false, "derivedAttributes are not supported" },
+    { "DRADeviceCompatibilityGroups", true, false, "compatibilityGroups are not supported" },
+    { "DRAExtendedResourceCapacity", true, false, "extendedResourceRequest is not supported" },
+    { "DRANodeAllocatableResources", true, false, NO_NODE_RESOURCES },
+    { "DRAOptionalNodeOperations", false, false, "skipNodeOperations is always honoured" },
+    { "DRAPreemption", true, true, "only profile muster preempts for devices" },
+    { "DRASharedConsumableCapacity", true, false,
+      "counters with valueFrom or consumptionPolicy are not supported" },
 };
 
-/* The row that was right for the gate in the emulated version, or NULL: it was as it is now. */
-static const bool *earlier_default(const struct mst_gates *gates, mst_gate gate)
+static char state_of(const struct mst_gates *gates, mst_gate gate)
 {
-    for (size_t i = 0; gates->minor && i < MST_COUNT(earlier); i++)
-        if (earlier[i].gate == gate && gates->minor <= earlier[i].last)
-            return &earlier[i].on;
-    return NULL;
+    mst_assert((unsigned)gate < MST_GATE_COUNT);
+    mst_assert(gates->minor >= MST_GATES_OLDEST_MINOR && gates->minor <= MST_GATES_MINOR);
+    return infos[gate].states[gates->minor - MST_GATES_OLDEST_MINOR];
 }
 
 const char *mst_gate_name(mst_gate gate)
@@ -100,65 +84,45 @@ const char *mst_gate_name(mst_gate gate)
     return infos[gate].name;
 }
 
-/* The stage up to 1.`last`, from the row before on. */
-static const struct {
-    mst_gate gate;
-    uint32_t last;
-    gate_stage stage;
-} earlier_stages[] = {
-    { MST_GATE_GenericWorkload, 36, STAGE_ALPHA },
-    { MST_GATE_DRAWorkloadResourceClaims, 36, STAGE_ALPHA },
-    { MST_GATE_NodeDeclaredFeatures, 35, STAGE_ALPHA },
-    { MST_GATE_NodeDeclaredFeatures, 36, STAGE_BETA },
-    { MST_GATE_NominatedNodeNameForExpectation, 34, STAGE_ALPHA },
-    { MST_GATE_ClearingNominatedNodeNameAfterBinding, 34, STAGE_ALPHA },
-    { MST_GATE_StorageCapacityScoring, 36, STAGE_ALPHA },
-    { MST_GATE_VolumeLimitScaling, 36, STAGE_ALPHA },
-    { MST_GATE_InPlacePodVerticalScaling, 34, STAGE_BETA },
-    { MST_GATE_InPlacePodLevelResourcesVerticalScaling, 35, STAGE_ALPHA },
-    { MST_GATE_DRAExtendedResource, 35, STAGE_ALPHA },
-    { MST_GATE_DRAExtendedResource, 36, STAGE_BETA },
-    { MST_GATE_DRAConsumableCapacity, 35, STAGE_ALPHA },
-    { MST_GATE_DRADeviceBindingConditions, 35, STAGE_ALPHA },
-    { MST_GATE_DRADeviceTaintRules, 35, STAGE_ALPHA },
-    { MST_GATE_DRADeviceTaintRules, 36, STAGE_BETA },
-    { MST_GATE_DRADeviceTaints, 35, STAGE_ALPHA },
-    { MST_GATE_DRADeviceTaints, 36, STAGE_BETA },
-    { MST_GATE_DRAPartitionableDevices, 35, STAGE_ALPHA },
-};
-
 const char *mst_gate_stage(const struct mst_gates *gates, mst_gate gate)
 {
-    static const char *const names[] = {
-        [STAGE_ALPHA] = "ALPHA", [STAGE_BETA] = "BETA", [STAGE_GA] = ""
-    };
-    mst_assert((unsigned)gate < MST_GATE_COUNT);
-    for (size_t i = 0; gates->minor && i < MST_COUNT(earlier_stages); i++)
-        if (earlier_stages[i].gate == gate && gates->minor <= earlier_stages[i].last)
-            return names[earlier_stages[i].stage];
-    return names[stage_of(gate)];
+    const char state = state_of(gates, gate);
+    return state == ALPHA_OFF ? "ALPHA" : state == BETA_OFF || state == BETA_ON ? "BETA" : "";
+}
+
+static bool default_of(const struct mst_gates *gates, mst_gate gate, bool upstream)
+{
+    if (!upstream && infos[gate].muster != OWN_SAME)
+        return infos[gate].muster == OWN_ON;
+    return state_of(gates, gate) != ALPHA_OFF && state_of(gates, gate) != BETA_OFF;
 }
 
 void mst_gates_default(struct mst_gates *gates, bool upstream)
 {
-    for (uint32_t i = 0; i < MST_GATE_COUNT; i++)
-        gates->on[i] = upstream ? infos[i].upstream : infos[i].muster;
-    memset(gates->policy_off, 0, sizeof(gates->policy_off));
-    gates->minor = 0;
-    gates->resize_by_kubelet = !upstream;
+    mst_gates_emulate(gates, upstream, MST_GATES_MINOR);
 }
 
 void mst_gates_emulate(struct mst_gates *gates, bool upstream, uint32_t minor)
 {
-    mst_assert(minor >= MST_GATES_OLDEST_MINOR && minor <= MST_GATES_MINOR);
-    mst_gates_default(gates, upstream);
-    gates->minor = minor == MST_GATES_MINOR ? 0 : minor;
-    gates->resize_by_kubelet &= !gates->minor;
-    for (uint32_t i = 0; i < MST_GATE_COUNT; i++) {
-        const bool *then = earlier_default(gates, (mst_gate)i);
-        if (then)
-            gates->on[i] = *then;
-    }
+    *gates = (struct mst_gates){
+        .minor = minor,
+        .compatible_minor = MST_MAX(minor - 1, MST_GATES_OLDEST_MINOR + 0u),
+    };
+    for (uint32_t i = 0; i < MST_GATE_COUNT; i++)
+        gates->on[i] = default_of(gates, (mst_gate)i, upstream);
+    gates->resize_by_kubelet = gates->on[MST_GATE_InPlacePodVerticalScalingSchedulerPreemption];
+}
+
+void mst_gates_require(struct mst_gates *gates, uint32_t minor, struct mst_buf *warnings)
+{
+    enum { NODE_RESOURCES_MINOR = 38 };
+    mst_assert(minor >= MST_GATES_OLDEST_MINOR && minor <= gates->minor);
+    gates->compatible_minor = minor;
+    if (minor < NODE_RESOURCES_MINOR)
+        return;
+    gates->on[MST_GATE_DRANodeAllocatableResources] = true;
+    mst_buf_text(warnings, "it turns on the feature gate DRANodeAllocatableResources, which has no "
+                           "effect: " NO_NODE_RESOURCES "\n");
 }
 
 static struct mst_str trim(struct mst_str s)
@@ -184,32 +148,57 @@ static bool parse_bool(struct mst_str s, bool *out)
     return false;
 }
 
-/* "AllAlpha" and "AllBeta" set every gate of the stage that is not locked. */
-static bool set_stage(struct mst_gates *gates, struct mst_str name, bool value)
+/* "AllAlpha" and "AllBeta" set every gate of the stage. */
+static void set_stage(struct mst_gates *gates, struct mst_str name, bool value)
 {
     if (!mst_str_is(name, "AllAlpha") && !mst_str_is(name, "AllBeta"))
-        return false;
-    const gate_stage stage = mst_str_is(name, "AllAlpha") ? STAGE_ALPHA : STAGE_BETA;
-    if (stage == STAGE_BETA && !value)
-        gates->resize_by_kubelet = false;
+        return;
+    const char *stage = mst_str_is(name, "AllAlpha") ? "ALPHA" : "BETA";
     for (uint32_t i = 0; i < MST_GATE_COUNT; i++)
-        if (stage_of((mst_gate)i) == stage)
+        if (strcmp(mst_gate_stage(gates, (mst_gate)i), stage) == 0)
             gates->on[i] = value;
+}
+
+/* Returns whether the name is that of a gate that v1.38 has removed. */
+static bool warn_of_removal(struct mst_str name, struct mst_buf *warnings)
+{
+    const struct mst_gate_history *history = mst_gate_history_of(name);
+    if (!history || history->removed != MST_GATES_MINOR)
+        return false;
+    mst_buf_printf(warnings, "feature gate %s was removed in Kubernetes v1.%u\n", history->name,
+                   history->removed);
     return true;
+}
+
+static void warn_if_ignored(struct mst_str name, bool value, bool upstream,
+                            struct mst_buf *warnings)
+{
+    for (size_t i = 0; i < MST_COUNT(ignored); i++) {
+        const bool applies = ignored[i].value == value && (upstream || !ignored[i].upstream_only);
+        if (applies && mst_str_is(name, ignored[i].name))
+            mst_buf_printf(warnings, "feature gate %s has no effect: %s\n", ignored[i].name,
+                           ignored[i].why);
+    }
 }
 
 static bool set_one(struct mst_gates *gates, struct mst_str name, bool value, bool upstream,
                     struct mst_buf *errors, struct mst_buf *warnings)
 {
+    const bool removed = warn_of_removal(name, warnings);
+    warn_if_ignored(name, value, upstream, warnings);
     for (uint32_t i = 0; i < MST_GATE_COUNT; i++) {
         if (!mst_str_is(name, infos[i].name))
             continue;
-        const bool fixed = infos[i].upstream;
-        if (infos[i].locked && value != fixed && !earlier_default(gates, (mst_gate)i)) {
-            mst_buf_printf(errors, "cannot set feature gate %s to %s, feature is locked to %s\n",
-                           infos[i].name, value ? "true" : "false", fixed ? "true" : "false");
+        const char state = state_of(gates, (mst_gate)i);
+        if (!value && state == LOCKED) {
+            mst_buf_printf(errors,
+                           "cannot set feature gate %s to false, feature is locked to true\n",
+                           infos[i].name);
             return false;
         }
+        if (!value && state == NEWLY_LOCKED && default_of(gates, (mst_gate)i, upstream))
+            mst_buf_printf(warnings, "feature gate %s is locked to true in Kubernetes v1.%u\n",
+                           infos[i].name, gates->minor);
         gates->on[i] = value;
         if (i == MST_GATE_InPlacePodVerticalScalingSchedulerPreemption)
             gates->resize_by_kubelet = false;
@@ -226,15 +215,9 @@ static bool set_one(struct mst_gates *gates, struct mst_str name, bool value, bo
                              "for every scheduler that shares the Lease\n");
         return false;
     }
-    if (mst_gate_is_of_others(name))
-        return true;
     const struct mst_gate_history *history = mst_gate_history_of(name);
-    if (history && history->added > MST_GATES_MINOR) {
-        if (value)
-            mst_buf_printf(warnings, "feature gate %s of Kubernetes v1.%u has no effect\n",
-                           history->name, history->added);
+    if (removed || (history && !history->removed) || mst_gate_is_of_others(name))
         return true;
-    }
     mst_buf_printf(upstream ? errors : warnings, "unrecognized feature gate: %.*s\n",
                    MST_ARG(name));
     return !upstream;
@@ -281,22 +264,24 @@ bool mst_gates_set(struct mst_gates *gates, struct mst_str list, bool upstream,
                    struct mst_buf *errors, struct mst_buf *warnings)
 {
     struct mst_gates next = *gates;
-    const size_t errors_before = errors->n;
+    MST_AUTO(mst_buf) found = { 0 }; /* `warnings` may be the same buffer as `errors`. */
     struct gate_setting setting;
     /* Stages first, whatever the order: a gate that is named overrides its stage. */
     struct mst_buf dropped = { 0 };
     for (struct mst_str rest = list; next_setting(&rest, &setting, &dropped);)
         if (setting.name.p)
-            (void)set_stage(&next, setting.name, setting.value);
+            set_stage(&next, setting.name, setting.value);
     mst_buf_done(&dropped);
-    for (struct mst_str rest = list; next_setting(&rest, &setting, errors);) {
+    for (struct mst_str rest = list; next_setting(&rest, &setting, &found);) {
         if (!setting.name.p || mst_str_is(setting.name, "AllAlpha") ||
             mst_str_is(setting.name, "AllBeta"))
             continue;
-        (void)set_one(&next, setting.name, setting.value, upstream, errors, warnings);
+        (void)set_one(&next, setting.name, setting.value, upstream, &found, warnings);
     }
-    if (errors->n != errors_before)
+    if (found.n) {
+        mst_buf_str(errors, mst_buf_span(&found));
         return false;
+    }
     *gates = next;
     return true;
 }

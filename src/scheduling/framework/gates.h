@@ -8,44 +8,47 @@
 #include "base/mem.h"
 #include "framework/behaviour.h"
 
-/* X(name, default upstream, default muster, locked) */
+/*
+ * X(name, states, default of profile muster). The states have a letter for each version from
+ * MST_GATES_OLDEST_MINOR on; a gate that came later has the stage that it came at, and is off.
+ *   a  alpha and off     b  beta and off     B  beta and on     G  finished and on
+ *   L  locked on         W  locked on, but turning it off still works, with a warning
+ */
 #define MST_GATES(X)                                                                               \
-    X(GenericWorkload, false, true, false)                                                         \
-    X(TopologyAwareWorkloadScheduling, false, true, false)                                         \
-    X(CompositePodGroup, false, true, false)                                                       \
-    X(PodGroupPreemptionPolicy, false, true, false)                                                \
-    X(DRAWorkloadResourceClaims, false, true, false)                                               \
-    X(WorkloadWithJob, false, true, false)                                                         \
-    X(DynamicResourceAllocation, true, true, true)                                                 \
-    X(NodeDeclaredFeatures, true, true, true)                                                      \
-    X(OpportunisticBatching, true, true, false)                                                    \
-    X(NominatedNodeNameForExpectation, true, true, false)                                          \
-    X(ClearingNominatedNodeNameAfterBinding, true, true, false)                                    \
-    X(SchedulerAsyncPreemption, true, true, false)                                                 \
-    X(SchedulerPopFromBackoffQ, true, true, false)                                                 \
-    X(SchedulerAsyncAPICalls, false, false, false)                                                 \
-    X(StorageCapacityScoring, true, true, false)                                                   \
-    X(VolumeLimitScaling, true, true, false)                                                       \
-    X(PodLevelResources, true, true, false)                                                        \
-    X(InPlacePodVerticalScaling, true, true, true)                                                 \
-    X(InPlacePodLevelResourcesVerticalScaling, true, true, false)                                  \
-    X(SchedulerPreQueueingHints, false, false, false)                                              \
-    X(InterPodAffinityHostnameFastPath, false, false, false)                                       \
-    X(InPlacePodVerticalScalingSchedulerPreemption, false, false, false)                           \
-    X(TaintTolerationComparisonOperators, false, false, false)                                     \
-    X(DRAExtendedResource, true, true, true)                                                       \
-    X(DRANodeAllocatableResources, false, false, false)                                            \
-    X(DRAConsumableCapacity, true, true, false)                                                    \
-    X(DRADeviceBindingConditions, true, true, false)                                               \
-    X(DRADeviceTaintRules, true, true, false)                                                      \
-    X(DRADeviceTaints, true, true, false)                                                          \
-    X(DRAFractionalCapacityRange, true, true, false)                                               \
-    X(DRAListTypeAttributes, false, true, false)                                                   \
-    X(DRAPartitionableDevices, true, true, false)                                                  \
-    X(WatchListClient, true, false, false)
+    X(GenericWorkload, "aaabb", ON)                                                                \
+    X(TopologyAwareWorkloadScheduling, "aaaab", ON)                                                \
+    X(CompositePodGroup, "aaaab", ON)                                                              \
+    X(DRAWorkloadResourceClaims, "aaabb", ON)                                                      \
+    X(WorkloadWithJob, "aaaab", ON)                                                                \
+    X(DynamicResourceAllocation, "GLLLL", SAME)                                                    \
+    X(NodeDeclaredFeatures, "aaBLL", SAME)                                                         \
+    X(OpportunisticBatching, "bBBBB", SAME)                                                        \
+    X(NominatedNodeNameForExpectation, "aBBBB", SAME)                                              \
+    X(ClearingNominatedNodeNameAfterBinding, "aBBBB", SAME)                                        \
+    X(SchedulerAsyncPreemption, "BBBBB", SAME)                                                     \
+    X(SchedulerPopFromBackoffQ, "BBBBB", SAME)                                                     \
+    X(SchedulerAsyncAPICalls, "bbbbb", SAME)                                                       \
+    X(StorageCapacityScoring, "aaaBB", SAME)                                                       \
+    X(VolumeLimitScaling, "aaaBB", SAME)                                                           \
+    X(PodLevelResources, "BBBBW", SAME)                                                            \
+    X(InPlacePodLevelResourcesVerticalScaling, "aaBBW", SAME)                                      \
+    X(SchedulerPreQueueingHints, "aaaaB", SAME)                                                    \
+    X(InterPodAffinityHostnameFastPath, "aaaaa", SAME)                                             \
+    X(InPlacePodVerticalScalingSchedulerPreemption, "aaaaB", SAME)                                 \
+    X(TaintTolerationComparisonOperators, "aaaaa", SAME)                                           \
+    X(DRAExtendedResource, "aaBLL", SAME)                                                          \
+    X(DRANodeAllocatableResources, "aaaab", SAME)                                                  \
+    X(DRAConsumableCapacity, "aaBBG", SAME)                                                        \
+    X(DRADeviceBindingConditions, "aaBBW", SAME)                                                   \
+    X(DRADeviceTaintRules, "aabGW", SAME)                                                          \
+    X(DRADeviceTaints, "aaBGW", SAME)                                                              \
+    X(DRAFractionalCapacityRange, "bbbBG", SAME)                                                   \
+    X(DRAListTypeAttributes, "aaaaB", ON)                                                          \
+    X(DRAPartitionableDevices, "aaBBW", SAME)                                                      \
+    X(WatchListClient, "bBBBW", OFF)
 
 typedef enum {
-#define X(name, upstream, muster, locked) MST_GATE_##name,
+#define X(name, states, muster) MST_GATE_##name,
     MST_GATES(X)
 #undef X
         MST_GATE_COUNT
@@ -83,23 +86,30 @@ enum {
 struct mst_gates {
     bool on[MST_GATE_COUNT];
     bool policy_off[MST_POLICY_GATE_COUNT];
-    uint32_t minor; /* of the version 1.x that is emulated; 0: this one, 1.37 */
-    /* InPlacePodVerticalScalingSchedulerPreemption is unset: on for kubelets from v1.38. */
+    uint32_t minor;            /* of the version 1.x that is emulated */
+    uint32_t compatible_minor; /* of --min-compatibility-version */
+    /* InPlacePodVerticalScalingSchedulerPreemption has its default, on: for kubelets from v1.38. */
     bool resize_by_kubelet;
 };
 
-enum { MST_GATES_MINOR = 37, MST_GATES_OLDEST_MINOR = 34 };
+enum { MST_GATES_MINOR = 38, MST_GATES_OLDEST_MINOR = 34 };
+
+/* The release of kube-scheduler that profile upstream follows. */
+#define MST_KUBERNETES_VERSION "1.38.0"
 
 void mst_gates_default(struct mst_gates *gates, bool upstream);
 /*
- * As mst_gates_default, for a version 1.`minor` that a v1.37 component can emulate: gates that came
- * later, or were not yet on or locked then, are as they were.
+ * As mst_gates_default, for an emulated version 1.`minor`: gates that came later, or were not yet
+ * on or locked then, are as they were.
  */
 void mst_gates_emulate(struct mst_gates *gates, bool upstream, uint32_t minor);
+/* Applies --min-compatibility-version=1.`minor`, which is not above the emulated version. */
+void mst_gates_require(struct mst_gates *gates, uint32_t minor, struct mst_buf *warnings);
 /*
  * Applies "A=true,B=false" (also AllAlpha, AllBeta). An unknown name is an error in profile
  * upstream and a line in `warnings` otherwise; a locked gate set to another value is an error in
- * both. All errors at once, one per line in `errors`, upstream's wording.
+ * both. A setting that only v1.38 refuses is a warning. All errors at once, one per line in
+ * `errors`, upstream's wording.
  */
 bool mst_gates_set(struct mst_gates *gates, struct mst_str list, bool upstream,
                    struct mst_buf *errors, struct mst_buf *warnings);
@@ -110,12 +120,9 @@ void mst_gates_restrict(const struct mst_gates *gates, struct mst_behaviour *beh
 /* Appends ",NAME=false" for each of those gates. */
 void mst_gates_print_policies(const struct mst_gates *gates, struct mst_buf *out);
 const char *mst_gate_name(mst_gate gate);
-/*
- * "ALPHA", "BETA", or "" when it is finished; in the version that is emulated. One that came later
- * is at the stage that it came at.
- */
+/* "ALPHA", "BETA", or "" when it is finished; in the version that is emulated. */
 const char *mst_gate_stage(const struct mst_gates *gates, mst_gate gate);
-/* A gate of Kubernetes v1.37 that concerns other components only: taken, and of no effect. */
+/* A gate that concerns other components only: taken, and of no effect. See also gate_history.h. */
 bool mst_gate_is_of_others(struct mst_str name);
 
 #endif

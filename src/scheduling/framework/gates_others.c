@@ -1,11 +1,11 @@
 /*
- * gates_others.c - the feature gates of Kubernetes v1.37 that no decision of a scheduler looks at.
+ * gates_others.c - the feature gates of Kubernetes v1.38 that no decision of muster looks at.
  *
  * One list of gates is often given to every component of a cluster, so kube-scheduler takes the
- * names of all; so do we.
+ * names of all; so do we. Those that v1.38 added are in gate_history.c.
  *
- * Source: kubernetes v1.37.2 pkg/features, apiserver, apiextensions-apiserver, client-go and
- * component-base v0.37.2 features.
+ * Source: kubernetes v1.38 pkg/features, apiserver, apiextensions-apiserver, client-go and
+ * component-base features.
  */
 #include "framework/gates.h"
 
@@ -15,10 +15,8 @@ static const char *const others[] = {
     "APIServerIdentity",
     "APIServerWebhookAuthenticationToken",
     "APIServingWithRoutine",
-    "AggregatedDiscoveryRemoveBetaType",
     "AllowDNSOnlyNodeCSR",
     "AllowInsecureKubeletCertificateSigningRequests",
-    "AllowOverwriteTerminationGracePeriodSeconds",
     "AllowParsingUserUIDFromCertAuth",
     "AllowServiceExternalIPs",
     "AllowUnsafeMalformedObjectDeletion",
@@ -30,7 +28,6 @@ static const char *const others[] = {
     "CPUManagerPolicyBetaOptions",
     "CPUManagerPolicyOptions",
     "CRDObservedGenerationTracking",
-    "CRDValidationRatcheting",
     "CRIListStreaming",
     "CSIServiceAccountTokenSecrets",
     "CSIVolumeHealth",
@@ -56,7 +53,6 @@ static const char *const others[] = {
     "CoordinatedLeaderElection",
     "CrossNamespaceVolumeDataSource",
     "CustomCPUCFSQuotaPeriod",
-    "CustomResourceFieldSelectors",
     "DRAAdminAccess",
     "DRADerivedAttributes",
     "DRADeviceCompatibilityGroups",
@@ -73,7 +69,6 @@ static const char *const others[] = {
     "DefaultPodSysctls",
     "DeploymentReplicaSetTerminatingReplicas",
     "DetectCacheInconsistency",
-    "DisableAllocatorDualWrite",
     "DisableCPUQuotaWithExclusiveCPUs",
     "DisableNodeKubeProxyVersion",
     "EmptyDirVolumeMode",
@@ -82,7 +77,6 @@ static const char *const others[] = {
     "EventedPLEG",
     "EvictionRequestAPI",
     "ExcludeAdmissionWebhookVirtualResources",
-    "ExecProbeTimeout",
     "ExtendWebSocketsToKubelet",
     "ExternalServiceAccountTokenSigner",
     "GRPCContainerProbeTLS",
@@ -106,7 +100,6 @@ static const char *const others[] = {
     "InPlacePodVerticalScalingInitContainers",
     "InPlacePodVerticalScalingMemoryBackedVolumes",
     "InformerResourceVersion",
-    "JobManagedBy",
     "KMSv1",
     "KubeProxyIPVS",
     "KubeProxyNFTablesLocalhostNodePorts",
@@ -123,31 +116,26 @@ static const char *const others[] = {
     "KubeletRegistrationGetOnExistsOnly",
     "KubeletSeparateDiskGC",
     "KubeletServiceAccountTokenForCredentialProviders",
-    "KubeletTracing",
     "ListFromCacheSnapshot",
     "LocalStorageCapacityIsolationFSQuotaMonitoring",
     "LoggingAlphaOptions",
     "LoggingBetaOptions",
     "ManifestBasedAdmissionControlConfig",
-    "MatchLabelKeysInPodAffinity",
     "MatchLabelKeysInPodTopologySpread",
     "MatchLabelKeysInPodTopologySpreadSelectorMerge",
     "MaxUnavailableStatefulSet",
     "MemoryQoS",
-    "MultiCIDRServiceAllocator",
     "MutableCSINodeAllocatableCount",
     "MutablePVNodeAffinity",
     "MutablePodResourcesForSuspendedJobs",
     "MutableSchedulingDirectivesForSuspendedJobs",
     "MutatingAdmissionPolicy",
     "NFTablesNetlink",
-    "NFTablesProxyMode",
     "NativeHistograms",
     "NodeControllerLeaseCircuitBreaker",
     "NodeInclusionPolicyInPodTopologySpread",
     "NodeLifecycleConditions",
     "NodeLogQuery",
-    "NodeSwap",
     "OpenAPIEnums",
     "PLEGOnDemandRelist",
     "PersistentVolumeClaimUnusedSinceTime",
@@ -160,17 +148,12 @@ static const char *const others[] = {
     "PodLogsQuerySplitStreams",
     "PodObservedGenerationTracking",
     "PodReadyToStartContainersCondition",
-    "PodSchedulingReadiness",
     "PodTopologyLabelsAdmission",
     "PodsAPI",
     "PortForwardWebsockets",
-    "PreferSameTrafficDistribution",
     "ProcMountType",
     "QOSReserved",
-    "RecoverVolumeExpansionFailure",
-    "RecursiveReadOnlyMounts",
     "ReduceDefaultCrashLoopBackOffDecay",
-    "RelaxedEnvironmentVariableValidation",
     "RelaxedServiceNameValidation",
     "ReloadKubeletClientCAFile",
     "ReloadKubeletServerCertificateFile",
@@ -184,12 +167,7 @@ static const char *const others[] = {
     "SELinuxMount",
     "SELinuxMountReadWriteOncePod",
     "SeparateCacheWatchRPC",
-    "SeparateTaintEvictionController",
     "ServiceAccountNodeAudienceRestriction",
-    "ServiceAccountTokenJTI",
-    "ServiceAccountTokenNodeBinding",
-    "ServiceAccountTokenNodeBindingValidation",
-    "ServiceAccountTokenPodNodeInfo",
     "ServiceCIDRStatusFieldWiping",
     "ShardedListAndWatch",
     "SizeBasedListCostEstimate",
@@ -207,7 +185,6 @@ static const char *const others[] = {
     "StrictIPCIDRValidation",
     "StructuredAuthenticationConfigurationEgressSelector",
     "StructuredAuthenticationConfigurationJWKSMetrics",
-    "SupplementalGroupsPolicy",
     "TokenRequestServiceAccountUIDValidation",
     "TopologyManagerPolicyAlphaOptions",
     "TopologyManagerPolicyBetaOptions",
@@ -224,11 +201,8 @@ static const char *const others[] = {
     "WatchList",
     "WatchListCompression",
     "WebhookRoundTripLoadBalancing",
-    "WinDSR",
-    "WinOverlay",
     "WindowsCPUAndMemoryAffinity",
     "WindowsGracefulNodeShutdown",
-    "WindowsHostNetwork",
 };
 
 bool mst_gate_is_of_others(struct mst_str name)

@@ -45,6 +45,9 @@ typedef enum {
     MST_PART_RESCORE,
     MST_PART_STORE,
     MST_PART_PLACEMENT, /* the members of a PodGroup in one placement */
+    MST_PART_RESIZE,    /* one evaluation of a deferred resize, with its search for victims */
+    /* The children of a composite in one placement. These nest: `halt` ends the innermost. */
+    MST_PART_TREE_PLACEMENT,
     MST_PART_COUNT,
 } mst_part;
 
@@ -56,8 +59,9 @@ struct mst_sample {
     const char *plugin; /* plugins, queueing hints; a point: one plugin did all of it */
     const char *event;  /* queueing hints, events: the label */
     mst_entity_kind preemptor;
-    uint32_t placements; /* generated for a PodGroup */
-    bool yes;            /* a queueing hint says Queue; there is a node hint */
+    uint32_t placements; /* generated for a group */
+    bool composite;      /* that group is one */
+    bool yes; /* a queueing hint says Queue; there is a node hint; a resize needs victims */
 };
 
 struct mst_marks {

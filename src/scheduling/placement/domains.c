@@ -93,7 +93,8 @@ static struct mst_placements generate(const struct mst_placer *placer,
                 : out.n     ? MST_SUCCESS
                             : MST_UNSCHEDULABLE,
         .plugin = mst_framework_slot_name(placer->fw, placer->fw->generator_slot),
-        .placements = is_composite(placer, t) ? 0 : out.n,
+        .placements = out.n,
+        .composite = is_composite(placer, t),
     };
     mst_mark_sample(marks, MST_PART_PLACEMENT_GENERATE, &sample);
     return out;
@@ -143,16 +144,16 @@ static void refuse(struct run *r, mst_code code, struct mst_str text)
 static void place_directly(const struct mst_placer *placer, struct mst_group_try *t,
                            struct mst_scope scope)
 {
-    if (is_composite(placer, t)) {
-        mst_place_children(placer, t, scope);
-        return;
-    }
     const struct mst_marks *marks = marks_of(placer);
-    mst_mark_begin(marks, MST_PART_PLACEMENT);
-    mst_place_members(placer, t, scope);
+    const mst_part part = is_composite(placer, t) ? MST_PART_TREE_PLACEMENT : MST_PART_PLACEMENT;
+    mst_mark_begin(marks, part);
+    if (is_composite(placer, t))
+        mst_place_children(placer, t, scope);
+    else
+        mst_place_members(placer, t, scope);
     if (marks && !t->waits && t->code != MST_ERROR)
-        mst_placer_sample(placer, MST_PART_PLACEMENT, t->code, NULL);
-    mst_mark_halt(marks, MST_PART_PLACEMENT);
+        mst_placer_sample(placer, part, t->code, NULL);
+    mst_mark_halt(marks, part);
 }
 
 /* Returns whether a member is barred from the whole domain, as a GPU pod is from a rack of CPUs. */

@@ -162,7 +162,7 @@ static void filter(const struct mst_view *view, const void *instance, void *stat
                        (mst_verdict)fit.error_id << MST_DEVICE_OUTCOME_BITS | fit.outcome;
         /* As a rejection, an error is reported once per cause instead of once per node. */
         if (fit.outcome == MST_DEVICES_ERROR && !view->behaviour.filter_error_rejects_node)
-            verdict[row] |= MST_VERDICT_ERROR;
+            verdict[row] |= mst_fit_awaits_pool(fit) ? MST_VERDICT_PER_ROW : MST_VERDICT_ERROR;
     }
 }
 
@@ -310,9 +310,9 @@ static mst_hint pod_left(const struct mst_view *view, const void *instance, uint
                : MST_HINT_SKIP;
 }
 
-/* Deleting a surplus slice completes its pool, and a node's new feature can lift a bar. */
-static mst_hint devices_usable(const struct mst_view *view, const void *instance, uint32_t pod,
-                               const struct mst_class *klass, const struct mst_cluster_event *event)
+/* Deleting a surplus slice completes its pool. */
+static mst_hint slice_deleted(const struct mst_view *view, const void *instance, uint32_t pod,
+                              const struct mst_class *klass, const struct mst_cluster_event *event)
 {
     (void)instance;
     (void)pod;
@@ -328,8 +328,8 @@ static const struct mst_event_registration events[] = {
     { MST_ON_TARGET_POD, MST_ACT_UPDATE_POD_CLAIMS, claim_changed },
     { MST_ON_DEVICE_CLASS, MST_ACT_ADD | MST_ACT_UPDATE, NULL },
     { MST_ON_RESOURCE_SLICE, MST_ACT_ADD | MST_ACT_UPDATE, NULL },
-    { MST_ON_RESOURCE_SLICE, MST_ACT_DELETE, devices_usable },
-    { MST_ON_NODE, MST_ACT_UPDATE_NODE_DECLARED_FEATURE, devices_usable },
+    { MST_ON_RESOURCE_SLICE, MST_ACT_DELETE, slice_deleted },
+    { MST_ON_NODE, MST_ACT_UPDATE_NODE_DECLARED_FEATURE, NULL },
     { MST_ON_ASSIGNED_POD, MST_ACT_DELETE, pod_left },
 };
 

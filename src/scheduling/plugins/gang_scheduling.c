@@ -250,7 +250,6 @@ static void levels(const void *instance, struct mst_level_args *out)
 
 const struct mst_plugin mst_plugin_gang_scheduling = {
     .name = "GangScheduling",
-    .points = MST_POINT_PERMIT,
     .reads = MST_READS_NODE,
     .gate = "GenericWorkload",
     .own_args = true,

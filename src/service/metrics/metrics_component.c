@@ -10,7 +10,6 @@
 #include "metrics/proc_self.h"
 
 /* The release whose behaviour this is. */
-#define KUBERNETES_VERSION "1.37.2"
 
 struct mst_component_metrics {
     struct mst_gates gates;
@@ -54,17 +53,16 @@ static struct mst_str platform(char *space, size_t n)
 static void set_versions(struct mst_component_metrics *m)
 {
     const struct mst_str none = MST_STR("");
-    const uint32_t emulated = m->gates.minor ? m->gates.minor : MST_GATES_MINOR;
     char space[128], minor[16], emulation[16], oldest[16];
     snprintf(minor, sizeof(minor), "%d", MST_GATES_MINOR);
-    snprintf(emulation, sizeof(emulation), "1.%u", emulated);
-    snprintf(oldest, sizeof(oldest), "1.%u", MST_MAX(emulated - 1, MST_GATES_OLDEST_MINOR + 0u));
+    snprintf(emulation, sizeof(emulation), "1.%u", m->gates.minor);
+    snprintf(oldest, sizeof(oldest), "1.%u", m->gates.compatible_minor);
     set(m, MST_CF_BUILD,
-        MST_LABEL_VALUES(MST_STR("1"), mst_str_of(minor), MST_STR("v" KUBERNETES_VERSION), none,
+        MST_LABEL_VALUES(MST_STR("1"), mst_str_of(minor), MST_STR("v" MST_KUBERNETES_VERSION), none,
                          none, none, none, none, platform(space, sizeof(space))),
         1);
     set(m, MST_CF_VERSION,
-        MST_LABEL_VALUES(MST_STR("kube"), MST_STR(KUBERNETES_VERSION), mst_str_of(emulation),
+        MST_LABEL_VALUES(MST_STR("kube"), MST_STR(MST_KUBERNETES_VERSION), mst_str_of(emulation),
                          mst_str_of(oldest)),
         1);
     if (m->build.version)

@@ -1,7 +1,7 @@
 /*
  * metrics_families.c - kube-scheduler's families.
  *
- * Source: kubernetes v1.37 pkg/scheduler/metrics/metrics.go.
+ * Source: kubernetes v1.38 pkg/scheduler/metrics/metrics.go.
  */
 #include "metrics/metrics_families.h"
 
@@ -46,8 +46,8 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
               "queue"),
     [MST_FAM_QUEUED_ENTITIES] =
         GAUGE("queued_entities", ALPHA,
-              "Number of queued standalone pods and pod groups.",
-              "queue", "type"),
+              "Number of queued standalone pods, pod groups and deferred resizes.",
+              "queue", "entity", "operation"),
     [MST_FAM_INCOMING_PODS] =
         COUNTER("queue_incoming_pods_total", STABLE,
                 "Number of pods added to a queue, by triggering event.",
@@ -56,7 +56,7 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
         COUNTER("queue_incoming_entities_total", ALPHA,
                 "Number of standalone pods and pod groups added to a queue, by triggering "
                 "event.",
-                "queue", "event", "type"),
+                "queue", "event", "entity"),
     [MST_FAM_POD_ATTEMPTS] =
         HISTOGRAM("pod_scheduling_attempts", STABLE,
                   "Number of attempts needed to bind a pod.",
@@ -91,6 +91,11 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
         COUNTER("batch_rescore_attempts_total", ALPHA,
                 "Number of nodes rescored for a further equivalent pod.",
                 "profile"),
+    [MST_FAM_BATCH_STORES] =
+        COUNTER("store_schedule_results_total", ALPHA,
+                "Number of attempts to cache a node ranking, by result: stored, empty_list or "
+                "pod_not_batchable.",
+                "profile", "result"),
     [MST_FAM_GOROUTINES] =
         GAUGE("goroutines", BETA,
               "Number of pods with PreBind or Bind in flight.",
@@ -134,48 +139,60 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
     [MST_FAM_EVICTIONS] =
         COUNTER("preemption_goroutines_execution_total", ALPHA,
                 "Number of executed preemptions, by whether all evictions succeeded.",
-                "result"),
+                "result", "operation"),
     [MST_FAM_EVICTION_DURATION] =
         HISTOGRAM("preemption_goroutines_duration_seconds", ALPHA,
                   "Duration of the evictions of one preemption.",
                   0.01, 2, 20, "result"),
+    [MST_FAM_RESIZE_ALGORITHM] =
+        HISTOGRAM("resize_scheduling_algorithm_duration_seconds", ALPHA,
+                  "Duration of the evaluation of a deferred resize.",
+                  0.001, 2, 15, NULL),
+    [MST_FAM_RESIZE_PREEMPTIONS] =
+        COUNTER("resize_preemption_attempts_total", ALPHA,
+                "Number of preemption attempts for deferred resizes, successful or not.",
+                NULL),
+    [MST_FAM_RESIZE_VICTIMS] =
+        HISTOGRAM("resize_preemption_victims", ALPHA,
+                  "Number of victims per preemption for a deferred resize.",
+                  1, 2, 7, NULL),
     [MST_FAM_GROUP_ATTEMPTS] =
         COUNTER("podgroup_schedule_attempts_total", ALPHA,
                 "Number of pod group scheduling attempts by result.",
-                "result", "profile"),
+                "result", "profile", "entity"),
     [MST_FAM_GROUP_DURATION] =
         HISTOGRAM("podgroup_scheduling_attempt_duration_seconds", ALPHA,
                   "Duration of a pod group scheduling attempt, excluding binding.",
-                  0.001, 2, 15, "result", "profile"),
+                  0.001, 2, 15, "result", "profile", "entity"),
     [MST_FAM_GROUP_ALGORITHM] =
         HISTOGRAM("podgroup_scheduling_algorithm_duration_seconds", ALPHA,
                   "Duration of node selection for a pod group.",
-                  0.001, 2, 15, NULL),
+                  0.001, 2, 15, "profile", "entity"),
     [MST_FAM_GROUP_PREEMPTIONS] =
         COUNTER("workload_preemption_attempts_total", ALPHA,
                 "Number of preemption attempts for pod groups by result.",
-                "result"),
+                "result", "preemptor"),
     [MST_FAM_GROUP_VICTIMS] =
         HISTOGRAM("workload_preemption_victims", ALPHA,
                   "Number of victims per preemption for a pod group.",
-                  1, 2, 11, NULL),
+                  1, 2, 11, "preemptor"),
     [MST_FAM_GROUP_DISRUPTIONS] =
         HISTOGRAM("preemption_workload_disruptions", ALPHA,
-                  "Number of pod groups, or individual group members, disrupted per preemption.",
+                  "Number of pods and whole groups evicted per preemption for a pod group.",
                   1, 2, 11,
-                  "preemptor"),
+                  "preemptor", "victim"),
     [MST_FAM_PREEMPTION_EVALUATION] =
         HISTOGRAM("preemption_evaluation_duration_seconds", ALPHA,
                   "Duration of victim selection, excluding evictions.",
-                  0.001, 2, 16, "preemptor", "result"),
+                  0.001, 2, 16, "preemptor", "result", "operation"),
     [MST_FAM_PREEMPTION_EXECUTION] =
         HISTOGRAM("preemption_execution_duration_seconds", ALPHA,
                   "Time from victim selection to the response to the last eviction.",
-                  0.001, 2, 16, "preemptor", "result"),
+                  0.001, 2, 16, "preemptor", "result", "operation"),
     [MST_FAM_PDB_VIOLATIONS] =
         COUNTER("preemption_pdb_violations_total", ALPHA,
                 "Number of victims selected in violation of a PodDisruptionBudget.",
-                "preemptor"),
+                "preemptor", "operation"),
     [MST_FAM_CLAIM_CREATES] =
         { .name = "dynamic_resource_allocation_resourceclaim_creates_total", .stability = "ALPHA",
           .type = MST_COUNTER,
@@ -202,15 +219,15 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
           .help = "Repeated suspensions of jobs that keep evicting and being evicted." },
     [MST_FAM_PLACEMENTS] =
         COUNTER("generated_placements_total", ALPHA,
-                "Topology domains proposed for pod groups.", "profile"),
+                "Topology domains proposed for pod groups.", "profile", "entity"),
     [MST_FAM_PLACEMENT_EVALUATIONS] =
         COUNTER("placement_evaluations_total", ALPHA,
                 "Attempts to place a pod group in one domain, by result: feasible or infeasible.",
-                "result", "profile"),
+                "result", "profile", "entity"),
     [MST_FAM_PLACEMENT_DURATION] =
         HISTOGRAM("placement_evaluation_duration_seconds", ALPHA,
                   "Duration of an attempt to place a pod group in one domain.",
-                  0.001, 2, 15, "result", "profile"),
+                  0.001, 2, 15, "result", "profile", "entity"),
     [MST_FAM_JOBS_SET_ASIDE] =
         { .name = "muster_jobs_set_aside", .stability = "ALPHA", .type = MST_GAUGE,
           .help = "Number of jobs that are not scheduled for a while, because muster crashed while "
@@ -285,16 +302,23 @@ const struct mst_metric_family mst_families[MST_FAM_COUNT] = {
 };
 /* clang-format on */
 
-mst_gate mst_family_gate(mst_fam family)
+bool mst_family_is_served(mst_fam family, const struct mst_gates *gates)
 {
+    const bool *on = gates->on;
+    const bool resizes = on[MST_GATE_InPlacePodVerticalScalingSchedulerPreemption];
     if (family < MST_FAM_EVICTIONS)
-        return MST_GATE_COUNT;
+        return true;
+    if (family <= MST_FAM_EVICTION_DURATION)
+        return on[MST_GATE_SchedulerAsyncPreemption];
     if (family == MST_FAM_CLAIM_CREATES)
-        return MST_GATE_DRAExtendedResource;
+        return on[MST_GATE_DRAExtendedResource];
     if (family == MST_FAM_DEVICE_BINDINGS || family == MST_FAM_DEVICE_BINDING_WAIT)
-        return MST_GATE_DRADeviceBindingConditions;
+        return on[MST_GATE_DRADeviceBindingConditions];
+    if (family >= MST_FAM_RESIZE_ALGORITHM && family <= MST_FAM_RESIZE_VICTIMS)
+        return resizes;
+    if (family >= MST_FAM_PREEMPTION_EVALUATION && family <= MST_FAM_PDB_VIOLATIONS)
+        return resizes || on[MST_GATE_GenericWorkload];
     if (family >= MST_FAM_PLACEMENTS && family <= MST_FAM_PLACEMENT_DURATION)
-        return MST_GATE_TopologyAwareWorkloadScheduling;
-    return family <= MST_FAM_EVICTION_DURATION ? MST_GATE_SchedulerAsyncPreemption
-                                               : MST_GATE_GenericWorkload;
+        return on[MST_GATE_TopologyAwareWorkloadScheduling];
+    return on[MST_GATE_GenericWorkload];
 }

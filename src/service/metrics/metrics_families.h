@@ -9,9 +9,6 @@
  *   because muster has no such mechanism.
  * - rest_client_request_retries_total, because each retry counts as a request.
  * - Those of the volume binder, of exec plugins' certificates, and of Go and its libraries.
- * As in v1.38, profile muster adds the label `entity` to scheduler_queued_entities,
- * scheduler_queue_incoming_entities_total and scheduler_podgroup_*, and `preemptor` to
- * scheduler_workload_preemption_*. Their values are pod, podgroup and compositepodgroup.
  */
 #ifndef MST_METRICS_FAMILIES_H
 #define MST_METRICS_FAMILIES_H
@@ -37,6 +34,7 @@ typedef enum {
     MST_FAM_BATCH_ATTEMPTS,
     MST_FAM_BATCH_FLUSHED,
     MST_FAM_BATCH_RESCORES,
+    MST_FAM_BATCH_STORES,
     MST_FAM_GOROUTINES,
     MST_FAM_POINT_DURATION,
     MST_FAM_PLUGIN_DURATION,
@@ -55,6 +53,9 @@ typedef enum {
     MST_FAM_CLAIM_CREATES,
     MST_FAM_DEVICE_BINDINGS,
     MST_FAM_DEVICE_BINDING_WAIT,
+    MST_FAM_RESIZE_ALGORITHM,
+    MST_FAM_RESIZE_PREEMPTIONS,
+    MST_FAM_RESIZE_VICTIMS,
     MST_FAM_GROUP_ATTEMPTS,
     MST_FAM_GROUP_DURATION,
     MST_FAM_GROUP_ALGORITHM,
@@ -91,7 +92,13 @@ typedef enum {
 } mst_fam;
 
 extern const struct mst_metric_family mst_families[MST_FAM_COUNT];
-/* The gate that a family asks for, or MST_GATE_COUNT. */
-mst_gate mst_family_gate(mst_fam family);
+/* Whether the family exists under these gates. */
+bool mst_family_is_served(mst_fam family, const struct mst_gates *gates);
+
+/* The value of the label `operation`. */
+static inline struct mst_str mst_operation_label(bool resize)
+{
+    return resize ? MST_STR("pod_resize") : MST_STR("initial_placement");
+}
 
 #endif

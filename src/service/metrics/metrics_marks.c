@@ -7,6 +7,7 @@
 #include "metrics/metrics_marks.h"
 
 #include "client/clock.h"
+#include "placement/tree.h"
 
 enum { CODES = MST_PENDING + 1 };
 
@@ -23,6 +24,8 @@ struct mst_mark_metrics {
     const uint32_t *index;
     const struct mst_config *config;
     struct watch watches[MST_PART_COUNT];
+    int64_t trees_since_ns[MST_ATTEMPT_DEPTH_MAX + 1]; /* the open MST_PART_TREE_PLACEMENT */
+    uint32_t tree_depth;
     struct mst_series **points; /* [(profile * MST_PART_POINTS + part) * CODES + code], or NULL */
     struct mst_sample hint;     /* the last one */
     struct mst_series *hint_series;
@@ -62,6 +65,11 @@ static void zero(void *ctx, uint32_t parts)
 static void go(void *ctx, mst_part part)
 {
     struct mst_mark_metrics *m = ctx;
+    if (part == MST_PART_TREE_PLACEMENT) {
+        mst_assert(m->tree_depth < MST_COUNT(m->trees_since_ns));
+        m->trees_since_ns[m->tree_depth++] = m->now_ns(m->ctx);
+        return;
+    }
     mst_assert(!m->watches[part].goes);
     m->watches[part].goes = true;
     m->watches[part].since_ns = m->now_ns(m->ctx); /* last: our own work is not the engine's */
@@ -71,6 +79,7 @@ static void halt(void *ctx, mst_part part)
 {
     struct mst_mark_metrics *m = ctx;
     struct watch *w = &m->watches[part];
+    m->tree_depth -= part == MST_PART_TREE_PLACEMENT;
     if (w->goes)
         w->shown_ns += m->now_ns(m->ctx) - w->since_ns;
     w->goes = false;
@@ -79,7 +88,10 @@ static void halt(void *ctx, mst_part part)
 static void sample(void *ctx, mst_part part, const struct mst_sample *labels)
 {
     struct mst_mark_metrics *m = ctx;
-    halt(m, part);
+    if (part == MST_PART_TREE_PLACEMENT)
+        m->watches[part].shown_ns = m->now_ns(m->ctx) - m->trees_since_ns[m->tree_depth - 1];
+    else
+        halt(m, part);
     mst_mark_metrics_observe(m, part, labels, (double)m->watches[part].shown_ns * 1e-9);
 }
 
@@ -141,18 +153,30 @@ static struct mst_series *hint_series(struct mst_mark_metrics *m, const struct m
 }
 
 static struct mst_series *preemption_series(const struct mst_mark_metrics *m,
-                                            const struct mst_sample *labels)
+                                            const struct mst_sample *labels, bool resize)
 {
     return series_of(m, MST_FAM_PREEMPTION_EVALUATION,
                      MST_LABEL_VALUES(mst_str_of(mst_entity_label(labels->preemptor)),
-                                      code_of(labels)));
+                                      code_of(labels), mst_operation_label(resize)));
+}
+
+static struct mst_str group_label(bool composite)
+{
+    return mst_str_of(mst_entity_label(composite ? MST_ENTITY_COMPOSITE : MST_ENTITY_GROUP));
+}
+
+static bool is_placement(mst_part part)
+{
+    return part == MST_PART_PLACEMENT || part == MST_PART_TREE_PLACEMENT;
 }
 
 static struct mst_series *placement_series(const struct mst_mark_metrics *m, mst_fam family,
-                                           const struct mst_sample *labels)
+                                           mst_part part, const struct mst_sample *labels)
 {
     const char *result = labels->code == MST_SUCCESS ? "feasible" : "infeasible";
-    return series_of(m, family, MST_LABEL_VALUES(mst_str_of(result), profile_of(m, labels)));
+    return series_of(m, family,
+                     MST_LABEL_VALUES(mst_str_of(result), profile_of(m, labels),
+                                      group_label(part == MST_PART_TREE_PLACEMENT)));
 }
 
 static struct mst_series *part_series(struct mst_mark_metrics *m, mst_part part,
@@ -166,10 +190,12 @@ static struct mst_series *part_series(struct mst_mark_metrics *m, mst_part part,
         return hint_series(m, labels);
     if (part == MST_PART_EVENT)
         return series_of(m, MST_FAM_EVENT_DURATION, MST_LABEL_VALUES(mst_str_of(labels->event)));
-    if (part == MST_PART_PLACEMENT)
-        return placement_series(m, MST_FAM_PLACEMENT_DURATION, labels);
+    if (is_placement(part))
+        return placement_series(m, MST_FAM_PLACEMENT_DURATION, part, labels);
+    if (part == MST_PART_RESIZE)
+        return series_of(m, MST_FAM_RESIZE_ALGORITHM, MST_LABEL_VALUES(MST_STR_NONE));
     if (part == MST_PART_PREEMPTION)
-        return preemption_series(m, labels);
+        return preemption_series(m, labels, false);
     const struct mst_str profile = profile_of(m, labels);
     if (part == MST_PART_NODE_HINT)
         return series_of(m, MST_FAM_NODE_HINT_DURATION,
@@ -186,10 +212,16 @@ void mst_mark_metrics_observe(struct mst_mark_metrics *m, mst_part part,
     struct mst_series *series = part_series(m, part, labels);
     if (series)
         mst_series_observe(series, seconds);
-    if (series && part == MST_PART_PLACEMENT)
-        mst_series_add(placement_series(m, MST_FAM_PLACEMENT_EVALUATIONS, labels), 1);
+    if (series && is_placement(part))
+        mst_series_add(placement_series(m, MST_FAM_PLACEMENT_EVALUATIONS, part, labels), 1);
+    if (series && part == MST_PART_RESIZE && labels->yes) {
+        mst_series_add(series_of(m, MST_FAM_RESIZE_PREEMPTIONS, MST_LABEL_VALUES(MST_STR_NONE)), 1);
+        mst_series_observe(preemption_series(m, labels, true), seconds);
+    }
     if (labels->placements)
-        mst_series_add(series_of(m, MST_FAM_PLACEMENTS, MST_LABEL_VALUES(profile_of(m, labels))),
+        mst_series_add(series_of(m, MST_FAM_PLACEMENTS,
+                                 MST_LABEL_VALUES(profile_of(m, labels),
+                                                  group_label(labels->composite))),
                        labels->placements);
     if (part < MST_PART_POINTS && labels->plugin)
         mst_series_observe(plugin_series(m, part, labels), seconds);

@@ -106,12 +106,10 @@ static void usage_key(const struct mst_usage *usage, struct mst_buf *out)
 
 uint32_t mst_usage_mode(const struct mst_cluster *cluster, const struct mst_pod *pod)
 {
-    const uint32_t mode = MST_REQUEST_STATUS | MST_REQUEST_POD_LEVEL;
-    if (!cluster->newer_pod_fields)
-        return mode;
+    const uint32_t mode = MST_REQUEST_STATUS | MST_REQUEST_POD_LEVEL | MST_REQUEST_EXTRA;
     const uint32_t row = mst_nodes_row(&cluster->nodes, pod->spec.node_name);
     const bool once = row != MST_ROW_NONE && cluster->nodes.overhead_once[row];
-    return mode | MST_REQUEST_EXTRA | (once ? MST_REQUEST_OVERHEAD_ONCE : 0);
+    return mode | (once ? MST_REQUEST_OVERHEAD_ONCE : 0);
 }
 
 uint32_t mst_usage_of(struct mst_cluster *cluster, const struct mst_pod *pod, uint32_t request_mode)

@@ -1,9 +1,8 @@
 /*
  * allocator.c - the depth-first search for the devices of a pod's claims on one node.
  *
- * Unlike in v1.37, a device picked for admin access stays available to later requests, and a device
- * of another node causes no selector error (both not with --profile upstream). As there, an
- * allocated device that has vanished from its slice stops consuming counters.
+ * Unlike in kube-scheduler, a device of another node causes no selector error (not with --profile
+ * upstream). As there, an allocated device that has vanished from its slice consumes no counters.
  *
  * Invariants: the first solution is kube-scheduler's. Pruning skips only branches that hold neither
  *             a solution nor an error. The recursion is bounded by MST_PICKS_MAX.
@@ -61,7 +60,7 @@ static mst_check prepare_option(struct mst_allocator *a, const struct mst_wanted
         return mst_allocator_fail(a, MST_FAULT_CAPACITY_GATE, &pick, 0);
     if (option->spec->derived_attributes)
         return mst_allocator_fail(a, MST_FAULT_DERIVED, &pick, 0);
-    if (option->spec->shaped_by_class && a->devices->options.newer_device_fields)
+    if (option->spec->shaped_by_class)
         return mst_allocator_fail(a, MST_FAULT_CLASS_REQUEST, &pick, 0);
     if (option->all)
         return count_all(a, pick, &option->count);

@@ -165,10 +165,10 @@ static inline mst_bar mst_pick_bar(const struct mst_allocator *a,
                               : MST_BAR_NONE;
 }
 
-/* From v1.38, admin access consumes neither capacity nor counters. */
-static inline bool mst_pick_is_free(const struct mst_devices *d, const struct mst_device_pick *pick)
+/* Admin access consumes neither capacity nor counters. */
+static inline bool mst_pick_is_free(const struct mst_device_pick *pick)
 {
-    return pick->option->spec->admin_access && d->options.fix_device_allocator;
+    return pick->option->spec->admin_access;
 }
 
 static inline uint64_t mst_offer_hash(const struct mst_offer *offer)

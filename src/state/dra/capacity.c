@@ -23,8 +23,7 @@ static bool same_name(const struct mst_devices *d, const struct mst_offer *offer
                       mst_sym b)
 {
     const mst_sym driver = offer->account->id.driver;
-    return a == b || (d->options.fix_device_allocator &&
-                      mst_str_eq(without_driver(d, a, driver), without_driver(d, b, driver)));
+    return a == b || mst_str_eq(without_driver(d, a, driver), without_driver(d, b, driver));
 }
 
 static bool is_milli(mst_nano x)
@@ -68,7 +67,7 @@ const char *mst_capacity_consumed(const struct mst_devices *d, const struct mst_
                                   const struct mst_capacity *capacity, struct mst_quantity *out)
 {
     static const char negative[] = "capacity value is negative";
-    const struct mst_capacity_policy *policy = mst_pick_is_free(d, pick) ? NULL : capacity->policy;
+    const struct mst_capacity_policy *policy = mst_pick_is_free(pick) ? NULL : capacity->policy;
     const mst_resources requests = pick->option->spec->capacity;
     uint32_t found = 0;
     *out = policy && policy->fallback.set ? policy->fallback.value : capacity->value.value;
@@ -80,7 +79,7 @@ const char *mst_capacity_consumed(const struct mst_devices *d, const struct mst_
     }
     if (found > 1)
         return "requested both with and without the driver's domain";
-    if (out->nano < 0 && d->options.fix_device_allocator)
+    if (out->nano < 0)
         return negative;
     if (found && policy && policy->min.set && !round_to_range(d, policy, out))
         return "capacity request cannot be represented in the device's range arithmetic";
@@ -127,7 +126,7 @@ static void add_consumed(const struct mst_allocator *a, const struct mst_offer *
     }
     for (uint32_t i = 0; offer->device->allow_multiple && i < a->pick_count; i++) {
         struct mst_quantity amount;
-        if (a->picks[i].offer == offer && !mst_pick_is_free(a->devices, &a->picks[i]) &&
+        if (a->picks[i].offer == offer && !mst_pick_is_free(&a->picks[i]) &&
             !mst_capacity_consumed(a->devices, &a->picks[i], capacity, &amount))
             mst_quantity_add(sum, &amount);
     }
@@ -179,7 +178,7 @@ mst_check mst_check_capacity(struct mst_allocator *a, const struct mst_device_pi
 {
     const struct mst_device *device = pick->offer->device;
     const mst_resources requests = pick->option->spec->capacity;
-    const bool consumes = !mst_pick_is_free(a->devices, pick);
+    const bool consumes = !mst_pick_is_free(pick);
     bool fits = true;
     if (!a->devices->options.consumable ||
         (!requests.n && !mst_offer_shared(a->devices, pick->offer) &&

@@ -80,14 +80,12 @@ static bool is_in_use(const struct mst_allocator *a, const struct mst_device_pic
     const struct mst_account *account = pick->offer->account;
     const bool admin = pick->option->spec->admin_access;
     const bool shared = mst_offer_shared(a->devices, pick->offer);
-    const bool fixed = a->devices->options.fix_device_allocator;
-    if (!admin && (account->exclusive || (fixed && !shared && account->charges.n)))
+    if (!admin && (account->exclusive || (!shared && account->charges.n)))
         return true;
     for (uint32_t i = 0; !shared && i < a->pick_count; i++) {
         const struct mst_device_pick *other = &a->picks[i];
         if (other->offer == pick->offer &&
-            (other->wanted == pick->wanted ||
-             (!admin && !(fixed && other->option->spec->admin_access))))
+            (other->wanted == pick->wanted || (!admin && !other->option->spec->admin_access)))
             return true;
     }
     return false;
@@ -97,7 +95,7 @@ static bool is_in_use(const struct mst_allocator *a, const struct mst_device_pic
 static bool needs_counters(const struct mst_allocator *a, const struct mst_device_pick *pick)
 {
     const struct mst_account *account = pick->offer->account;
-    if (!pick->offer->device->consumes.n || mst_pick_is_free(a->devices, pick))
+    if (!pick->offer->device->consumes.n || mst_pick_is_free(pick))
         return false;
     if (!mst_offer_shared(a->devices, pick->offer))
         return true;

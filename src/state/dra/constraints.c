@@ -21,12 +21,10 @@ static const struct mst_attribute *attribute_of(const struct mst_offer *offer,
     return unqualified;
 }
 
-static struct mst_str comparable_text(const struct mst_devices *d,
-                                      const struct mst_attribute *attribute, uint32_t i)
+static struct mst_str comparable_text(const struct mst_attribute *attribute, uint32_t i)
 {
     const struct mst_str text = attribute->values.v[i].text;
-    const bool version =
-        attribute->type == MST_ATTRIBUTE_VERSION && d->options.fix_device_allocator;
+    const bool version = attribute->type == MST_ATTRIBUTE_VERSION;
     const char *build = version && text.n ? memchr(text.p, '+', text.n) : NULL;
     return build ? (struct mst_str){ text.p, (size_t)(build - text.p) } : text;
 }
@@ -39,7 +37,7 @@ static bool shares_value(const struct mst_devices *d, const struct mst_attribute
         return false;
     for (uint32_t k = 0; k < other->values.n; k++)
         if (mine->values.v[i].number == other->values.v[k].number &&
-            mst_str_eq(comparable_text(d, mine, i), comparable_text(d, other, k)))
+            mst_str_eq(comparable_text(mine, i), comparable_text(other, k)))
             return true;
     return false;
 }

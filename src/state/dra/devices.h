@@ -23,7 +23,7 @@ struct mst_device_options {
     bool list_attributes, group_claims, extended_resources;
     /* Behaviour flags of the same names. */
     bool preempt_for_devices, fix_device_allocator, share_pending_claims, limit_claim_consumers;
-    bool release_unused_claims, park_for_shares, newer_device_fields;
+    bool release_unused_claims, park_for_shares;
     const int64_t *now_ns; /* the engine's time */
 };
 

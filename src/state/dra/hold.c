@@ -93,10 +93,9 @@ static struct mst_device_result result_of(struct mst_devices *d, const struct ms
         .admin_access = pick->option->spec->admin_access,
         .binding_conditions = device->binding_conditions,
         .failure_conditions = device->failure_conditions,
+        .skipped_operations = pick->offer->slice->spec->skipped_operations,
     };
-    if (d->options.newer_device_fields)
-        result.skipped_operations = pick->offer->slice->spec->skipped_operations;
-    if (!mst_offer_shared(d, pick->offer) || mst_pick_is_free(d, pick))
+    if (!mst_offer_shared(d, pick->offer) || mst_pick_is_free(pick))
         return result;
     result.share_id =
         share_id(claim, pick->option, mst_device_text(d, result.id, &d->scratch), &d->scratch);

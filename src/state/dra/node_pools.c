@@ -37,15 +37,13 @@ bool mst_offer_reaches(const struct mst_devices *d, const struct mst_offer *offe
 bool mst_node_cannot_skip(const struct mst_devices *d, mst_strs operations, uint32_t row)
 {
     const struct mst_nodes *nodes = &d->cluster->nodes;
-    return operations.n && d->options.newer_device_fields &&
+    return operations.n &&
            !(nodes->feature_sets.v[nodes->feature_set[row]].known & MST_FEATURE_SKIP_OPERATIONS);
 }
 
 mst_bar mst_offer_bar(const struct mst_devices *d, const struct mst_node_pool *pool,
                       const struct mst_offer *offer, uint32_t row)
 {
-    if (!d->options.newer_device_fields)
-        return MST_BAR_NONE;
     if (mst_node_cannot_skip(d, offer->slice->spec->skipped_operations, row))
         return MST_BAR_NODE_FEATURE;
     if (pool->variable && offer->device->consumes.n)

@@ -251,6 +251,8 @@ static mst_bar first_bar(const struct mst_allocator *a)
     return MST_BAR_NONE;
 }
 
+enum { FAULT_KIND_BITS = 4 };
+
 static struct mst_device_fit find_fit(struct mst_device_query *q, uint32_t row)
 {
     struct mst_allocator a;
@@ -260,13 +262,19 @@ static struct mst_device_fit find_fit(struct mst_device_query *q, uint32_t row)
     if (fit.outcome == MST_DEVICES_FIT)
         fit.score = score_of(q, &a);
     else if (fit.outcome == MST_DEVICES_ERROR)
-        fit.error_id =
-            (uint16_t)(a.fault.at.wanted->need << 10 | a.fault.index << 4 | a.fault.kind);
+        fit.error_id = (uint16_t)(a.fault.at.wanted->need << 10 | a.fault.index << FAULT_KIND_BITS |
+                                  a.fault.kind);
     else if (q->devices->options.preempt_for_devices)
         fit.resolvable = fit.outcome == MST_DEVICES_CLAIM_FULL || (lacking && is_contended(&a));
     if (fit.outcome == MST_DEVICES_LACKING)
         fit.error_id = (uint16_t)first_bar(&a);
     return fit;
+}
+
+bool mst_fit_awaits_pool(struct mst_device_fit fit)
+{
+    return fit.outcome == MST_DEVICES_ERROR &&
+           (fit.error_id & ((1 << FAULT_KIND_BITS) - 1)) == MST_FAULT_POOL;
 }
 
 /* Returns a hash of what a fit depends on beside the node's own pools, or 0 if that is more. */
@@ -352,6 +360,9 @@ struct mst_str mst_query_reason(struct mst_device_query *q, uint32_t row, struct
         return mst_fault_text(
             &a, mst_query_claim_name(q, subject_of(q), a.fault.at.wanted->need, arena), arena);
     case MST_DEVICES_LACKING:
+        /* kube-scheduler does not say that the node lacks a feature. */
+        if (fit.error_id == MST_BAR_NODE_FEATURE && !q->devices->options.fix_device_allocator)
+            break;
         if (fit.error_id)
             return mst_arena_printf(arena, "cannot allocate all claims: %s",
                                     mst_bar_text((mst_bar)fit.error_id));

@@ -42,6 +42,8 @@ struct mst_str mst_query_refusal(const struct mst_device_query *query);
 /* Whether some request has alternatives, so that nodes can differ in score. */
 bool mst_query_scores(const struct mst_device_query *query);
 struct mst_device_fit mst_query_fit(struct mst_device_query *query, uint32_t row);
+/* Whether the error is only a request for all devices while a pool is incomplete or invalid. */
+bool mst_fit_awaits_pool(struct mst_device_fit fit);
 /* kube-scheduler's message for an outcome on the row. */
 struct mst_str mst_query_reason(struct mst_device_query *query, uint32_t row,
                                 struct mst_device_fit fit, struct mst_arena *arena);
