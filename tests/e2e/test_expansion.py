@@ -2,7 +2,6 @@
 import collections
 import copy
 import json
-import re
 import subprocess
 
 from harness import procs
@@ -38,7 +37,7 @@ def varied_jobs(parent, priority_class):
 
     def delegated(template):
         return {**owned, "annotations": {"scheduling.k8s.io/group-template-name": template,
-                                         **({"scheduling.k8s.io/workload-name": "parent"} if V138 else {})}}
+                                         "scheduling.k8s.io/workload-name": "parent"}}
 
     return [
         job("defaults"),
@@ -52,11 +51,16 @@ def varied_jobs(parent, priority_class):
             selector={"matchLabels": {"run": "m"}}),
         job("suspended", parallelism=2, suspend=True, scheduling=gang()),
         job("priority", pod={"priorityClassName": priority_class}, scheduling=gang()),
-        job("own-group", parallelism=2, pod={"schedulingGroup": {"podGroupName": "mine"}},
-            **({} if V138 else {"scheduling": gang()})),  # v1.38 refuses a Job that has both.
+        job("own-group", parallelism=2, pod={"schedulingGroup": {"podGroupName": "mine"}}),
         job("owned", meta=owned, parallelism=2, scheduling=gang()),
         job("delegated", meta=delegated("second"), parallelism=2),
         job("no-template", meta=delegated("absent")),
+        job("unowned", meta={"annotations": delegated("first")["annotations"]}),
+        job("suspended-delegate", meta=delegated("first"), suspend=True),
+        job("owned-plain", meta=owned),
+        job("with.dots"),
+        job("system", pod={"priorityClassName": "system-cluster-critical"}, scheduling=gang()),
+        job("m" * 63),
         indexed("waves", 2, 7),
         indexed("too-big", 11, 11, scheduling=gang()),
         indexed("elastic", 4, 4, scheduling=gang(2, disruptionMode={"single": {}})),
@@ -82,22 +86,6 @@ def digest(text):
                   for o in meta.get("ownerReferences", [])]
         found[json.dumps([one["kind"], name, meta.get("labels"), owners, spec], sort_keys=True)] += 1
     return found
-
-
-def check_changes_of_v138(ours, real):
-    """The simulator models v1.37. It must differ from v1.38 only in the ways below."""
-    def comparable(found):
-        """The hash in a PodGroup's name has changed, and the server now keeps its preemptionPolicy."""
-        return collections.Counter(
-            re.sub(r'(-pgt-0|parent-second)-\w+|"preemptionPolicy": "PreemptLowerPriority", ', r"\1", one)
-            for one in found.elements())
-
-    def by_job(found):
-        return sorted((owners[0][1], kind) for kind, _, _, owners, _ in map(json.loads, found))
-
-    ours, real = comparable(ours), comparable(real)
-    assert by_job(ours - real) == [("no-template", "Pod"), ("owned", "Pod"), ("suspended", "PodGroup")], ours - real
-    assert by_job(real - ours) == [("owned", "Pod"), ("owned", "PodGroup"), ("owned", "Workload")], real - ours
 
 
 def muster(env, *arguments, manifests=()):
@@ -129,10 +117,12 @@ def check_live_explain(env):
     assert result.returncode == 3 and "Insufficient memory" in result.stdout, result
 
 
-@test("20 Jobs expand to the Workloads, PodGroups and pods that kube-controller-manager creates")
+@test("26 Jobs expand to the Workloads, PodGroups and pods that kube-controller-manager creates")
 def expansion_matches_the_job_controller(env):
     if env.stand_in:
         raise Skip("tests muster's own commands")
+    if not V138:
+        raise Skip("the commands model the Job controller of v1.38")
     ns = env.namespace()
     parent = env.api.create(f"/api/v1/namespaces/{ns}/configmaps", {"metadata": {"name": "parent"}})
     manifests = [
@@ -154,10 +144,7 @@ def expansion_matches_the_job_controller(env):
                     "--feature-gates", GATES, manifests=manifests)
     assert result.returncode == 3, result.stderr
     ours = digest(result.stdout)
-    if V138:
-        check_changes_of_v138(ours, real)
-    else:
-        assert ours == real, "\n".join(["only simulated:", *(ours - real), "only real:", *(real - ours)])
+    assert ours == real, "\n".join(["only simulated:", *(ours - real), "only real:", *(real - ours)])
     env.note(f"{len(manifests) - 2} Jobs, {real.total()} objects compared")
     check_live_explain(env)
 

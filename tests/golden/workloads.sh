@@ -36,7 +36,7 @@ round_trip 3
 expect 0 '3 pods, 3 bound' explain -f dump.yaml job/w
 object batch/v1 Job 'name: j, uid: 00000000-0000-0000-0000-000000000001' \
     "spec: {template: $(template 'restartPolicy: Never,')}" >in.yaml
-sim 0 'j-585bcc5996-j-pgt-0-648d4b6694' 1 -o yaml
+sim 0 'j-585bcc5996-j-pgt-0-5dfd7b49c9' 1 -o yaml
 job 'parallelism: 5, completions: 2,' >in.yaml
 sim 0 'pods: 2 bound' 5
 job "parallelism: 2, completions: 5, $indexed" "$(at run-for 1m)" >in.yaml
@@ -62,7 +62,7 @@ sim 0 'pods: 2 bound, 0 pending, 2 deleted' 2
 object batch/v1 CronJob 'name: w' \
     "spec: {schedule: '@daily', jobTemplate: {spec: {parallelism: 2, $gang template: $(template 'restartPolicy: Never,')}}}" >in.yaml
 sim 3 'pods: 0 bound, 2 pending' 1
-sim 3 'pods: 1 bound, 1 pending' 1 --profile upstream --feature-gates GenericWorkload=true,WorkloadWithJob=true
+sim 3 'pods: 0 bound, 2 pending' 1 --profile upstream --feature-gates GenericWorkload=true,WorkloadWithJob=true
 expect 3 '2 pending' explain -f in.yaml --nodes 1:cpu=1 cj/w
 job 'parallelism: 3,' 'annotations: {scheduling.k8s.io/group-template-name: t}, ownerReferences:
   [{apiVersion: example.com/v1, kind: Parent, name: p, uid: u, controller: true}]' >in.yaml

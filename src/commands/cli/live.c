@@ -203,6 +203,7 @@ static const struct extra {
     { DIAGNOSIS | ADDITIONS, ADDITIONS, "node.k8s.io", { "v1" }, "runtimeclasses", NULL },
     { DIAGNOSIS | ADDITIONS, ADDITIONS, "", { "v1" }, "limitranges", NULL },
     { DIAGNOSIS | ADDITIONS, ADDITIONS, "apps", { "v1" }, "daemonsets", NULL },
+    { DIAGNOSIS | ADDITIONS, 0, "scheduling.k8s.io", { "v1beta1", "v1alpha3" }, "workloads", NULL },
     { ADDITIONS, 0, MST_TRAINER_GROUP, { MST_TRAINER_VERSION }, "clustertrainingruntimes", NULL },
     { ADDITIONS, 0, MST_TRAINER_GROUP, { MST_TRAINER_VERSION }, "trainingruntimes", NULL },
 };

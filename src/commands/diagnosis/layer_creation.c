@@ -19,7 +19,7 @@ struct census {
     uint32_t excused; /* victims within their grace period that a Job does not count */
     bool defaulted;   /* it has pods and no refusal, so a LimitRange may be absent from the input */
     int64_t newest_s; /* creation of its newest stored pod */
-    const struct mst_failure_event *event; /* its newest FailedCreate */
+    const struct mst_failure_event *event; /* its newest FailedCreate, or SchedulingBlocked */
 };
 
 static uint32_t count_at(const struct mst_value *object, const char *path)
@@ -351,6 +351,44 @@ static void add_refusal(struct mst_diagnosis *d, struct mst_hold *hold, struct m
     hold->reported = message;
 }
 
+/* Returns why the Job controller creates no pods for one of the sets, or an absent span. */
+static struct mst_str blockage_of(const struct mst_plan *plan)
+{
+    MST_EACH_ITEM (set, plan->sets)
+        if (set->blocked.n)
+            return set->blocked;
+    return MST_STR_NONE;
+}
+
+/* `lacks_template`: otherwise an existing object is in the way. */
+static void add_blockage(struct mst_diagnosis *d, struct mst_hold *hold, struct mst_str cause,
+                         bool lacks_template)
+{
+    const struct mst_plan *plan = mst_hold_plan(d, hold);
+    if (!mst_hold_claim(hold, MST_LAYER_CREATION))
+        return;
+    hold->short_cause = MST_STR("gets no PodGroup");
+    hold->cause = TEXT(d, "gets no PodGroup, and so no pods: %.*s", MST_ARG(cause));
+    hold->advice = lacks_template
+                       ? MST_STR("create the Workload and template that the Job's annotations "
+                                 "name, or recreate the Job with other ones")
+                       : MST_STR("correct what the message names, or recreate the Job");
+    /* Without its group, nothing shows whether it would fit. */
+    const bool has_group = plan && plan->sets.n && plan->sets.v->group_of_job;
+    hold->has_forecast = !has_group || blockage_of(plan).n;
+}
+
+static void add_report(struct mst_diagnosis *d, struct mst_hold *hold,
+                       const struct mst_failure_event *event)
+{
+    if (event->said != MST_SAID_CONDITION) {
+        add_refusal(d, hold, event->message);
+        return;
+    }
+    add_blockage(d, hold, TEXT(d, "%.*s (condition SchedulingBlocked)", MST_ARG(event->message)),
+                 mst_str_is(event->reason, MST_REASON_NO_WORKLOAD));
+}
+
 /* An Event whose workload is not in the input counts until a later pod shows that it is over. */
 static void add_lone_event(struct mst_diagnosis *d, const struct mst_failure_event *event)
 {
@@ -368,7 +406,7 @@ static void add_lone_event(struct mst_diagnosis *d, const struct mst_failure_eve
     const struct mst_meta meta = { .namespace_ = event->ns, .name = event->name };
     struct mst_hold *hold = mst_hold_for_object(d, event->kind.p, &meta);
     hold->sibling = sibling;
-    add_refusal(d, hold, event->message);
+    add_report(d, hold, event);
 }
 
 /* Whether the controller of such an Event has all of its pods, or is gone from the cluster. */
@@ -582,9 +620,8 @@ static bool check_stored(struct mst_diagnosis *d, uint32_t workload, const struc
     const uint32_t counted =
         MST_MAX(count_at(source, "status.active"), count_at(source, "status.replicas"));
     const uint32_t wanted = wanted_pods(w.plan), present = MST_MAX(census->stored, counted);
-    const struct mst_str refusal = census->event && census->event->at_s >= census->newest_s
-                                       ? census->event->message
-                                       : replica_failure(source);
+    const bool has_event = census->event && census->event->at_s >= census->newest_s;
+    const struct mst_str refusal = has_event ? census->event->message : replica_failure(source);
     if (MST_MAX(MST_MIN(census->present, census->stored), counted) >= wanted ||
         w.plan->kind->runs || d->options.simulation)
         return false;
@@ -601,7 +638,10 @@ static bool check_stored(struct mst_diagnosis *d, uint32_t workload, const struc
                 (check_silent(d, workload, w.plan) || check_templates(d, workload, w.plan)));
     struct mst_hold *hold = mst_hold_for_workload(d, workload);
     hold->uncreated = wanted - present;
-    add_refusal(d, hold, refusal);
+    if (has_event)
+        add_report(d, hold, census->event);
+    else
+        add_refusal(d, hold, refusal);
     return true;
 }
 
@@ -626,7 +666,12 @@ static void check_workload(struct mst_diagnosis *d, uint32_t workload, const str
     }
     if (w.plan->head.meta.resource_version.n && check_stored(d, workload, census))
         return;
-    if (w.failure.p) {
+    const struct mst_str blockage = w.failure.p && !w.failed ? blockage_of(w.plan) : MST_STR_NONE;
+    if (blockage.n) {
+        struct mst_hold *hold = mst_hold_for_workload(d, workload);
+        add_blockage(d, hold, blockage, true);
+        hold->uncreated = wanted_pods(w.plan) - MST_MIN(census->present, wanted_pods(w.plan));
+    } else if (w.failure.p) {
         struct mst_hold *hold = mst_hold_for_workload(d, workload);
         (void)mst_hold_claim(hold, MST_LAYER_CREATION);
         hold->cause = hold->short_cause = w.failure;

@@ -15,7 +15,7 @@
 static bool has_group(const struct mst_plan *plan)
 {
     const struct mst_pod_set *set = &plan->sets.v[0];
-    return set->objects[MST_SET_FOREIGN_GROUP] ||
+    return (set->objects[MST_SET_FOREIGN_GROUP] && !set->only_queued) || set->blocked.n ||
            (set->assigns_group &&
             (!set->objects[MST_SET_PARENT] || mst_value_at(plan->owner, "spec.scheduling")));
 }

@@ -81,6 +81,35 @@ const struct mst_object *mst_own_group(struct mst_advisor *a, uint32_t group,
     return entry.object;
 }
 
+/* A template in a Workload that the user wrote, from which the Job controller made the group. */
+struct group_template {
+    struct mst_str object, path;    /* absent: the group has another origin */
+    const struct mst_value *source; /* NULL: the input lacks the Workload */
+};
+
+static struct group_template template_of(struct mst_advisor *a, uint32_t group)
+{
+    const struct mst_group_row *g = &a->cluster->groups.v[group];
+    const struct mst_object *object =
+        mst_advisor_find(a, MST_KIND_POD_GROUP, g->ns, g->name).object;
+    /* A Workload that the Job controller has made is a second owner of the group. */
+    if (g->composite || !object || !g->workload.n || object->u.meta.owners.n != 1 ||
+        !mst_str_is(object->u.meta.owners.v->kind, "Job"))
+        return (struct group_template){ 0 };
+    const struct mst_str name = object->u.group.spec.workload_template;
+    const struct mst_object *workload =
+        mst_advisor_find(a, MST_KIND_WORKLOAD, g->ns, g->workload).object;
+    if (workload && mst_controlling_owner(&workload->u.meta))
+        return (struct group_template){ 0 };
+    struct group_template t = {
+        .object = MST_ADVICE(a, "workloads.scheduling.k8s.io/%.*s", MST_ARG(g->workload)),
+        .source = workload ? mst_workload_template(workload->source, name) : NULL,
+    };
+    t.path = t.source ? mst_value_path(workload->source, t.source, &a->arena)
+                      : MST_ADVICE(a, "spec.podGroupTemplates[name=%.*s]", MST_ARG(name));
+    return t;
+}
+
 /* The workload of a group's pods, from its plan or from the object that gangs are inferred from. */
 struct workload {
     const struct mst_template *template; /* NULL: the group has no pending pod */
@@ -198,6 +227,13 @@ struct mst_minimum mst_advisor_minimum(struct mst_advisor *a, uint32_t group)
         m.resource = m.object;
         return m;
     }
+    const struct group_template t = template_of(a, group);
+    if (t.object.n) {
+        m.object = t.object;
+        m.path = MST_ADVICE(a, "%.*s.schedulingPolicy.gang.minCount", MST_ARG(t.path));
+        m.resource = t.source ? t.object : MST_STR_NONE;
+        return m;
+    }
     const struct workload w = workload_of(a, group);
     const struct mst_object *pod = w.template ? w.template->entry.object : NULL;
     if (pod && mst_label_text(a->syms, &pod->u.meta, MIN_LABEL).n) {
@@ -296,6 +332,12 @@ struct mst_field mst_topology_field(struct mst_advisor *a, uint32_t group, mst_s
         f.path = path_of_text(a, own->source, text);
     if (f.path.n)
         return f;
+    const struct group_template t = template_of(a, group);
+    if (t.object.n && g->owns_required) {
+        f.object = t.object;
+        f.path = MST_ADVICE(a, "%.*s.schedulingConstraints.topology[0].key", MST_ARG(t.path));
+        return f;
+    }
     const struct workload w = workload_of(a, group);
     f.object = w.object;
     f.path = path_of_text(a, w.source, text);

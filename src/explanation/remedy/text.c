@@ -97,12 +97,27 @@ void mst_command_end(struct mst_writing *w, const char *flags)
     mst_vec_push(&w->commands, mst_arena_str(w->arena, mst_buf_span(&w->command)));
 }
 
+/* A merge patch would replace a whole list. */
+static void end_with_json_patch(struct mst_writing *w, const char *path, const char *json)
+{
+    mst_buf_text(&w->command, " --type=json -p '[{\"op\":\"replace\",\"path\":\"/");
+    for (; *path; path++)
+        if (*path != ']')
+            mst_buf_char(&w->command, (char)(*path == '.' || *path == '[' ? '/' : *path));
+    mst_buf_printf(&w->command, "\",\"value\":%s}]", json);
+    mst_command_end(w, "'");
+}
+
 void mst_command_patch(struct mst_writing *w, struct mst_str ns, struct mst_str object,
                        const char *path, const char *json)
 {
     uint32_t depth = 0;
     mst_command_begin(w, "patch", ns);
     mst_shell_word(&w->command, object);
+    if (strchr(path, '[')) {
+        end_with_json_patch(w, path, json);
+        return;
+    }
     mst_buf_text(&w->command, " --type=merge -p '");
     for (; *path; depth++) {
         const struct mst_str step = mst_path_next(&path);

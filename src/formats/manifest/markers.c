@@ -292,7 +292,8 @@ static struct mst_inference inference_of(const struct check *c, const struct mst
 static bool declares_gang(const struct mst_pod_set *set)
 {
     const struct mst_value *group = set->objects[MST_SET_GROUP];
-    return mst_template_names_gang(set->pod) || set->objects[MST_SET_FOREIGN_GROUP] ||
+    const bool foreign = mst_template_names_gang(set->pod) || set->objects[MST_SET_FOREIGN_GROUP];
+    return (foreign && !set->only_queued) || set->blocked.n ||
            mst_value_at(set->template, "spec.schedulingGroup") ||
            mst_value_at(group, "spec.schedulingPolicy.gang") ||
            mst_value_at(group, "spec.schedulingConstraints");

@@ -331,6 +331,25 @@ static void add_channels(struct reading *r)
     mst_vec_done(&r->compute_domains);
 }
 
+/* The planners do the same for the pods of workloads. */
+static void add_queue_groups(struct reading *r)
+{
+    struct mst_scenario *s = r->scenario;
+    r->served = false;
+    for (uint32_t i = 0, given = s->docs.n; i < given; i++) {
+        struct mst_scenario_doc *doc = &s->docs.v[i];
+        if (doc->object.kind != MST_KIND_POD || doc->origin != MST_DOC_WRITTEN)
+            continue;
+        const struct mst_value *group = mst_pod_join_queue(&r->api, &doc->object);
+        if (!group)
+            continue;
+        MST_AUTO(mst_buf) text = { 0 };
+        mst_jw_value(&(struct mst_json_writer){ .out = &text }, group);
+        r->file = r->diags->file = MST_STR("(the PodGroup of a pod)");
+        read_json(r, mst_arena_str(&s->arena, mst_buf_span(&text)));
+    }
+}
+
 /* ---- priority classes, duplicates ---- */
 
 static void note_class(struct mst_scenario *scenario, const struct mst_scenario_doc *doc)
@@ -614,6 +633,8 @@ bool mst_scenario_load(struct mst_scenario *scenario, struct mst_syms *syms,
     const uint32_t given = scenario->docs.n;
     for (uint32_t i = 0; i < given; i++)
         fill_in(scenario, &scenario->docs.v[i], i); /* its label needs the namespace */
+    if (!scenario->no_expand)
+        add_queue_groups(&r);
     add_namespaces(&r);
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         struct mst_scenario_doc *doc = &scenario->docs.v[i];

@@ -210,6 +210,24 @@ static bool take_event(struct mst_scenario *scenario, const struct mst_other_doc
     return true;
 }
 
+/* The condition also counts for the owner of a Job, whose plan replaces the Job's own. */
+static void take_blocked(struct mst_scenario *scenario, const struct mst_other_doc *doc,
+                         struct mst_str ns, struct mst_str name)
+{
+    const struct mst_value *condition = mst_job_blocked_condition(doc->source);
+    if (!condition || origin_of(doc) == MST_DOC_WRITTEN || mst_workload_has_ended(doc->source))
+        return;
+    mst_vec_push(&scenario->failed_creates,
+                 ((struct mst_failure_event){ .ns = mst_sym_of(scenario->syms, ns),
+                                              .kind = MST_STR("Job"),
+                                              .name = name,
+                                              .uid = mst_value_text(doc->source, "metadata.uid"),
+                                              .reason = mst_value_text(condition, "reason"),
+                                              .message = mst_value_text(condition, "message"),
+                                              .said = MST_SAID_CONDITION,
+                                              .at_s = INT64_MAX })); /* It holds now. */
+}
+
 static void count_ignored(struct mst_scenario *scenario, struct mst_str kind)
 {
     uint64_t count = 0;
@@ -257,6 +275,8 @@ bool mst_workloads_take(struct mst_scenario *scenario, struct mst_api *api,
         mst_str_is(doc->kind, "ConfigMap") && mst_str_is(name, MST_AUTOSCALER_STATUS_NAME);
     scenario->has_autoscaler_status |= autoscaler_status;
     (void)mst_evidence_add_condition(&scenario->evidence, scenario->syms, doc->kind, doc->source);
+    if (mst_str_is(doc->kind, "Job"))
+        take_blocked(scenario, doc, ns, name);
     const bool creates_pods = !kind && !mst_word_in(doc->kind, passive) &&
                               (mst_word_in(doc->kind, active) || has_pod_spec(doc->source) ||
                                requests_resources(doc->source));
@@ -414,14 +434,28 @@ static void identify(struct mst_scenario *scenario, struct mst_workload_doc *w,
 
 struct workload_index {
     struct mst_scenario *scenario;
-    MST_VEC(const struct mst_object *) objects;
+    struct mst_diags *diags;
+    MST_VEC(uint32_t) docs; /* the Workloads among the scenario's */
+    struct mst_map names;   /* "ns/name" to the index of its first version */
 };
+
+static struct mst_str key_of(const struct workload_index *index, mst_sym ns, struct mst_str name,
+                             struct mst_buf *key)
+{
+    mst_buf_printf(key, "%s/%.*s", mst_sym_str(index->scenario->syms, ns).p, MST_ARG(name));
+    return mst_buf_span(key);
+}
 
 static void add_native_workload(struct workload_index *index, const struct mst_scenario_doc *doc,
                                 bool warn, struct mst_diags *diags)
 {
     const struct mst_meta *meta = &doc->object.u.meta;
-    mst_vec_push(&index->objects, &doc->object);
+    const uint32_t at = (uint32_t)(doc - index->scenario->docs.v);
+    MST_AUTO(mst_buf) key = { 0 };
+    if (!doc->update) {
+        mst_vec_push(&index->docs, at);
+        mst_map_set(&index->names, key_of(index, meta->namespace_, meta->name, &key), at);
+    }
     for (uint32_t i = 0; i < meta->annotations.n && warn; i++) {
         if (!mst_str_has_prefix(meta->annotations.v[i].key, "scheduling.muster/topology-"))
             continue;
@@ -434,16 +468,43 @@ static void add_native_workload(struct workload_index *index, const struct mst_s
     }
 }
 
-static const struct mst_value *find_workload(void *ctx, mst_sym ns, const struct mst_owner *owner)
+/* Returns UINT32_MAX if there is none. */
+static uint32_t first_version(const struct workload_index *index, struct mst_workload_query query)
+{
+    MST_AUTO(mst_buf) key = { 0 };
+    uint64_t at;
+    if (query.name.n)
+        return mst_map_get(&index->names, key_of(index, query.ns, query.name, &key), &at)
+                   ? (uint32_t)at
+                   : UINT32_MAX;
+    MST_EACH_ITEM (doc, index->docs) {
+        const struct mst_workload *w = &index->scenario->docs.v[*doc].object.u.workload;
+        if (w->meta.namespace_ == query.ns &&
+            mst_str_eq(w->controller_kind, query.controller->kind) &&
+            mst_str_eq(w->controller_name, query.controller->name))
+            return *doc;
+    }
+    return UINT32_MAX;
+}
+
+/* A plan is made once, so it gets the version that exists when its workload arrives. */
+static const struct mst_value *find_workload(void *ctx, struct mst_workload_query query)
 {
     const struct workload_index *index = ctx;
-    for (uint32_t i = 0; i < index->objects.n; i++) {
-        const struct mst_workload *w = &index->objects.v[i]->u.workload;
-        if (w->meta.namespace_ == ns && mst_str_eq(w->controller_kind, owner->kind) &&
-            mst_str_eq(w->controller_name, owner->name))
-            return index->objects.v[i]->source;
+    const struct mst_scenario *s = index->scenario;
+    const struct mst_value *found = NULL;
+    for (uint32_t at = first_version(index, query); at != UINT32_MAX; at = s->docs.v[at].next) {
+        const struct mst_scenario_doc *doc = &s->docs.v[at];
+        if (doc->arrive_ns > s->admits_ns) {
+            mst_diag_add(index->diags, MST_DIAG_WARNING, NULL,
+                         "the Workload %.*s is read when the Job arrives, and its later versions "
+                         "are not followed; repeat the Job with the same arrive-at",
+                         MST_ARG(doc->object.u.meta.name));
+            break;
+        }
+        found = doc->delete_ns > s->admits_ns ? doc->object.source : NULL;
     }
-    return NULL;
+    return found;
 }
 
 static bool find_class(void *ctx, struct mst_str name, struct mst_class_ref *out)
@@ -546,10 +607,9 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
     index_kai_queues(scenario);
     choose_lease(scenario);
     const struct mst_behaviour behaviour = mst_behaviour_of(scenario->api.upstream);
-    struct workload_index index = { .scenario = scenario };
+    struct workload_index index = { .scenario = scenario, .diags = diags };
     struct mst_plan_options options = { .groups = gates->on[MST_GATE_GenericWorkload],
                                         .job_groups = gates->on[MST_GATE_WorkloadWithJob],
-                                        .group_owned_jobs = behaviour.group_owned_jobs,
                                         .infer_gangs = behaviour.infer_gangs,
                                         .find_workload = find_workload,
                                         .find_class = find_class,
@@ -572,5 +632,6 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
     mst_assumptions_make(scenario, diags);
     offer_runtimes(scenario, &options);
     plan_all(scenario, &options, diags);
-    mst_vec_done(&index.objects);
+    mst_vec_done(&index.docs);
+    mst_map_done(&index.names);
 }

@@ -370,8 +370,7 @@ bool mst_plan_make(struct mst_plan *plan, struct mst_api *api,
     plan->finished = mst_workload_has_ended(plan->source);
     if (p.spec)
         plan->kind->plan(&p);
-    mst_plan_volcano_annotation(&p);
-    mst_plan_kai_annotation(&p);
+    mst_plan_groupers(&p);
     plan->sets.n = p.failed ? 0 : p.drafts.n;
     plan->sets.v = MST_NEW_N(p.arena, struct mst_pod_set, plan->sets.n);
     for (uint32_t i = 0; i < plan->sets.n; i++) {

@@ -149,7 +149,10 @@ struct mst_pod_set {
     bool ordered;                 /* one at a time, each after the previous one has a node */
     bool await_removal;           /* a terminating pod is not replaced yet */
     bool assigns_group;           /* the controller, not the template, names the PodGroup */
+    bool group_of_job;            /* The Job controller deletes that group on suspension. */
     const char *group_annotation; /* names the set's foreign group; may be NULL */
+    bool only_queued;             /* That group gives the pods a Queue, but asks for no gang. */
+    struct mst_str blocked;       /* why the Job controller creates no pods; may be absent */
     /* When a pod is lost, these sets of the plan lose all of theirs. */
     uint32_t restart_first, restart_count;
     bool restarts_on_crash; /* so they do when a container restarts */
@@ -198,14 +201,20 @@ struct mst_training_runtime {
     struct mst_str name, file;
 };
 
+/* A Workload of scheduling.k8s.io: by its name, or else by its controllerRef. */
+struct mst_workload_query {
+    mst_sym ns;
+    struct mst_str name;
+    const struct mst_owner *controller;
+};
+
 struct mst_plan_options {
-    bool groups;           /* gate GenericWorkload */
-    bool job_groups;       /* gate WorkloadWithJob */
-    bool group_owned_jobs; /* see behaviour.def */
-    bool infer_gangs;      /* see behaviour.def */
-    int64_t now_s;         /* names the run of a CronJob */
-    /* The manifest of the Workload whose controllerRef is `owner`, or NULL. */
-    const struct mst_value *(*find_workload)(void *ctx, mst_sym ns, const struct mst_owner *owner);
+    bool groups;      /* gate GenericWorkload */
+    bool job_groups;  /* gate WorkloadWithJob */
+    bool infer_gangs; /* see behaviour.def */
+    int64_t now_s;    /* names the run of a CronJob */
+    /* Returns its manifest, or NULL. */
+    const struct mst_value *(*find_workload)(void *ctx, struct mst_workload_query query);
     mst_class_lookup *find_class;
     void *ctx;
     MST_LIST(struct mst_training_runtime) runtimes; /* a later one replaces an earlier one */
@@ -217,6 +226,19 @@ struct mst_plan_options {
  */
 bool mst_plan_make(struct mst_plan *plan, struct mst_api *api,
                    const struct mst_plan_options *options);
+
+/* Returns a Job's condition SchedulingBlocked if that is true, else NULL. */
+const struct mst_value *mst_job_blocked_condition(const struct mst_value *job);
+#define MST_REASON_NO_WORKLOAD "SchedulingDependencyNotFound"
+/* Returns the template of a Workload that a Job of this annotation gets, or NULL. */
+const struct mst_value *mst_workload_template(const struct mst_value *workload,
+                                              struct mst_str name);
+
+/*
+ * Returns the PodGroup that the controller of KAI or Volcano makes for a pod that names a Queue,
+ * and marks the pod as its member. Any other pod stays as it is, and the result is NULL.
+ */
+const struct mst_value *mst_pod_join_queue(struct mst_api *api, struct mst_object *pod);
 
 /* The path to a value in the plan's root or source; "" if it is in neither. */
 struct mst_str mst_plan_path(const struct mst_plan *plan, const struct mst_value *v,

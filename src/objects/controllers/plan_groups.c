@@ -3,12 +3,10 @@
  *
  * A template's schedulingGroup comes before spec.scheduling, and that before an inferred gang.
  *
- * Kubernetes v1.37 gives no group to an owned Job, such as a CronJob's, unless it names a template
- * of its owner's Workload. It gives no pods to a Job whose group is invalid. muster deviates: an
- * owned Job with spec.scheduling gets a group, and a name is cut to 57 characters, both as on
- * v1.38. A Job with a dot in its name or a system PriorityClass gets plain pods. A named template
- * may lie in a composite, a missing one is an error, and two Jobs that name the same one get a
- * group each.
+ * Kubernetes v1.38 refuses a Job with group-template-name but without workload-name. muster accepts
+ * it if it has an owner, as v1.37 does, and finds the Workload by its controllerRef.
+ *
+ * Source: kubernetes v1.38 pkg/controller/job/job_scheduling_manager.go.
  */
 #include "adapters/adapters.h"
 #include "adapters/inference.h"
@@ -18,8 +16,10 @@
 #define GROUP_VERSION "scheduling.k8s.io/v1beta1"
 #define SCHEDULING_FIELDS "schedulingPolicy schedulingConstraints disruptionMode resourceClaims"
 #define MIN_COUNT "schedulingPolicy.gang.minCount"
+#define WORKLOAD_NAME "scheduling.k8s.io/workload-name"
+#define TEMPLATE_NAME "scheduling.k8s.io/group-template-name"
 
-enum { TEMPLATE_PREFIX_MAX = 57, WORKLOAD_PREFIX_MAX = 178 };
+enum { TEMPLATE_PREFIX_MAX = 57, OBJECT_NAME_MAX = 253 };
 
 static struct mst_str priority_class(struct mst_planner *p, const struct mst_draft *draft)
 {
@@ -58,21 +58,27 @@ static void join(struct mst_planner *p, struct mst_draft *draft, const struct ms
         mst_value_text(group, "metadata.name");
 }
 
-/* A Job's PodGroup from a template of a Workload. `salt` goes into the hash of its name. */
+/* Returns "PREFIX-SUFFIX", with the prefix cut to fit an object's name. */
+static struct mst_str object_name(struct mst_planner *p, struct mst_str prefix,
+                                  struct mst_str suffix)
+{
+    const size_t room = OBJECT_NAME_MAX - 1 - MST_MIN(suffix.n, (size_t)OBJECT_NAME_MAX - 1);
+    prefix.n = MST_MIN(prefix.n, room);
+    return mst_arena_printf(p->arena, "%.*s-%.*s", MST_ARG(prefix), MST_ARG(suffix));
+}
+
+/* A Job's PodGroup from a template of a Workload. */
 static struct mst_doc *instantiate(struct mst_planner *p, const struct mst_job *job,
-                                   struct mst_str workload, const struct mst_value *template,
-                                   struct mst_str salt)
+                                   struct mst_str workload, const struct mst_value *template)
 {
     struct mst_arena *a = &p->scratch;
     const struct mst_str name = mst_plan_text(p, template, "name");
     const struct mst_str hash =
-        mst_plan_hash(p, mst_arena_printf(a, "%.*s%.*s%.*s", MST_ARG(workload), MST_ARG(name),
-                                          MST_ARG(salt)));
+        mst_plan_hash(p, mst_arena_printf(a, "%.*s%c%.*s%c%.*s", MST_ARG(workload), 0,
+                                          MST_ARG(name), 0, MST_ARG(job->id.uid)));
+    const struct mst_str suffix = mst_arena_printf(a, "%.*s-%.*s", MST_ARG(name), MST_ARG(hash));
     const struct mst_owner id =
-        mst_plan_child(p, GROUP_VERSION, "PodGroup",
-                       mst_arena_printf(p->arena, "%.*s-%.*s-%.*s",
-                                        (int)MST_MIN(workload.n, (size_t)WORKLOAD_PREFIX_MAX),
-                                        workload.p, MST_ARG(name), MST_ARG(hash)));
+        mst_plan_child(p, GROUP_VERSION, "PodGroup", object_name(p, workload, suffix));
     struct mst_doc *group = mst_manifest_new(a, &id, p->ns, &job->id);
     struct mst_doc *spec = mst_doc_at(a, group, "spec", MST_OBJECT);
     mst_doc_at(a, spec, "workloadRef.workloadName", MST_STRING)->text = workload;
@@ -82,82 +88,116 @@ static struct mst_doc *instantiate(struct mst_planner *p, const struct mst_job *
     return group;
 }
 
+/* A template's name is a DNS label. */
+static struct mst_str template_name(struct mst_planner *p, struct mst_str job)
+{
+    MST_AUTO(mst_buf) name = { 0 };
+    for (size_t i = 0; i < job.n && i < TEMPLATE_PREFIX_MAX; i++)
+        mst_buf_char(&name, (char)(job.p[i] == '.' ? '-' : job.p[i]));
+    return mst_arena_printf(p->arena, "%.*s-pgt-0", MST_ARG(name));
+}
+
 static void plan_own_workload(struct mst_planner *p, const struct mst_job *job,
                               struct mst_draft *draft, const struct mst_value *scheduling)
 {
     struct mst_arena *a = &p->scratch;
-    struct mst_str prefix = job->id.name;
     const struct mst_str hash =
         mst_plan_hash(p, mst_arena_printf(a, "(types.UID)%.*s", MST_ARG(job->id.uid)));
     const struct mst_owner id =
-        mst_plan_child(p, GROUP_VERSION, "Workload",
-                       mst_arena_printf(p->arena, "%.*s-%.*s", MST_ARG(prefix), MST_ARG(hash)));
+        mst_plan_child(p, GROUP_VERSION, "Workload", object_name(p, job->id.name, hash));
     struct mst_doc *workload = mst_manifest_new(a, &id, p->ns, &job->id);
     const struct mst_var vars[] = { { "name", job->id.name }, { 0 } };
     mst_pattern_apply(a, mst_doc_at(a, workload, "spec.controllerRef", MST_OBJECT),
                       "apiGroup=batch,kind=Job,name={name}", vars);
     struct mst_doc *template =
         mst_doc_append(a, mst_doc_at(a, workload, "spec.podGroupTemplates", MST_ARRAY), MST_OBJECT);
-    if (p->options->group_owned_jobs)
-        prefix.n = MST_MIN(prefix.n, (size_t)TEMPLATE_PREFIX_MAX);
-    mst_doc_set_str(a, template, "name", mst_arena_printf(p->arena, "%.*s-pgt-0", MST_ARG(prefix)));
+    mst_doc_set_str(a, template, "name", template_name(p, job->id.name));
     const bool gang = mst_plan_get(p, scheduling, "schedulingPolicy.gang", MST_OBJECT);
     compile(p, template, scheduling, gang ? MST_MAX(draft->set.parallelism, 1U) : 0,
             priority_class(p, draft));
     draft->set.objects[MST_SET_PARENT] = mst_doc_tape(workload, p->arena);
-    struct mst_doc *group = instantiate(p, job, id.name, mst_doc_tape(template, a), MST_STR(""));
+    struct mst_doc *group = instantiate(p, job, id.name, mst_doc_tape(template, a));
     mst_manifest_own(a, group, &id, false);
     join(p, draft, mst_doc_tape(group, p->arena));
 }
 
-/* An empty name selects the first template. `nested`: also those inside composite templates. */
-static const struct mst_value *find_template(const struct mst_value *workload, struct mst_str name,
-                                             bool nested)
+/* The Job controller does not look inside composite templates. */
+const struct mst_value *mst_workload_template(const struct mst_value *workload, struct mst_str name)
 {
-    const struct mst_value *flat = mst_value_at(workload, "spec.podGroupTemplates");
-    for (uint32_t i = 0; workload && i < workload->span; i++) {
-        const struct mst_value *list = mst_value_get(workload + i, "podGroupTemplates");
-        if (!list || list->type != MST_ARRAY || (!nested && list != flat))
-            continue;
-        MST_EACH_ELEMENT (template, list)
-            if (!name.n || mst_str_eq(mst_value_text(template, "name"), name))
-                return template;
-    }
+    const struct mst_value *list = mst_value_at(workload, "spec.podGroupTemplates");
+    if (!list || list->type != MST_ARRAY)
+        return NULL;
+    MST_EACH_ELEMENT (template, list)
+        if (!name.n || mst_str_eq(mst_value_text(template, "name"), name)) /* v1.37: the first */
+            return template;
     return NULL;
 }
 
-static void plan_delegated(struct mst_planner *p, const struct mst_job *job,
-                           struct mst_draft *draft, struct mst_str name)
+const struct mst_value *mst_job_blocked_condition(const struct mst_value *job)
 {
-    const struct mst_plan_options *o = p->options;
-    const struct mst_value *workload =
-        o->find_workload(o->ctx, p->plan->head.meta.namespace_, job->parent);
-    const struct mst_value *template = find_template(workload, name, o->group_owned_jobs);
+    const struct mst_value *conditions = mst_value_at(job, "status.conditions");
+    if (!conditions || conditions->type != MST_ARRAY)
+        return NULL;
+    MST_EACH_ELEMENT (c, conditions)
+        if (mst_str_is(mst_value_text(c, "type"), "SchedulingBlocked") &&
+            mst_str_is(mst_value_text(c, "status"), "True"))
+            return c;
+    return NULL;
+}
+
+/* `workload` is NULL if the input lacks it, and otherwise lacks the template. */
+static void lack_template(struct mst_planner *p, const struct mst_job *job, struct mst_draft *draft,
+                          const struct mst_value *workload)
+{
+    const struct mst_str name = mst_manifest_annotation(job->manifest, WORKLOAD_NAME);
+    const struct mst_str template = mst_manifest_annotation(job->manifest, TEMPLATE_NAME);
+    if (p->plan->head.meta.resource_version.n) { /* Dumps seldom include Workloads. */
+        if (!draft->set.blocked.n && !mst_plan_is_repeat(p, draft))
+            mst_plan_warn(p, mst_value_at(job->manifest, "metadata.annotations"),
+                          "its PodGroup is not simulated; add the Workload with the template that "
+                          "it names to the input");
+    } else if (!name.n) {
+        mst_plan_fail(p, job->manifest, "metadata.annotations",
+                      mst_arena_printf(&p->scratch,
+                                       "no Workload with controllerRef %.*s/%.*s has a PodGroup "
+                                       "template \"%.*s\"; add it to the input",
+                                       MST_ARG(job->parent->kind), MST_ARG(job->parent->name),
+                                       MST_ARG(template)));
+    } else if (workload) {
+        draft->set.blocked =
+            mst_arena_printf(p->arena,
+                             "the Workload %.*s/%.*s has no \"%.*s\" in spec.podGroupTemplates",
+                             MST_ARG(p->ns), MST_ARG(name), MST_ARG(template));
+    } else {
+        draft->set.blocked = mst_arena_printf(p->arena, "the Workload %.*s/%.*s does not exist",
+                                              MST_ARG(p->ns), MST_ARG(name));
+    }
+}
+
+static void plan_delegated(struct mst_planner *p, const struct mst_job *job,
+                           struct mst_draft *draft)
+{
+    const struct mst_workload_query query = { p->plan->head.meta.namespace_,
+                                              mst_manifest_annotation(job->manifest, WORKLOAD_NAME),
+                                              job->parent };
+    const struct mst_value *workload = p->options->find_workload(p->options->ctx, query);
+    const struct mst_value *template =
+        mst_workload_template(workload, mst_manifest_annotation(job->manifest, TEMPLATE_NAME));
     if (!template) {
-        /* Dumps seldom include Workloads; the pods in them name their group. */
-        if (o->group_owned_jobs && !p->plan->head.meta.resource_version.n)
-            mst_plan_fail(
-                p, job->manifest, "metadata.annotations",
-                mst_arena_printf(&p->scratch,
-                                 "no Workload with controllerRef %.*s/%.*s has a PodGroup "
-                                 "template \"%.*s\"; add it to the input",
-                                 MST_ARG(job->parent->kind), MST_ARG(job->parent->name),
-                                 MST_ARG(name)));
+        lack_template(p, job, draft, workload);
         return;
     }
-    struct mst_doc *group = instantiate(p, job, mst_plan_text(p, workload, "metadata.name"),
-                                        template, o->group_owned_jobs ? job->id.uid : MST_STR(""));
+    /* The input supplies what the condition misses. */
+    if (mst_str_is(mst_value_text(mst_job_blocked_condition(job->manifest), "reason"),
+                   MST_REASON_NO_WORKLOAD))
+        draft->set.blocked = MST_STR_NONE;
+    struct mst_doc *group =
+        instantiate(p, job, mst_plan_text(p, workload, "metadata.name"), template);
     const struct mst_str parent =
         mst_manifest_annotation(job->manifest, "scheduling.k8s.io/parent-compositepodgroup");
-    const struct mst_str alias =
-        mst_manifest_annotation(job->manifest, "scheduling.k8s.io/parent-composite-podgroup");
-    if (o->group_owned_jobs && (parent.n || alias.n)) {
-        if (parent.n && alias.n && !mst_str_eq(parent, alias))
-            mst_plan_fail(p, job->manifest, "metadata.annotations",
-                          MST_STR("parent-compositepodgroup and parent-composite-podgroup differ"));
+    if (parent.n)
         mst_doc_at(&p->scratch, group, "spec.parentCompositePodGroupName", MST_STRING)->text =
-            parent.n ? parent : alias;
-    }
+            parent;
     join(p, draft, mst_doc_tape(group, p->arena));
 }
 
@@ -177,44 +217,85 @@ static void validate(struct mst_planner *p, const struct mst_value *scheduling,
                               "the Basic scheduling policy"));
 }
 
+/* A server checks the pair even without the gate WorkloadWithJob. */
+static void validate_annotations(struct mst_planner *p, const struct mst_job *job)
+{
+    const struct mst_str workload = mst_manifest_annotation(job->manifest, WORKLOAD_NAME);
+    const struct mst_str template = mst_manifest_annotation(job->manifest, TEMPLATE_NAME);
+    const bool may_have_neither = !workload.p && (!template.p || job->parent);
+    if (may_have_neither || (workload.n && template.n))
+        return;
+    mst_plan_fail(p, job->manifest, "metadata.annotations",
+                  mst_arena_printf(&p->scratch,
+                                   "Required value: set %s too, since a Job names both a Workload "
+                                   "and one of its templates",
+                                   workload.n ? TEMPLATE_NAME : WORKLOAD_NAME));
+}
+
+static void validate_job_scheduling(struct mst_planner *p, const struct mst_job *job,
+                                    const struct mst_draft *draft,
+                                    const struct mst_value *scheduling)
+{
+    if (mst_manifest_annotation(job->manifest, TEMPLATE_NAME).p)
+        mst_plan_fail(p, scheduling, NULL,
+                      MST_STR("Invalid value: must not be set together with the " TEMPLATE_NAME
+                              " annotation; state the policy in the Workload"));
+    if (mst_value_at(draft->set.template, "spec.schedulingGroup"))
+        mst_plan_fail(p, scheduling, NULL,
+                      MST_STR("Invalid value: must not be set together with "
+                              "template.spec.schedulingGroup; state the policy in that PodGroup"));
+    validate(p, scheduling, draft->set.parallelism, "parallelism");
+}
+
+static void plan_job_objects(struct mst_planner *p, const struct mst_job *job,
+                             struct mst_draft *draft, const struct mst_value *scheduling)
+{
+    const bool delegated = mst_manifest_annotation(job->manifest, WORKLOAD_NAME).n ||
+                           (job->parent && mst_manifest_annotation(job->manifest, TEMPLATE_NAME).p);
+    /* Its basic PodGroup would stay empty: the adapted gang takes the pods. */
+    const bool adapted = p->options->infer_gangs && mst_template_names_gang(draft->set.template);
+    if (delegated)
+        plan_delegated(p, job, draft);
+    else if (scheduling || !(job->parent || adapted))
+        plan_own_workload(p, job, draft, scheduling);
+    draft->set.group_of_job = draft->set.assigns_group;
+}
+
 void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct mst_draft *draft)
 {
-    const struct mst_plan_options *o = p->options;
+    const bool gate = p->options->job_groups, stored = p->plan->head.meta.resource_version.n;
     const struct mst_value *scheduling =
         mst_plan_get(p, job->manifest, "spec.scheduling", MST_OBJECT);
-    const struct mst_str template =
-        mst_manifest_annotation(job->manifest, "scheduling.k8s.io/group-template-name");
-    /* No valid PodGroup exists for such a Job; it runs on every cluster without the alpha gate. */
-    const bool ungroupable = memchr(job->id.name.p, '.', job->id.name.n) ||
-                             mst_str_has_prefix(priority_class(p, draft), "system-");
-    /* Its basic PodGroup would stay empty: the adapted gang takes the pods. */
-    const bool adapted = mst_template_names_gang(draft->set.template);
-    const char *ignored = NULL;
-    if (o->job_groups && !p->plan->head.meta.resource_version.n)
-        validate(p, scheduling, draft->set.parallelism, "parallelism");
-    if (!o->job_groups)
-        ignored = "feature gate WorkloadWithJob is off";
-    else if (mst_value_at(draft->set.template, "spec.schedulingGroup"))
-        ignored = "the pod template sets schedulingGroup";
-    else if (job->parent && template.p)
-        plan_delegated(p, job, draft, template);
-    else if (job->parent && !(scheduling && o->group_owned_jobs))
-        ignored = "Kubernetes v1.37 creates no PodGroup for a Job that has a controller";
-    else if (scheduling || !(ungroupable || adapted) || !o->group_owned_jobs)
-        plan_own_workload(p, job, draft, scheduling);
-    if (!scheduling || mst_plan_is_repeat(p, draft))
+    const bool has_group = mst_value_at(draft->set.template, "spec.schedulingGroup");
+    if (stored) /* The cluster's gate is on, whatever that of this run says. */
+        draft->set.blocked = mst_value_text(mst_job_blocked_condition(job->manifest), "message");
+    else
+        validate_annotations(p, job);
+    if (gate && scheduling && !stored)
+        validate_job_scheduling(p, job, draft, scheduling);
+    if (p->failed)
+        return;
+    if (gate && !has_group)
+        plan_job_objects(p, job, draft, scheduling);
+    if (mst_plan_is_repeat(p, draft))
+        return;
+    if (!gate && mst_manifest_annotation(job->manifest, WORKLOAD_NAME).n)
+        mst_plan_warn(p, mst_value_at(job->manifest, "metadata.annotations"),
+                      "the Workload that it names is ignored: feature gate WorkloadWithJob is off");
+    if (!scheduling)
         return;
     mst_plan_fields(p, scheduling, SCHEDULING_FIELDS);
-    if (ignored)
+    if (!gate || has_group)
         mst_diag_add(p->api->diags, MST_DIAG_WARNING, scheduling, "spec.scheduling is ignored: %s",
-                     ignored);
+                     gate ? "the pod template sets schedulingGroup"
+                          : "feature gate WorkloadWithJob is off");
 }
 
 bool mst_plan_names_group(const struct mst_draft *draft)
 {
     const struct mst_value *template = draft->set.template;
-    return draft->set.assigns_group || mst_value_at(template, "spec.schedulingGroup") ||
-           mst_template_names_gang(template);
+    return draft->set.assigns_group || draft->set.blocked.n ||
+           mst_value_at(template, "spec.schedulingGroup") || mst_template_names_gang(template);
 }
 
 /* The members of a PodGroup must agree on priority and scheduler. */
@@ -222,7 +303,6 @@ static bool can_share_group(struct mst_planner *p, const struct mst_draft *a,
                             const struct mst_draft *b)
 {
     return mst_str_eq(priority_class(p, a), priority_class(p, b)) &&
-           !mst_str_has_prefix(priority_class(p, a), "system-") &&
            mst_str_eq(mst_plan_text(p, a->set.template, "spec.schedulerName"),
                       mst_plan_text(p, b->set.template, "spec.schedulerName"));
 }
@@ -241,7 +321,7 @@ void mst_plan_gang(struct mst_planner *p, struct mst_gang gang)
             if (gang.first == 0)
                 mst_diag_add(p->api->diags, MST_DIAG_WARNING, draft->set.template,
                              "not scheduled as a gang: the pod templates need one schedulerName "
-                             "and one priorityClassName that is no system class");
+                             "and one priorityClassName");
             return;
         }
     }
@@ -266,10 +346,9 @@ void mst_plan_deployment_group(struct mst_planner *p, const struct mst_draft *dr
     const struct mst_value *scheduling = mst_plan_get(p, p->spec, "scheduling", MST_OBJECT);
     if (!scheduling || p->failed)
         return;
-    if (!p->options->groups || !p->options->group_owned_jobs) {
-        mst_diag_add(
-            p->api->diags, MST_DIAG_WARNING, scheduling,
-            "spec.scheduling is ignored: it needs profile muster and gate GenericWorkload");
+    if (!p->options->groups) {
+        mst_diag_add(p->api->diags, MST_DIAG_WARNING, scheduling,
+                     "spec.scheduling is ignored: feature gate GenericWorkload is off");
         return;
     }
     const bool gang = mst_plan_get(p, scheduling, "schedulingPolicy.gang", MST_OBJECT);
@@ -352,13 +431,14 @@ void mst_plan_foreign_annotate(struct mst_planner *p, const struct mst_group_dra
     copy_annotations(p, group->manifest, p->plan->source);
 }
 
-void mst_plan_foreign_join(struct mst_planner *p, const struct mst_group_draft *group)
+void mst_plan_foreign_join_sets(struct mst_planner *p, const struct mst_group_draft *group,
+                                uint32_t first, uint32_t end)
 {
     struct mst_arena *a = &p->scratch;
     const char *label = systems[group->system].label;
     const char *annotation = systems[group->system].annotation;
     const struct mst_value *manifest = mst_doc_tape(group->manifest, p->arena);
-    for (uint32_t i = 0; i < p->drafts.n; i++) {
+    for (uint32_t i = first; i < end; i++) {
         struct mst_draft *draft = p->drafts.v[i];
         struct mst_doc *map =
             mst_doc_at(a, draft->pod, label ? "metadata.labels" : "metadata.annotations",
@@ -369,29 +449,7 @@ void mst_plan_foreign_join(struct mst_planner *p, const struct mst_group_draft *
     }
 }
 
-void mst_plan_kai_annotation(struct mst_planner *p)
+void mst_plan_foreign_join(struct mst_planner *p, const struct mst_group_draft *group)
 {
-    if (p->failed || p->drafts.n != 1 ||
-        mst_owner_kind(p->self.api_version, p->self.kind) != MST_KIND_JOB)
-        return;
-    const struct mst_value *job = p->plan->source, *template = p->drafts.v[0]->set.template;
-    const struct mst_str text = mst_manifest_annotation(job, MST_ANN_KAI_MINIMUM);
-    int64_t min;
-    if (!text.n || !mst_str_is(mst_value_text(template, "spec.schedulerName"), "kai-scheduler") ||
-        mst_manifest_annotation(template, systems[MST_GROUP_KAI].annotation).n)
-        return;
-    if (!mst_str_int64(text, &min) || min < 1 || min > INT32_MAX) {
-        mst_plan_warn(p, mst_value_at(job, "metadata.annotations"),
-                      "KAI's batch-min-member must be a count, such as \"4\"");
-        return;
-    }
-    const struct mst_group_draft group =
-        mst_plan_foreign_group(p, MST_GROUP_KAI,
-                               mst_arena_printf(p->arena, "pg-%.*s-%.*s", MST_ARG(p->self.name),
-                                                MST_ARG(p->self.uid)),
-                               (uint64_t)min);
-    const struct mst_value *queue =
-        mst_value_get(mst_value_at(job, "metadata.labels"), "kai.scheduler/queue");
-    mst_plan_foreign_text(p, &group, "queue", mst_value_text(queue, ""));
-    mst_plan_foreign_join(p, &group);
+    mst_plan_foreign_join_sets(p, group, 0, p->drafts.n);
 }

@@ -15,6 +15,8 @@
 #define MST_JOBSET_PREFIX "jobset.sigs.k8s.io/"
 #define MST_KUBEFLOW_PREFIX "training.kubeflow.org/"
 #define MST_VOLCANO_PREFIX "volcano.sh/"
+#define MST_ANN_VOLCANO_QUEUE "scheduling.volcano.sh/queue-name"
+#define MST_LABEL_KAI_QUEUE "kai.scheduler/queue"
 #define MST_VOLCANO_JOB_VERSION "batch.volcano.sh/v1alpha1"
 #define MST_STATEFUL_LABELS                                                                        \
     "statefulset.kubernetes.io/pod-name={pod},apps.kubernetes.io/pod-index={index}"
@@ -195,10 +197,8 @@ void mst_plan_gang(struct mst_planner *p, struct mst_gang gang);
 /* Plans the PodGroup that spec.scheduling asks for. `name` is that of the ReplicaSet. */
 void mst_plan_deployment_group(struct mst_planner *p, const struct mst_draft *draft,
                                struct mst_str name);
-/* Adds the PodGroup that Volcano's controller makes of a workload's group-min-member. */
-void mst_plan_volcano_annotation(struct mst_planner *p);
-/* Adds the PodGroup that KAI's podgrouper makes of a Job's batch-min-member. */
-void mst_plan_kai_annotation(struct mst_planner *p);
+/* Adds the PodGroups that Volcano's controller and KAI's podgrouper make for pods without one. */
+void mst_plan_groupers(struct mst_planner *p);
 /* Sets plan->owner: the workload itself, or the child `id` that its operator creates. */
 void mst_plan_owner(struct mst_planner *p, const struct mst_owner *id,
                     const struct mst_value *manifest);
@@ -224,6 +224,9 @@ void mst_plan_foreign_text(struct mst_planner *p, const struct mst_group_draft *
 void mst_plan_foreign_annotate(struct mst_planner *p, const struct mst_group_draft *group);
 /* Makes all sets its members. */
 void mst_plan_foreign_join(struct mst_planner *p, const struct mst_group_draft *group);
+/* The same for the sets from `first` to before `end`. */
+void mst_plan_foreign_join_sets(struct mst_planner *p, const struct mst_group_draft *group,
+                                uint32_t first, uint32_t end);
 /* The pods that the sets from `first` on run at once. */
 uint64_t mst_plan_pods(const struct mst_planner *p, uint32_t first);
 

@@ -14,6 +14,26 @@
 
 /* ---- the gang ---- */
 
+/* Returns the Queue that the operator writes into Volcano's PodGroup, if it makes that one. */
+static struct mst_str volcano_queue(struct mst_planner *p, const struct mst_value *policy)
+{
+    const struct mst_str queue = mst_plan_text(p, policy, "queue");
+    if (queue.n || !mst_str_is(p->self.kind, "MPIJob"))
+        return queue;
+    return mst_manifest_annotation(p->plan->source, MST_ANN_VOLCANO_QUEUE);
+}
+
+/* The operator sets its own scheduler's name in a template without one. */
+static bool may_use_volcano(struct mst_planner *p)
+{
+    MST_EACH_ITEM (draft, p->drafts) {
+        const struct mst_str name = mst_plan_text(p, (*draft)->set.template, "spec.schedulerName");
+        if (name.n && !mst_str_is(name, "volcano"))
+            return false;
+    }
+    return true;
+}
+
 /* All sets so far, or minAvailable of their pods. */
 static void kubeflow_gang(struct mst_planner *p)
 {
@@ -22,8 +42,10 @@ static void kubeflow_gang(struct mst_planner *p)
     const uint32_t min = mst_plan_count(p, policy, "minAvailable", 0);
     const struct mst_str class_name = mst_plan_text(p, policy, "priorityClass");
     mst_plan_owner(p, &p->self, p->plan->source);
-    /* The operators give that class to no pod, and of the PodGroups only to Volcano's. */
-    bool volcano = class_name.n && p->options->infer_gangs && !mst_value_at(p->spec, "scheduling");
+    /* The operators give class and queue to no pod, and of the PodGroups only to Volcano's. */
+    const struct mst_str queue = volcano_queue(p, policy);
+    const bool needs_volcano = class_name.n || (queue.n && may_use_volcano(p));
+    bool volcano = needs_volcano && p->options->infer_gangs && !mst_value_at(p->spec, "scheduling");
     for (uint32_t i = 0; i < p->drafts.n; i++)
         volcano &= !mst_plan_names_group(p->drafts.v[i]);
     if (!volcano) {
@@ -35,7 +57,7 @@ static void kubeflow_gang(struct mst_planner *p)
     const struct mst_group_draft group =
         mst_plan_foreign_group(p, MST_GROUP_VOLCANO, p->self.name, min ? min : mst_plan_pods(p, 0));
     mst_plan_foreign_text(p, &group, "priorityClassName", class_name);
-    mst_plan_foreign_text(p, &group, "queue", mst_plan_text(p, policy, "queue"));
+    mst_plan_foreign_text(p, &group, "queue", queue);
     mst_plan_foreign_join(p, &group);
 }
 

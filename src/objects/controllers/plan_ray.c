@@ -19,7 +19,6 @@
 #define VOLCANO_QUEUE MST_VOLCANO_PREFIX "queue-name"
 #define VOLCANO_MODE MST_VOLCANO_PREFIX "network-topology-mode"
 #define VOLCANO_TIER MST_VOLCANO_PREFIX "network-topology-highest-tier-allowed"
-#define KAI_QUEUE "kai.scheduler/queue"
 #define SUBMITTER MST_CONTAINER("ray-job-submitter", "500m", "200Mi", "1", "1Gi")
 
 enum { NAME_BASE_MAX = 50, SUBMITTER_RETRIES = 2 };
@@ -267,8 +266,8 @@ static void kai_gang(struct mst_planner *p, const struct ray_cluster *cluster)
                                                 MST_ARG(p->self.uid)),
                                total);
     mst_doc_put(a, group.spec, "subGroups", mst_doc_tape(subgroups, a));
-    mst_plan_foreign_text(p, &group, "queue", own_label(p, KAI_QUEUE));
-    use_scheduler(p, "kai-scheduler", KAI_QUEUE);
+    mst_plan_foreign_text(p, &group, "queue", own_label(p, MST_LABEL_KAI_QUEUE));
+    use_scheduler(p, "kai-scheduler", MST_LABEL_KAI_QUEUE);
     mst_plan_foreign_join(p, &group);
 }
 
@@ -297,7 +296,7 @@ static void ray_gang(struct mst_planner *p, const struct ray_cluster *cluster)
     if (own_label(p, VOLCANO_QUEUE).n || own_label(p, VOLCANO_MODE).n ||
         mst_str_is(own_label(p, "ray.io/scheduler-name"), "volcano"))
         volcano_gang(p, cluster);
-    else if (own_label(p, KAI_QUEUE).n)
+    else if (own_label(p, MST_LABEL_KAI_QUEUE).n)
         kai_gang(p, cluster);
     else if (!cluster->autoscales && mst_str_is(own_label(p, MST_RAY_GANG_LABEL), "true"))
         mst_plan_gang(p, (struct mst_gang){ .name = name, .requested = !p->options->infer_gangs });

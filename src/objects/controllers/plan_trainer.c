@@ -357,7 +357,7 @@ static void train_job_gang(struct mst_planner *p, const struct mst_value *job_se
     }
     if (volcano) {
         mst_plan_foreign_text(p, &group, "queue",
-                              mst_manifest_annotation(job_set, "scheduling.volcano.sh/queue-name"));
+                              mst_manifest_annotation(job_set, MST_ANN_VOLCANO_QUEUE));
         mst_doc_put(&p->scratch, group.spec, "networkTopology",
                     mst_value_at(p->spec, "podGroupPolicy.volcano.networkTopology"));
     }

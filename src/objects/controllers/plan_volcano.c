@@ -331,33 +331,3 @@ void mst_plan_volcano_job(struct mst_planner *p)
         volcano_job_gang(p, &job);
     mst_map_done(&job.numbers);
 }
-
-/* ---- Kubernetes' own workloads ---- */
-
-void mst_plan_volcano_annotation(struct mst_planner *p)
-{
-    if (p->failed || p->drafts.n != 1 || !mst_word_in(p->self.api_version, "batch/v1 apps/v1"))
-        return;
-    const struct mst_value *template = p->drafts.v[0]->set.template;
-    const struct mst_value *job = mst_value_at(p->spec, "jobTemplate");
-    const struct mst_value *owner = job ? job : p->plan->source;
-    const struct mst_str text = mst_manifest_annotation(owner, MST_ANN_VOLCANO_MINIMUM);
-    if (!text.p || !mst_str_is(mst_value_text(template, "spec.schedulerName"), "volcano") ||
-        mst_manifest_annotation(template, "scheduling.k8s.io/group-name").n)
-        return;
-    const char *digits = mst_arena_str(&p->scratch, text).p;
-    char *end;
-    const long long min = strtoll(digits, &end, 10);
-    if (!text.n || digits[0] <= ' ' || end != digits + text.n || min < 0 || min > INT32_MAX) {
-        mst_plan_warn(p, mst_value_at(owner, "metadata.annotations"),
-                      "Volcano ignores a group-min-member that is not a count, such as \"4\"");
-        return;
-    }
-    const struct mst_group_draft group =
-        mst_plan_foreign_group(p, MST_GROUP_VOLCANO,
-                               mst_arena_printf(p->arena, "podgroup-%.*s", MST_ARG(p->self.uid)),
-                               (uint64_t)min);
-    mst_plan_foreign_text(p, &group, "queue",
-                          mst_manifest_annotation(template, "scheduling." V "queue-name"));
-    mst_plan_foreign_join(p, &group);
-}

@@ -123,6 +123,8 @@ void mst_reconciler_workload(struct mst_reconciler *r, uint32_t workload,
     }
     w->status.plan = plan;
     w->status.settled = settled;
+    if (!w->status.failed) /* This version may be able to create its pods. */
+        w->status.failure = MST_STR_NONE;
     w->submitted |= plan->submitted && settled;
     for (uint32_t i = 0; i < plan->sets.n; i++) {
         const struct mst_pod_set *set = &plan->sets.v[i];
@@ -242,6 +244,8 @@ static bool create_pod(const struct sync *s, struct mst_set_state *state, uint32
     const struct mst_pod_set *set = state->set;
     const mst_sym ns = s->workload->status.plan->head.meta.namespace_;
     struct mst_pod_request request = { .index = index };
+    if (set->blocked.n)
+        return stop(s, set->blocked);
     if (set->backoff_limit_per_index.set) {
         request.failures = mst_slot_at(state, index)->failures;
         request.ignored = mst_slot_at(state, index)->ignored;
@@ -454,6 +458,20 @@ static bool outlives_failure(struct sync *s, const struct mst_pod_set *set)
     return true;
 }
 
+static bool sync_objects(const struct sync *s, struct mst_set_state *state)
+{
+    const struct mst_pod_set *set = state->set;
+    for (size_t k = 0; k < MST_COUNT(set->objects); k++) {
+        const struct mst_value *object = set->objects[k];
+        if (k == MST_SET_GROUP && set->group_of_job && s->workload->status.plan->suspended)
+            s->r->driver.remove(s->r->driver.ctx, object);
+        else if (object && !create(s, object, true))
+            return false;
+        state->objects[k] = object;
+    }
+    return true;
+}
+
 static void sync_set(struct sync *s, struct mst_set_state *state)
 {
     const struct mst_workload_status *status = &s->workload->status;
@@ -470,13 +488,8 @@ static void sync_set(struct sync *s, struct mst_set_state *state)
         !create_shared_claims(s))
         return;
     /* As in the Job controller, a workload that already has pods gets no new group. */
-    if (state->changed && !status->settled && !state->group.p) {
-        for (size_t k = 0; k < MST_COUNT(set->objects); k++) {
-            if (set->objects[k] && !create(s, set->objects[k], true))
-                return;
-            state->objects[k] = set->objects[k];
-        }
-    }
+    if (state->changed && !status->settled && !state->group.p && !sync_objects(s, state))
+        return;
     state->changed = false;
     if (status->plan->suspended)
         return;
