@@ -32,6 +32,15 @@ def add_member(env, owner, index):
 
 @test("a leader goes where its followers fit, within the quota, and their places survive a restart")
 def followers(env):
+    follow_leader(env, {"annotations": EXCLUSIVE}, {})
+
+
+@test("the same holds if the set asks for a rack with placementPolicy, and only its pods have the annotation")
+def followers_by_placement_policy(env: Env) -> None:
+    follow_leader(env, {}, {"placementPolicy": {"type": "ExclusiveTopology", "topology": "rack"}})
+
+
+def follow_leader(env: Env, metadata: dict, spec: dict) -> None:
     env.namespace()
     sets = install(env, "leaderworkerset.x-k8s.io", "v1", "LeaderWorkerSet")
     owner, path = idle_stateful_set(env)
@@ -41,8 +50,8 @@ def followers(env):
                                              "status": {"allocatable": {"cpu": cpu, "pods": "9"}}})
         env.api.create(sets, {
             "apiVersion": "leaderworkerset.x-k8s.io/v1", "kind": "LeaderWorkerSet",
-            "metadata": {"name": "lws", "annotations": EXCLUSIVE},
-            "spec": {"leaderWorkerTemplate": {"size": 3, "workerTemplate": TEMPLATE}}})
+            "metadata": {"name": "lws", **metadata},
+            "spec": {"leaderWorkerTemplate": {"size": 3, "workerTemplate": TEMPLATE}, **spec}})
         set_quota(env, {"cpu": "2"})
         with env.scheduler():
             add_member(env, owner, 0)

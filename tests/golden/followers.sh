@@ -79,6 +79,29 @@ run 3 'pods: 0 bound'
 { racks && lws w 3 '' 'startupPolicy: LeaderReady, replicas: 2,'; } >in.yaml
 run 3 'pods: 3 bound, 1 pending'
 
+# The field placementPolicy does what the annotation does.
+policy='placementPolicy: {type: ExclusiveTopology, topology: rack}, podTerminationPolicy: Parallel,'
+for annotation in '' "$LWS/exclusive-topology: rack"; do
+    { racks && lws w 3 "$annotation" "$policy" "restartBackoff: {baseSeconds: 5}, workerTemplate: $pod"; } >in.yaml
+    placed 3 b
+    check 'no field is unknown' test "$(grep -c warning out)" = 0
+done
+{ racks && lws w 4 '' "$policy"; } >in.yaml
+run 3 'pods: 0 bound, 1 pending'
+"$MUSTER" simulate -f in.yaml -o yaml >dump.yaml 2>out || test $? = 3
+expect 3 '3 of 4 required pods fit in one rack' explain -f dump.yaml
+{ racks && lws w 4 '' 'placementPolicy: {type: None},' "maxGroupRestarts: 1, workerTemplate: $pod"; } >in.yaml
+run 0 'pods: 4 bound'
+has 'maxGroupRestarts: is not simulated'
+{ racks && lws w 4 "$LWS/exclusive-topology: rack" 'placementPolicy: {type: None},'; } >in.yaml
+run 3 'pods: 0 bound, 1 pending'
+lws w 3 "$LWS/exclusive-topology: row" "$policy" >in.yaml
+run 2 "spec.placementPolicy.topology: conflicts with annotation $LWS/exclusive-topology=row"
+lws w 3 '' 'placementPolicy: {topology: rack},' >in.yaml
+run 2 'topology must be empty when type is None'
+lws w 3 '' 'placementPolicy: {type: ExclusiveTopology},' >in.yaml
+run 2 'topology is required when type is ExclusiveTopology'
+
 # The workers have a template of their own.
 small='leaderTemplate: {spec: {containers: [{name: c, image: i}]}}'
 { racks && lws w 4 "$LWS/exclusive-topology: rack" '' "$small, workerTemplate: $pod"; } >in.yaml

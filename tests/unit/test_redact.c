@@ -87,6 +87,11 @@ static const struct {
       "[{labelSelector: {matchLabels: {a: b}}, future: S}]}",
       "spec: {minTaskMember: {a: 1}, networkTopology: {mode: soft}, subGroupPolicy: "
       "[{labelSelector: {matchLabels: {a: b}}}]}" },
+    { "scheduling.volcano.sh/v1beta1", "PodGroup", "spec: {topologyAffinity: {future: S}}",
+      "spec: {topologyAffinity: {}}" },
+    { "leaderworkerset.x-k8s.io/v1", "LeaderWorkerSet",
+      "spec: {placementPolicy: {topology: rack}, future: S}",
+      "spec: {placementPolicy: {topology: rack}}" },
     { "scheduling.run.ai/v2alpha2", "PodGroup",
       "spec: {subGroups: [{name: a, topologyConstraint: {requiredTopologyLevel: r, topology: S}}]}",
       "spec: {subGroups: [{name: a, topologyConstraint: {requiredTopologyLevel: r}}]}" },

@@ -14,7 +14,7 @@
  * has a topology-key. Placeholders ignore subgroups.
  *
  * Not here: a follower's spec (follower_model.c), and how many get placeholders (grants.c).
- * Source:   JobSet v0.13.0, LeaderWorkerSet v0.10.0.
+ * Source:   JobSet v0.13.0, LeaderWorkerSet v1.1.0.
  */
 #include "adapters/followers.h"
 

@@ -349,6 +349,7 @@ static void read_leader_worker_set(struct reading *r)
     const int64_t workers = members_of(r, worker, size - 1);
     r->out.min = workers + members_of(r, leader ? leader : worker, 1);
     r->out.has_followers = mst_manifest_annotation(r->manifest, MST_ANN_LWS_EXCLUSIVE).p ||
+                           mst_value_text(r->spec, "placementPolicy.topology").n ||
                            mst_str_is(mst_value_text(r->spec, "startupPolicy"), "LeaderReady");
     r->out.leader_first = workers && r->out.has_followers;
     r->out.templates = r->out.leader_first && leader ? replica : NULL;

@@ -325,6 +325,7 @@ static void lay_out(struct mst_layout *l)
     /* Volcano's controller gives every plain pod a "podgroup-UID" with that pod's requests. */
     if (min_member == 1 && !mst_str_has_prefix(l->name, "podgroup-"))
         mst_layout_ignored(l, (const char *const[]){ "minResources", NULL });
+    mst_layout_ignored(l, (const char *const[]){ "topologyAffinity", NULL });
     for (size_t i = 0; i < MST_COUNT(ignored); i++)
         if (mst_layout_annotation(l, ignored[i]).n)
             MST_NOTE(l, "ignored: %s", ignored[i]);

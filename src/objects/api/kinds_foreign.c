@@ -39,7 +39,7 @@ SELECT(volcano_policy, KEEP("name"), KEEP("subGroupSize"), KEEP("minSubGroups"),
        INLINE(volcano_topology, "networkTopology"));
 SELECT(volcano_spec, KEEP("minMember"), KEEP("minTaskMember"), KEEP("queue"),
        KEEP("priorityClassName"), KEEP("minResources"), INLINE(volcano_topology, "networkTopology"),
-       INLINE(volcano_policy, "subGroupPolicy"));
+       INLINE(volcano_policy, "subGroupPolicy"), PRESENCE("topologyAffinity"));
 
 SELECT(kai_topology, KEEP("requiredTopologyLevel"), KEEP("preferredTopologyLevel"));
 SELECT(kai_subgroup, KEEP("name"), KEEP("parent"), KEEP("minMember"), KEEP("minSubGroup"),
@@ -123,7 +123,7 @@ SELECT(job_set_status, INLINE(job_condition, "conditions"), KEEP("restarts"),
 /* Workers that follow their leader get placeholders, so these templates are read like pods. */
 SELECT(replica, KEEP("size"), INLINE(mst_schema_pod, "leaderTemplate"),
        INLINE(mst_schema_pod, "workerTemplate"));
-SELECT(leader_worker_spec, KEEP("replicas"), KEEP("startupPolicy"),
+SELECT(leader_worker_spec, KEEP("replicas"), KEEP("startupPolicy"), KEEP("placementPolicy"),
        INLINE(replica, "leaderWorkerTemplate"));
 
 SELECT(job_status, KEEP("succeeded"), KEEP("failed"), KEEP("failedIndexes"),

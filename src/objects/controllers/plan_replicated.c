@@ -5,7 +5,7 @@
  * ordered. A LeaderWorkerSet gets one for each replica, which with LeaderReady lacks the first pod.
  * With exclusive topology, two Jobs share a domain only if their priorities differ.
  *
- * Source: JobSet v0.13.0, LeaderWorkerSet v0.10.0.
+ * Source: JobSet v0.13.0, LeaderWorkerSet v1.1.0.
  */
 #include "api/unmodelled.h"
 #include "base/map.h"
@@ -417,17 +417,43 @@ static void add_leader_and_workers(struct mst_planner *p, const struct leader_wo
     mst_plan_gang(p, (struct mst_gang){ .name = id.name, .first = first + lws->leader_first });
 }
 
+/* The node label within which each replica stays. The field succeeds the annotation. */
+static struct mst_str exclusive_topology(struct mst_planner *p)
+{
+    const struct mst_str annotated =
+        mst_manifest_annotation(p->plan->source, MST_LWS_PREFIX "exclusive-topology");
+    const struct mst_value *policy = mst_plan_get(p, p->spec, "placementPolicy", MST_OBJECT);
+    if (!policy)
+        return annotated;
+    mst_plan_fields(p, policy, "type topology subGroup");
+    const bool exclusive = mst_plan_either(p, policy, "type", "None", "ExclusiveTopology");
+    const struct mst_str topology = mst_plan_text(p, policy, "topology");
+    if (exclusive && !topology.n)
+        mst_plan_fail(p, policy, NULL,
+                      MST_STR("topology is required when type is ExclusiveTopology"));
+    else if (!exclusive && topology.n)
+        mst_plan_fail(p, policy, NULL, MST_STR("topology must be empty when type is None"));
+    else if (exclusive && annotated.n && !mst_str_eq(annotated, topology))
+        mst_plan_fail(p, policy, "topology",
+                      mst_arena_printf(&p->scratch,
+                                       "conflicts with annotation " MST_LWS_PREFIX
+                                       "exclusive-topology=%.*s",
+                                       MST_ARG(annotated)));
+    return exclusive ? topology : annotated;
+}
+
 void mst_plan_leader_worker_set(struct mst_planner *p)
 {
     const struct mst_value *t = mst_plan_require(p, p->spec, "leaderWorkerTemplate", MST_OBJECT);
     uint32_t replicas = mst_plan_count(p, p->spec, "replicas", 1);
     struct leader_worker lws = {
         .leaders = mst_plan_child(p, "apps/v1", "StatefulSet", p->self.name),
-        .topology = mst_manifest_annotation(p->plan->source, MST_LWS_PREFIX "exclusive-topology"),
+        .topology = exclusive_topology(p),
     };
     mst_plan_fields(p, t,
                     "leaderTemplate workerTemplate size restartPolicy subGroupPolicy "
-                    "volumeClaimTemplates persistentVolumeClaimRetentionPolicy");
+                    "volumeClaimTemplates persistentVolumeClaimRetentionPolicy "
+                    "maxGroupRestarts restartBackoff");
     lws.revision = mst_plan_revision(p, t);
     lws.worker = mst_plan_require(p, t, "workerTemplate", MST_OBJECT);
     lws.leader = mst_plan_get(p, t, "leaderTemplate", MST_OBJECT);
@@ -447,6 +473,8 @@ void mst_plan_leader_worker_set(struct mst_planner *p)
     }
     if (mst_value_at(t, "subGroupPolicy"))
         mst_diag_add(p->api->diags, MST_DIAG_WARNING, t, "subGroupPolicy is not simulated");
+    if (mst_value_at(t, "maxGroupRestarts"))
+        mst_plan_warn(p, mst_value_at(t, "maxGroupRestarts"), "is not simulated");
     (void)mst_plan_within_limit(p, p->spec, (uint64_t)replicas * lws.size);
     for (uint32_t i = 0; i < replicas && !p->failed; i++)
         add_leader_and_workers(p, &lws, i);

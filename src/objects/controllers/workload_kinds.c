@@ -29,7 +29,8 @@ static const struct mst_workload_kind kinds[] = {
     { "LeaderWorkerSet", "leaderworkerset.x-k8s.io/v1", "leaderworkersets", "lws",
       mst_plan_leader_worker_set, .name_label = MST_LWS_PREFIX "name",
       .spec_fields = "replicas leaderWorkerTemplate rolloutStrategy startupPolicy networkConfig "
-                     "scheduling groupIdentity groupReplacementPolicy" },
+                     "scheduling groupIdentity groupReplacementPolicy placementPolicy "
+                     "podTerminationPolicy" },
     { "RayCluster", "ray.io/v1", "rayclusters", .plan = mst_plan_ray_cluster,
       .name_label = "ray.io/cluster", .spec_fields = MST_RAY_CLUSTER_FIELDS " scheduling" },
     { "RayJob", "ray.io/v1", "rayjobs", .plan = mst_plan_ray_job, .runs = "RayCluster",
