@@ -74,6 +74,12 @@ class Quotas(unittest.TestCase):
             self.assertEqual(holdings(PLAIN + member("x", 10, spec=spec) + member("y", 6, spec=spec), "x", "y"),
                              expected)
 
+    def test_guests_without_quota_do_not_turn_reclaim_off(self) -> None:
+        site = PLAIN + member("x", 16, spec=RECLAIM) + member("y", 0)
+        self.assertEqual(holdings(site, "y"), {"y": 16})
+        self.assertEqual(holdings(site, "y", "x"), {"x": 16})
+        self.assertEqual(convert(site)[1], [])
+
     def test_a_higher_priority_evicts_only_if_kueue_lets_it(self) -> None:
         for spec, expected in ({}, {"x": 4}), (PRIORITY, {"x!": 4}):
             self.assertEqual(holdings(PLAIN + member("x", 4, spec=spec), "x", "x!"), expected)
