@@ -120,7 +120,19 @@ said 2 'wrong apiVersion' \
 printf 'kind: KubeSchedulerConfiguration\n' >"$work/c.yaml"
 said 2 'no apiVersion' "1:1: error: Object 'apiVersion' is missing"
 : >"$work/c.yaml"
-said 2 'an empty file' "1:1: error: Object 'Kind' is missing"
+empty='; the file is empty, so leave it out to get the defaults'
+said 2 'an empty file' "1:1: error: Object 'Kind' is missing$empty"
+echo '{}' >"$work/c.yaml"
+said 2 'no values' "1:1: error: Object 'Kind' is missing$empty"
+echo null >"$work/c.yaml"
+said 2 'no values, as Helm prints them' "1:1: error: expected object, got null$empty"
+account='{apiVersion: v1, kind: ServiceAccount}'
+map='{apiVersion: v1, kind: ConfigMap, data: {a: b, c.yaml: "kind: KubeSchedulerConfiguration"}}'
+advice='error: no kind "ConfigMap" is registered for version "v1"; the configuration is the value of data["c.yaml"]: pass that text alone'
+printf '%s\n---\n' "$account" '{apiVersion: v1, kind: ConfigMap, data: {a: b}}' "$map" "$account" >"$work/c.yaml"
+said 2 'a whole installation' "5:1: $advice"
+printf '%s\n' 'kind: List' items: "- $account" "- $map" >"$work/c.yaml"
+said 2 'an installation as a list' "4:3: $advice"
 printf '{"apiVersion":"kubescheduler.config.k8s.io/v1","kind":"KubeSchedulerConfiguration",\n"profiles":[],"profiles":[]}' \
     >"$work/c.yaml"
 said 2 'duplicate field, JSON' '2:15: error: strict decoding error: duplicate field "profiles"'

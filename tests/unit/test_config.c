@@ -382,7 +382,8 @@ static void test_config_args_reach_the_profile(struct mst_test *t)
 static const struct {
     const char *name, *yaml, *errors;
 } refused[] = {
-    { "nothing at all", "", "Object 'Kind' is missing\n" },
+    { "nothing at all", "",
+      "Object 'Kind' is missing; the file is empty, so leave it out to get the defaults\n" },
     { "no kind", "apiVersion: kubescheduler.config.k8s.io/v1\n", "Object 'Kind' is missing\n" },
     { "no version", "kind: KubeSchedulerConfiguration\n", "Object 'apiVersion' is missing\n" },
     { "old version",
