@@ -2,6 +2,7 @@
 
 import json
 import unittest
+from itertools import product
 from pathlib import Path
 from typing import Any
 
@@ -115,6 +116,52 @@ class Hierarchy(unittest.TestCase):
         values = "queues: {source: Volcano}"
         self.assertIn(text, effects(values, node("a"), queue, pod("p", schedulerName="muster")))
         self.assertEqual([one["message"] for one in findings("queue-ignored", values, node("a"), queue)], [text])
+
+
+class NodeGroups(unittest.TestCase):
+    LABEL, LIMITS = "volcano.sh/nodegroup-name", "volcano.sh/nodegroup-resource-limits"
+    VALUES = f"queues: {{source: Volcano, poolLabel: {LABEL}}}"
+    NODES = [node(f"{group}{i}", labels={"volcano.sh/nodegroup-name": group}) for group in "ht" for i in range(2)]
+
+    def site(self, limits: str) -> list[Json]:
+        queue = make("Queue", "default", "scheduling.volcano.sh/v1beta1")
+        queue["metadata"]["annotations"] = {self.LIMITS: limits}
+        return [*self.NODES, queue, *(pod(f"p{i}", schedulerName="muster") for i in range(4))]
+
+    def test_a_limit_holds_in_its_group_only(self) -> None:
+        for limits, expected in (({"h": {"nvidia.com/gpu": "8"}}, "htt"), ({}, "hhtt"),
+                                 ({"h": {"nvidia.com/gpu": 0}, "t": {"nvidia.com/gpu": 15, "memory": "1Ti"}}, "t")):
+            site = self.site(json.dumps(limits))
+            self.assertEqual("".join(name[0] for name in nodes_of(self.VALUES, site)), expected)
+            self.assertEqual(findings("queue-ignored", self.VALUES, site), [])
+
+    def test_a_limit_that_cannot_be_read_holds_the_jobs(self) -> None:
+        for limits in "{h: 8", "[]", '{"h": 8}', '{"h": {"cpu": "many"}}', '{"h": {"cpu": -1}}':
+            self.assertEqual(nodes_of(self.VALUES, self.site(limits)), [], limits)
+            self.assertRegex(effects(self.VALUES, self.site(limits)), f"annotation {self.LIMITS}.*: expected")
+
+    def test_without_the_pool_label_it_is_reported_as_ignored(self) -> None:
+        values, site = "queues: {source: Volcano}", self.site('{"h": {"nvidia.com/gpu": 0}}')
+        self.assertEqual(len(nodes_of(values, site)), 4)
+        self.assertEqual([one["message"] for one in findings("queue-ignored", values, site)],
+                         [f"ignored: annotation {self.LIMITS} (unless poolLabel is {self.LABEL})"])
+
+    def test_a_groups_topology_affinity_is_reported_as_ignored(self) -> None:
+        member = pod("p", schedulerName="muster")
+        member["metadata"]["annotations"]["scheduling.k8s.io/group-name"] = "g"
+        spec = {"minMember": 1, "topologyAffinity": {"podGroupAntiAffinity": {"required": [{"topologyTier": 1}]}}}
+        group = make("PodGroup", "g", "scheduling.volcano.sh/v1beta1", spec=spec)
+        self.assertIn("ignored: topologyAffinity", effects("", node("a"), group, member))
+
+
+class Values(unittest.TestCase):
+    def test_protect_covered_alone_counts_beside_the_flag_queues(self) -> None:
+        Path("teams.yaml").write_text("- {name: lab}")
+        objects = node("a"), make("Queue", "default", "scheduling.volcano.sh/v1beta1"), pod("p")
+        for protects, flags in product((False, True), (["--queues", "teams.yaml"], ["--queues", "Volcano"], [])):
+            said = muster("simulate", *inputs(json.dumps({"queues": {"protectCovered": protects}}), *objects), *flags)
+            self.assertEqual("\nqueues: source" in said, bool(flags), said)
+            self.assertEqual("protectCovered false" in said, bool(flags) and not protects, said)
 
 
 main()

@@ -23,6 +23,12 @@ const char *mst_setup_queues_file(const struct mst_args *args)
     return value && !mst_is_alternative(SOURCES, value) ? value : NULL;
 }
 
+/* The source that --queues names, or NULL. */
+static const char *source_of(const struct mst_args *args)
+{
+    return mst_setup_queues_file(args) ? "ConfigMap" : mst_args_text(args, "queues", NULL);
+}
+
 /* Returns what to do with a file that has another system's queues, or NULL. */
 static const char *foreign_advice(struct mst_str text)
 {
@@ -35,8 +41,22 @@ static const char *foreign_advice(struct mst_str text)
                : NULL;
 }
 
+/* Alone, protectCovered turns no queues on. Beside a flag that does, it must still count. */
+static const struct mst_value *with_flags_queues(const struct mst_value *values,
+                                                 const struct mst_args *args, struct mst_arena *a)
+{
+    const struct mst_value *protects = mst_value_at(values, "queues.protectCovered");
+    const bool has_source = mst_value_text(values, "queues.source").n;
+    if (!protects || protects->type != MST_FALSE || has_source ||
+        strcmp(mst_args_text(args, "queues", "none"), "none") == 0)
+        return values;
+    struct mst_doc *root = mst_doc_of(a, values);
+    mst_doc_at(a, root, "queues.source", MST_STRING)->text = mst_str_of(source_of(args));
+    return mst_doc_tape(root, a);
+}
+
 /* The chart makes a ConfigMap of queues.list. Later steps edit the configuration that it makes. */
-static void apply_values(struct mst_setup *setup, bool with_list)
+static void apply_values(struct mst_setup *setup, const struct mst_args *args)
 {
     MST_AUTO(mst_arena) a = { 0 };
     MST_AUTO(mst_diags) shown = { 0 };
@@ -46,12 +66,13 @@ static void apply_values(struct mst_setup *setup, bool with_list)
     if (!values)
         return;
     text->n = 0;
-    if (with_list && list && list->n) {
+    if (!mst_setup_queues_file(args) && list && list->n) {
         mst_doc_write(mst_doc_of(&a, list), &(struct mst_json_writer){ .out = text });
         mst_queue_maps_add(&setup->scenario, MST_STR("--config"), mst_buf_span(text));
         text->n = 0;
     }
-    values = mst_chart_config(values, setup->config.upstream, &a, &shown);
+    values =
+        mst_chart_config(with_flags_queues(values, args, &a), setup->config.upstream, &a, &shown);
     mst_doc_write(mst_doc_of(&a, values), &(struct mst_json_writer){ .out = text });
 }
 
@@ -109,7 +130,7 @@ int mst_setup_queues_read(struct mst_setup *setup, const struct mst_args *args)
     if (setup->config.upstream && strcmp(mst_args_text(args, "queues", "none"), "none") != 0)
         return mst_usage_error(args->command, "flag --queues: profile upstream has no team queues");
     if (setup->configured)
-        apply_values(setup, !path);
+        apply_values(setup, args);
     if (!path)
         return MST_EXIT_OK;
     struct mst_team_tree *tree = mst_setup_queues_tree(setup, args, &text);
@@ -236,8 +257,7 @@ static void warn_unused(struct mst_setup *setup, bool observed)
 static int configure(struct mst_setup *setup, const struct mst_args *args)
 {
     MST_AUTO(mst_arena) arena = { 0 };
-    const char *source =
-        mst_setup_queues_file(args) ? "ConfigMap" : mst_args_text(args, "queues", NULL);
+    const char *source = source_of(args);
     const char *reclaim = mst_args_text(args, "reclaim", NULL);
     const char *label = mst_args_text(args, "pool-label", NULL);
     const bool configured = mst_config_queues(&setup->config).source != MST_TEAMS_OFF;

@@ -330,7 +330,7 @@ static void check_pooled_amount(const struct builder *b, uint32_t team,
         return;
     const mst_sym resource = mst_sym_of(tree->syms, mst_amount_resource(name));
     const uint32_t total = mst_team_resource_find(tree, resource);
-    tree->pools_line = e->at->line;
+    tree->pools_line = MST_MAX(e->at->line, 1u);
     name_pool(b, team, mst_sym_of(tree->syms, mst_amount_pool(name)), e->at);
     if (e->field == MST_GUARANTEE && total != MST_TEAM_NONE && tree->resources.v[total].guaranteed)
         mst_team_fault(b->drafts, draft_of(b, team), e->at,

@@ -92,6 +92,8 @@ void mst_team_read_pools(struct mst_team_input in, bool allowed);
 void mst_team_ignore(struct mst_team_drafts *drafts, struct mst_team_draft *draft,
                      struct mst_str what);
 
+#define MST_ANN_GROUP_LIMITS "volcano.sh/nodegroup-resource-limits"
+
 /* Adds the draft of a foreign Queue, given as write_queue in store.c writes it. */
 void mst_team_read_volcano(struct mst_team_drafts *drafts, struct mst_str name,
                            const struct mst_value *queue);
