@@ -1,6 +1,7 @@
 """The chart's values for labels, environment, volumes, the network and the ServiceMonitor."""
 import json
 import ssl
+from collections import Counter
 from pathlib import Path
 
 from harness import procs
@@ -40,6 +41,22 @@ def platform_pods(env) -> None:
     }.items():
         output = helm(env, "template", *chart(env, value), check=False)
         assert "Error" in output and word in output, (value, output[:500])
+
+
+@test("the API server adds nothing to the admission policies, so that a GitOps tool sees no difference")
+def platform_policies(env) -> None:
+    gpus = {"nvidia.com/gpu": 8}
+    objects = rendered(env, {"adoptNamespaces": True, "surviveEvictions": True, "nameUsers": True, "queues": {
+        "exemptNamespaces": ["free"], "list": [{"name": "lab", "namespaces": ["lab"], "limit": gpus},
+                                               {"name": "default", "namespaces": ["*"], "limit": gpus}]}})
+    policies = [one for one in objects.values() if one["apiVersion"] == "admissionregistration.k8s.io/v1"]
+    for one in policies:
+        plural = (one["kind"].lower() + "s").replace("policys", "policies")
+        stored = env.api.create(f"/apis/{one['apiVersion']}/{plural}?dryRun=All", one)
+        assert stored["spec"] == one["spec"], (one, stored["spec"])
+    assert Counter(one["kind"] for one in policies) == {
+        "MutatingAdmissionPolicy": 3, "MutatingAdmissionPolicyBinding": 6,
+        "ValidatingAdmissionPolicy": 1, "ValidatingAdmissionPolicyBinding": 4}
 
 
 @test("the NetworkPolicies select muster's pods, and admit only those who read the metrics")
