@@ -1,7 +1,7 @@
 """Reads from Kueue's log what it has decided, and whether it has finished deciding.
 
 The API does not show when Kueue is idle, and a pause of any fixed length can be too short on a busy machine.
-Source: the messages of Kueue v0.17.0 at level 3. If a release renames one, a step never settles, and the run fails.
+Source: the messages of Kueue v0.17.8 at level 3. If a release renames one, a step never settles, and the run fails.
 """
 from dataclasses import dataclass, field
 from typing import Any
@@ -34,9 +34,7 @@ class Progress:
                 self.submitted.add(record["workload"]["name"])  # Kueue tries it again.
             case "Preempted":
                 self.preempted.append(record["targetWorkload"]["name"])
-            case "Workload deleted; removing from cache":
-                self.note_release(record["name"])
-            case "Workload transitioned back to pending":
+            case "Workload delete event" | "Workload transitioned back to pending":
                 self.note_release(record["workload"]["name"])
             case "Attempting to move workloads":
                 self.requeue_due, self.busy = False, True

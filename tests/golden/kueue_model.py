@@ -215,7 +215,7 @@ class Settling(unittest.TestCase):
     def test_a_release_settles_only_after_the_requeue_and_its_admissions(self):
         idle = {"msg": "Obtained ClusterQueue heads", "count": 0}
         progress = Progress(released={"old"})
-        for record in (idle, {"msg": "Workload deleted; removing from cache", "name": "old"}, idle,
+        for record in (idle, {"msg": "Workload delete event", "workload": {"name": "old"}}, idle,
                        {"msg": "Attempting to move workloads"}, idle | {"count": 1},
                        {"msg": "Workload assumed in the cache", "workload": {"name": "new"}}, idle):
             progress.read(record)

@@ -149,7 +149,7 @@ CASES = [
                                                      "spec": {"template": brief("dataset-initializer")}}},
         {"name": "node", "dependsOn": after("dataset-initializer", "Complete"),
          "template": {"metadata": {"labels": {STEP: "trainer"}}, "spec": {"template": pod("node")}}}]}, 5),
-    # Without resourcesPerNode, which v2.3 gives to the launcher and v2.4 to the nodes.
+    ("mpi_resources_per_node", TRAINER, MPI_RUNTIME, 5),
     ("mpi", TRAINER, {**MPI_RUNTIME, "1.spec.trainer.resourcesPerNode": None,
                       f"{NODE}.template.spec.template": pod("node", gpus=8)}, 5),
     ("mpi_launcher_as_node", TRAINER, {**MPI_RUNTIME, "0.spec.mlPolicy.mpi.runLauncherAsNode": True}, 4),
