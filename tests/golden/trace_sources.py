@@ -182,7 +182,8 @@ class Objects(Case):
 
     def test_version_v1_of_jobset_calls_its_condition_complete(self):
         spec = {"replicatedJobs": [{"template": {"spec": {"parallelism": 2, "template": template(8)}}}]}
-        job_set = thing("jobset.x-k8s.io/v1", "JobSet", "s", 0, spec=spec, status={"conditions": conditions(Complete=H)})
+        status = {"conditions": conditions(Complete=H)}
+        job_set = thing("jobset.x-k8s.io/v1", "JobSet", "s", 0, spec=spec, status=status)
         self.assertEqual(self.jobs(listed(job_set)), {"jobset/s": (1, "2x8", 0, 16)})
 
     def test_a_job_counts_once_and_waits_for_admission_and_for_nodes(self):
