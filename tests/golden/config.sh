@@ -120,7 +120,19 @@ said 2 'wrong apiVersion' \
 printf 'kind: KubeSchedulerConfiguration\n' >"$work/c.yaml"
 said 2 'no apiVersion' "1:1: error: Object 'apiVersion' is missing"
 : >"$work/c.yaml"
-said 2 'an empty file' "1:1: error: Object 'Kind' is missing"
+empty='; the file is empty, so leave it out to get the defaults'
+said 2 'an empty file' "1:1: error: Object 'Kind' is missing$empty"
+echo '{}' >"$work/c.yaml"
+said 2 'no values' "1:1: error: Object 'Kind' is missing$empty"
+echo null >"$work/c.yaml"
+said 2 'no values, as Helm prints them' "1:1: error: expected object, got null$empty"
+account='{apiVersion: v1, kind: ServiceAccount}'
+map='{apiVersion: v1, kind: ConfigMap, data: {a: b, c.yaml: "kind: KubeSchedulerConfiguration"}}'
+advice='error: no kind "ConfigMap" is registered for version "v1"; the configuration is the value of data["c.yaml"]: pass that text alone'
+printf '%s\n---\n' "$account" '{apiVersion: v1, kind: ConfigMap, data: {a: b}}' "$map" "$account" >"$work/c.yaml"
+said 2 'a whole installation' "5:1: $advice"
+printf '%s\n' 'kind: List' items: "- $account" "- $map" >"$work/c.yaml"
+said 2 'an installation as a list' "4:3: $advice"
 printf '{"apiVersion":"kubescheduler.config.k8s.io/v1","kind":"KubeSchedulerConfiguration",\n"profiles":[],"profiles":[]}' \
     >"$work/c.yaml"
 said 2 'duplicate field, JSON' '2:15: error: strict decoding error: duplicate field "profiles"'
@@ -131,8 +143,8 @@ said 2 'two documents' '4:1: error: a configuration is one document, here are mo
 printf '%s\n' "$head" >"$work/c.yaml"
 said 0 'valid' ' valid'
 said 2 'gates' '--feature-gates: error: unrecognized feature gate: NoSuch
---feature-gates: error: cannot set feature gate DynamicResourceAllocation to false, feature is locked to true' \
-    --profile upstream --feature-gates NoSuch=true,DynamicResourceAllocation=false
+--feature-gates: error: cannot set feature gate NodeDeclaredFeatures to false, feature is locked to true' \
+    --profile upstream --feature-gates NoSuch=true,NodeDeclaredFeatures=false
 said 2 'a gate without what it needs' '--feature-gates: error: CompositePodGroup is enabled, but depends on features that are disabled: [GenericWorkload TopologyAwareWorkloadScheduling]' \
     --profile upstream --feature-gates CompositePodGroup=true
 said 0 'an unknown gate in profile muster' '--feature-gates: warning: unrecognized feature gate: NoSuch

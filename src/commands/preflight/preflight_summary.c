@@ -154,10 +154,9 @@ static void describe_order(struct mst_preflight *p)
         MST_STR("on v1.38 nodes, a deferred in-place resize evicts pods of lower priority"),
         MST_STR("to opt out, run each scheduler with "
                 "--feature-gates=InPlacePodVerticalScalingSchedulerPreemption=false"));
-    MST_PREFLIGHT_ADD(
-        p, INFO, "messages", NONE,
-        MST_STR("kube-scheduler v1.38 rewords the conditions of groups; muster's do not change"),
-        MST_STR("let scripts match a condition's type and reason, not its message"));
+    MST_PREFLIGHT_ADD(p, INFO, "messages", NONE,
+                      MST_STR("kube-scheduler v1.38 rewords the conditions of groups"),
+                      MST_STR("let scripts match a condition's type and reason, not its message"));
 }
 
 static bool has_finding(const struct mst_preflight *p, const char *check)

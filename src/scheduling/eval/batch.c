@@ -38,7 +38,7 @@ struct mst_batch mst_batch_copy(const struct mst_batch *batch)
     return copy;
 }
 
-static void forget(struct mst_batch *batch)
+void mst_batch_forget(struct mst_batch *batch)
 {
     batch->names.n = batch->totals.n = batch->raws.n = 0;
 }
@@ -87,7 +87,7 @@ void mst_batch_store(const struct mst_batch_ask *ask, struct mst_eval *eval, uin
 {
     struct mst_batch *batch = ask->batch;
     const struct mst_nodes *nodes = eval->fw->view.nodes;
-    forget(batch);
+    mst_batch_forget(batch);
     if (!mst_signature_set(ask->signature))
         return;
     batch->signature = ask->signature;
@@ -118,13 +118,15 @@ void mst_batch_chose(const struct mst_batch_ask *ask, mst_sym node, bool list)
     const bool hinted = ask->batch->hinted != MST_SYM_NONE, used = ask->batch->hinted == node;
     counts->hint_used += hinted && used;
     counts->hint_not_used += hinted && !used;
-    if (!used && !list)
-        counts->flushed[MST_BATCH_EMPTY_LIST]++;
-    else if (!used && !mst_signature_set(ask->signature))
-        counts->flushed[MST_BATCH_POD_NOT_BATCHABLE]++;
+    if (!used && !mst_signature_set(ask->signature))
+        counts->not_batchable++;
+    else if (!used && (!list || !ask->batch->names.n))
+        counts->empty_lists++;
+    else if (!used)
+        counts->stored++;
     ask->batch->hinted = MST_SYM_NONE;
     if (!list)
-        forget(ask->batch);
+        mst_batch_forget(ask->batch);
     ask->batch->chosen = true;
     ask->batch->cycle = ask->cycle;
     ask->batch->node = node;
@@ -139,7 +141,7 @@ static mst_batch_flush judge(const struct mst_batch_ask *ask, const struct mst_c
     if (ask->cycle != b->cycle + 1 && !(ask->groups && ask->cycle == b->cycle))
         return MST_BATCH_POD_SKIPPED;
     if (!b->chosen)
-        return MST_BATCH_POD_FAILED;
+        return MST_BATCH_POD_SKIPPED;
     if (cluster->pods.v[pod].status_nominated != MST_SYM_NONE)
         return MST_BATCH_POD_NOMINATED;
     if (!mst_signature_set(ask->signature) || !mst_signature_eq(ask->signature, b->signature))
@@ -309,6 +311,8 @@ mst_sym mst_batch_hint(const struct mst_batch_ask *ask, struct mst_eval *eval, u
     mst_mark_sample(marks, MST_PART_NODE_HINT,
                     &(struct mst_sample){ .profile = eval->fw->profile,
                                           .yes = ask->batch->hinted != MST_SYM_NONE });
+    if (ask->batch->hinted == MST_SYM_NONE)
+        mst_batch_forget(ask->batch);
     ask->batch->counts.no_hint += ask->batch->hinted == MST_SYM_NONE;
     return ask->batch->hinted;
 }

@@ -27,6 +27,7 @@ struct mst_framework {
     struct mst_str scheduler_name; /* the configuration's */
     uint32_t profile;              /* its index */
     uint32_t missing;              /* MST_NEEDS_* that nobody here can judge */
+    bool filters_resizes;          /* MST_CFG_RESIZE_PLUGIN is at PreFilter. */
     int64_t percentage_of_nodes;   /* 0: adaptive */
     struct mst_slot slots[MST_SLOTS_MAX];
     uint32_t slot_count;
@@ -44,7 +45,6 @@ struct mst_framework {
     /* Signatures (signature.h): whether pods can have one, and who is asked. */
     bool signs;
     uint64_t signing; /* slots */
-    bool has_permit;  /* GangScheduling at permit: the barrier of profile upstream */
     /* Who looks for victims for a lone pod, for a group; MST_ROW_NONE: nobody. */
     uint32_t preempts_pods, preempts_groups;
     struct mst_preemption_args preemption;
