@@ -301,6 +301,9 @@ static void test_waits_and_evictions(struct mst_test *t)
     host_wait(w.h, 600);
     print(&w);
     has(t, &w, "\nmuster_job_evictions_total{queue=\"a\",reason=\"Reclaim\"} 1\n");
+    add_gpu_pod(&w, "later", "a", 2);
+    scrape_after(&w, 100);
+    has(t, &w, "\nmuster_job_evictions_total{queue=\"a\",reason=\"Reclaim\"} 1\n");
     stop(&w);
 }
 

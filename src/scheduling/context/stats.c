@@ -29,6 +29,7 @@ void mst_stats_reset(struct mst_stats *stats)
     stats->pods.n = stats->groups.n = stats->bound.n = stats->points.n = 0;
     stats->missed_retries = stats->eviction_loops = 0;
     stats->device_budgets_spent = stats->claim_creates[0] = stats->claim_creates[1] = 0;
+    stats->device_waits.n = stats->jobs.n = 0;
     stats->searches = (struct mst_stat_searches){ 0 };
     stats->group_preemptions.n = stats->victims.n = stats->evictions.n = 0;
 }

@@ -9,8 +9,6 @@
 #include "credentials/exec_plugin.h"
 #include "metrics/proc_self.h"
 
-/* The release whose behaviour this is. */
-
 struct mst_component_metrics {
     struct mst_gates gates;
     struct mst_build build;
