@@ -55,23 +55,23 @@ static void test_gang_placement_feasible(struct mst_test *t)
         const char *text;
     } cases[] = {
         { "gang",
-          { 0, 2 },
+          { 0, 0, 2 },
           MST_UNSCHEDULABLE,
           "minCount (3) cannot be satisfied: 0 scheduled, 2 remaining" },
-        { "gang", { 0, 3 }, MST_WAIT, "minCount is not yet satisfied" },
-        { "gang", { 2, 1 }, MST_WAIT, "minCount is not yet satisfied" },
+        { "gang", { 0, 0, 3 }, MST_WAIT, "minCount is not yet satisfied" },
+        { "gang", { 2, 0, 1 }, MST_WAIT, "minCount is not yet satisfied" },
         { "gang",
-          { 2, 0 },
+          { 2, 0, 0 },
           MST_UNSCHEDULABLE,
           "minCount (3) cannot be satisfied: 2 would fit, 0 remaining" },
-        { "gang", { 3, 0 }, MST_SUCCESS, "" },
-        { "gang", { 5, 9 }, MST_SUCCESS, "" },
-        { "basic", { 0, 1 }, MST_WAIT, "minCount is not yet satisfied" },
+        { "gang", { 3, 0, 0 }, MST_SUCCESS, "" },
+        { "gang", { 5, 0, 9 }, MST_SUCCESS, "" },
+        { "basic", { 0, 0, 1 }, MST_WAIT, "minCount is not yet satisfied" },
         { "basic",
-          { 0, 0 },
+          { 0, 0, 0 },
           MST_UNSCHEDULABLE,
           "minCount (1) cannot be satisfied: 0 scheduled, 0 remaining" },
-        { "basic", { 1, 4 }, MST_SUCCESS, "" },
+        { "basic", { 1, 0, 4 }, MST_SUCCESS, "" },
     };
     struct mst_fixture *f = fixture_new(cluster);
     for (size_t i = 0; i < MST_COUNT(cases); i++) {

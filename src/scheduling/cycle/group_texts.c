@@ -57,15 +57,16 @@ static struct mst_str rejection_upstream(const struct mst_engine *engine,
 static void texts_upstream(const struct mst_engine *engine, const struct mst_group_try *t,
                            bool placements, struct mst_arena *arena, struct mst_group_texts *out)
 {
-    if (t->code == MST_ERROR) {
-        out->condition = t->text;
-        out->untried = out->placed =
-            mst_arena_printf(arena, "parent pod group \"%.*s\" encountered an error",
-                             MST_ARG(engine->cluster.groups.v[t->group].name));
-        return;
-    }
-    out->untried = rejection_upstream(engine, t, placements && t->fw, arena);
-    out->condition = out->placed = t->post.n ? join(arena, out->untried, t->post) : out->untried;
+    const bool error = t->code == MST_ERROR;
+    const struct mst_str own =
+        error ? t->text : rejection_upstream(engine, t, placements && t->fw, arena);
+    out->condition = t->post.n && !error ? join(arena, own, t->post) : own;
+    out->untried = out->placed =
+        mst_arena_printf(arena, "parent pod group \"%.*s\" %s",
+                         MST_ARG(engine->cluster.groups.v[t->group].name),
+                         error ? "encountered an error" : "is unschedulable");
+    if (!error && t->domains.key != MST_SYM_NONE && !t->domains.count)
+        out->untried = own; /* Only the lack of any domain is passed on to the members. */
 }
 
 /* Profile muster: each piece at most once, and always with the count. */
