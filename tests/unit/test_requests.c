@@ -216,7 +216,7 @@ static void test_requests_nonzero(struct mst_test *t)
           "{resources: {requests: {cpu: 2}}, containers: [{name: a, resources: {requests: {memory: "
           "7}}}, "
           "{name: b}]}",
-          2000, 7 },
+          2000, 7 + 209715200 },
         { "overhead on top", "{overhead: {cpu: 1}, containers: [{name: a}]}", 1100, 209715200 },
     };
     syms = mst_syms_new();

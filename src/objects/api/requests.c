@@ -50,7 +50,7 @@ struct context {
     uint32_t mode;
     bool with_status;
     bool infeasible; /* the node cannot carry out a requested resize */
-    bool cpu_default, memory_default;
+    bool defaults;
 };
 
 static struct mst_resource *find(const struct amounts *list, mst_sym name)
@@ -139,10 +139,10 @@ static void add_container(const struct context *c, const struct mst_container *c
 {
     const mst_resources *requests = container_requests(c, container, from);
     add_all(list, requests);
-    if (c->cpu_default && !mst_resources_has(requests, c->cpu))
+    if (c->defaults && !mst_resources_has(requests, c->cpu))
         add_one(list, c->cpu,
                 &(struct mst_quantity){ .nano = (mst_nano)CPU_DEFAULT_MILLI * 1000000 });
-    if (c->memory_default && !mst_resources_has(requests, c->memory))
+    if (c->defaults && !mst_resources_has(requests, c->memory))
         add_one(list, c->memory,
                 &(struct mst_quantity){ .nano = (mst_nano)MEMORY_DEFAULT_BYTES * 1000000000 });
 }
@@ -331,7 +331,7 @@ void mst_pod_requests(struct mst_syms *syms, const struct mst_pod *pod, uint32_t
     c.mode = mode;
     c.with_status = (mode & MST_REQUEST_STATUS) != 0;
     c.infeasible = (mode & MST_REQUEST_GRANTED) != 0;
-    c.cpu_default = c.memory_default = (mode & MST_REQUEST_DEFAULTS) != 0;
+    c.defaults = (mode & MST_REQUEST_DEFAULTS) != 0;
     struct amounts exact = exact_requests(syms, &c, (mode & MST_REQUEST_POD_LEVEL) != 0);
     mst_requests list = { MST_NEW_N(arena, struct mst_request, exact.n), 0 };
     for (uint32_t i = 0; i < exact.n; i++) {
@@ -354,15 +354,7 @@ void mst_pod_nonzero(struct mst_syms *syms, const struct mst_pod *pod, uint32_t 
     struct context c = context_of(syms, pod, &scratch);
     c.mode = mode;
     c.with_status = true;
-    c.cpu_default = c.memory_default = true;
-    if (has_pod_level_requests(syms, pod)) {
-        struct context plain = context_of(syms, pod, &scratch);
-        plain.mode = mode;
-        plain.with_status = true;
-        struct amounts requests = exact_requests(syms, &plain, true);
-        c.cpu_default = !find(&requests, c.cpu);
-        c.memory_default = !find(&requests, c.memory);
-    }
+    c.defaults = true;
     struct amounts list = exact_requests(syms, &c, true);
     const struct mst_resource *cpu = find(&list, c.cpu), *memory = find(&list, c.memory);
     *ret_cpu_milli = cpu ? mst_quantity_milli(&cpu->quantity) : 0;

@@ -372,13 +372,10 @@ static void search(struct extended *x)
     const uint32_t n = evals->candidates.n, want = mst_pick_wanted(x->eval->fw, n);
     uint32_t looked = 0;
     x->rows.n = 0;
-    for (; looked < n; looked++) {
+    for (; looked < n && x->rows.n < want; looked++) {
         const uint32_t row = evals->candidates.v[(evals->next_start + looked) % n];
-        if (x->eval->verdict[row] != MST_VERDICT_OK)
-            continue;
-        if (x->rows.n == want)
-            break; /* Only a feasible node too many stops the search. */
-        mst_vec_push(&x->rows, row);
+        if (x->eval->verdict[row] == MST_VERDICT_OK)
+            mst_vec_push(&x->rows, row);
     }
     mst_pick_rotate(evals, x->eval, looked, stale_statuses(x));
 }

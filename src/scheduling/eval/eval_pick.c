@@ -221,8 +221,8 @@ static void tell_batch(const struct mst_evals *evals, struct mst_eval *eval, uin
 
 /*
  * Feasible rows beyond the first `want` candidates count as not looked at: normalisation and the
- * choice run over the sample alone. Returns how many candidates were looked at: all before the
- * first feasible one that is too many, since only that one stops kube-scheduler's search.
+ * choice run over the sample alone. Returns how many candidates were looked at, up to the last one
+ * of the sample.
  */
 static uint32_t pick_sampled(struct mst_evals *evals, struct mst_eval *eval, uint32_t want,
                              struct mst_rng *rng, struct mst_pick *out)
@@ -231,8 +231,8 @@ static uint32_t pick_sampled(struct mst_evals *evals, struct mst_eval *eval, uin
     uint32_t n = evals->candidates.n, found = 0, looked = 0;
     for (uint32_t i = 0; i < n; i++) {
         uint32_t row = evals->candidates.v[(evals->next_start + i) % n];
+        looked += found < want;
         found += eval->verdict[row] == MST_VERDICT_OK;
-        looked += found <= want;
         if (eval->verdict[row] != MST_VERDICT_OK || found <= want)
             continue;
         mst_vec_push(&hidden, (struct mst_forced){ row, MST_VERDICT_OK });
@@ -278,7 +278,7 @@ static bool fails(struct mst_evals *evals, struct mst_eval *eval, uint32_t pod,
         return false;
     mst_pick_candidates(evals, eval);
     const uint32_t n = evals->candidates.n, want = mst_pick_wanted(fw, n);
-    for (uint32_t i = 0, found = 0; i < n && found <= want; i++) {
+    for (uint32_t i = 0, found = 0; i < n && found < want; i++) {
         const uint32_t row = evals->candidates.v[(evals->next_start + i) % n];
         found += eval->verdict[row] == MST_VERDICT_OK;
         if (!mst_eval_is_error(eval, eval->verdict[row]))
