@@ -72,6 +72,7 @@ class Timeline:
         self.slowest: Json | None = None
         self.kubelets = ThreadPoolExecutor(4)
         self.removals: list[Any] = []
+        self.own_writes: list[str] = []  # These are of the kinds that schedulers also write.
         self.closed = False
         version = api.get("/api/v1/pods?limit=1")["metadata"]["resourceVersion"]
         self.watcher = threading.Thread(target=self.watch, args=(version,), daemon=True)
@@ -143,6 +144,8 @@ class Timeline:
                 return
         elif item["kind"] == "Pod":
             self.arrived[job_of(item)] = time.monotonic()
+            if item.get("status"):
+                self.own_writes.append("PATCH pods/status")
         create(self.api, item)
 
     def remove(self, item: Json) -> None:
@@ -154,12 +157,14 @@ class Timeline:
         elif path(item) in self.pods:
             self.removed.add(path(item))
             self.freed[item["spec"]["nodeName"]] = time.monotonic()
+            self.own_writes.append("DELETE pods")
             self.api.delete(path(item), grace=0)
 
     def finish(self, pod: Json) -> None:
         """The pod succeeds. Deleting it would look like a failure, for whose restart muster holds the node."""
         if path(pod) in self.pods and path(pod) not in self.removed:
             self.freed[pod["spec"]["nodeName"]] = time.monotonic()
+            self.own_writes.append("PATCH pods/status")
             self.api.patch(path(pod) + "/status", {"status": {"phase": "Succeeded"}})
 
     def play(self, seconds: int, speed: float) -> Json:

@@ -2,9 +2,7 @@ package main
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"time"
 
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,10 +14,6 @@ const (
 	drainLimit   = 2 * time.Minute
 )
 
-// While a backlog is measured this program only deletes, so these requests are the scheduler's.
-var writeSample = regexp.MustCompile(
-	`(?m)^apiserver_request_total\{.*,resource="(?:pods|podgroups|events)".*verb="(?:POST|PUT|PATCH|APPLY)".*\} (\S+)$`)
-
 func fillerName(i int) string { return fmt.Sprintf("filler-%d", i) }
 
 // createFiller makes a running pod that takes all of node i.
@@ -28,20 +22,6 @@ func (w *world) createFiller(i int) error {
 	p.Spec.NodeName = nodeName(i)
 	_, err := w.client.CoreV1().Pods(w.ns).Create(w.ctx, p, meta.CreateOptions{})
 	return err
-}
-
-// writes returns how many writes to pods, PodGroups and events the API server has counted.
-func (w *world) writes() float64 {
-	text, err := w.client.Discovery().RESTClient().Get().AbsPath("/metrics").
-		SetHeader("Accept", "text/plain").DoRaw(w.ctx)
-	fail(err)
-	sum := 0.0
-	for _, match := range writeSample.FindAllSubmatch(text, -1) {
-		n, err := strconv.ParseFloat(string(match[1]), 64)
-		fail(err)
-		sum += n
-	}
-	return sum
 }
 
 // awaitConditions returns once the scheduler has reported on every pending pod.
@@ -98,14 +78,14 @@ func (s *seen) gangStarts() []time.Time {
 }
 
 // drainBacklog ends running pods at a steady rate. A latency counts from the request that frees the
-// last node for the n-th gang to the last binding of the n-th gang that starts. api_writes counts from
-// the scheduler's start, api_writes_steady from the first deletion, and api_writes_waiting is the latter
-// without what a started gang needs: a binding and an event per pod, and one condition.
-func drainBacklog(w *world, s *seen, writesBefore float64, result map[string]any) error {
+// last node for the n-th gang to the last binding of the n-th gang that starts. api_writes_steady counts
+// from the first deletion, and api_writes_waiting is that without what a started gang needs: a binding
+// and an event per pod, and one condition.
+func drainBacklog(w *world, s *seen, result map[string]any) error {
 	if err := w.awaitConditions(); err != nil {
 		return err
 	}
-	size, writesSettled := w.options.size, w.writes()
+	size, writesSettled := w.options.size, w.writes().total()
 	freed := make([]time.Time, min(w.options.pods/startedShare, w.options.nodes)/size)
 	tick := time.NewTicker(jobInterval / time.Duration(size))
 	defer tick.Stop()
@@ -120,7 +100,7 @@ func drainBacklog(w *world, s *seen, writesBefore float64, result map[string]any
 		<-tick.C
 	}
 	time.Sleep(jobInterval)
-	starts, writes := s.gangStarts(), w.writes()
+	starts, writes := s.gangStarts(), w.writes().total()
 	if len(starts) == 0 || len(starts) > len(freed) {
 		return fmt.Errorf("%d gangs started on capacity for %d", len(starts), len(freed))
 	}
@@ -131,7 +111,7 @@ func drainBacklog(w *world, s *seen, writesBefore float64, result map[string]any
 	slices.Sort(latencies)
 	result["latency_p50_s"], result["latency_p99_s"] = latencies[len(starts)/2], latencies[len(starts)*99/100]
 	result["started_gangs"], result["timeout"] = len(starts), len(starts) < len(freed)
-	result["api_writes"], result["api_writes_steady"] = writes-writesBefore, writes-writesSettled
+	result["api_writes_steady"] = writes - writesSettled
 	result["api_writes_waiting"] = max(0, writes-writesSettled-float64(len(starts)*(2*size+1)))
 	return nil
 }

@@ -2,9 +2,12 @@
 //
 //	load -kubeconfig F -shape SHAPE [-while] [FLAGS] -- SCHEDULER ARGS...
 //	load -kubeconfig F -shape SHAPE [-while] [FLAGS] -ceiling
+//	load -kubeconfig F -drain
 //
 // It creates nodes (once), the pods of a shape, starts the scheduler that follows "--" and prints one
-// JSON line when every pod was bound or -limit passed. Then it deletes what it created.
+// JSON line when every pod was bound and the scheduler has ceased to write, or -limit passed. Then it
+// deletes what it created. Rates and latencies end with a binding; cpu_s and writes also cover the Events
+// and conditions that follow. scheduled_events counts the pods whose Event has arrived.
 //
 //	singles   pods without a group
 //	gangs     PodGroups of -size pods each
@@ -19,6 +22,9 @@
 // Without -while all pods are there before the scheduler starts, and time counts from its start; so it
 // includes its start-up. With -while the scheduler runs and is idle, and time counts from the
 // first creation.
+//
+// With -drain it only waits until another load's scheduler has ceased to write, and prints the writes since
+// the API server's start.
 package main
 
 import (
@@ -39,7 +45,7 @@ import (
 type options struct {
 	kubeconfig, shape, scheduler, label string
 	nodes, pods, size, workers          int
-	while, ceiling, volcano             bool
+	while, ceiling, volcano, drain      bool
 	limit, settle                       time.Duration
 }
 
@@ -55,6 +61,7 @@ func parse() options {
 	flag.IntVar(&o.workers, "workers", 64, "requests at a time")
 	flag.BoolVar(&o.while, "while", false, "create while the scheduler runs")
 	flag.BoolVar(&o.ceiling, "ceiling", false, "bind without a scheduler")
+	flag.BoolVar(&o.drain, "drain", false, "only wait for the end of all writes, and count them")
 	flag.BoolVar(&o.volcano, "volcano", false, "singles and gangs: use Volcano's PodGroups")
 	flag.DurationVar(&o.limit, "limit", 20*time.Minute, "stop waiting")
 	flag.DurationVar(&o.settle, "settle", 5*time.Second, "with -while: time for the scheduler's start")
@@ -71,8 +78,8 @@ func parse() options {
 	default:
 		fail(fmt.Errorf("-shape %s: want singles, gangs, racks, claims, evict or backlog", o.shape))
 	}
-	if o.ceiling == (flag.NArg() > 0) {
-		fail(fmt.Errorf("want a scheduler after --, or -ceiling"))
+	if (o.ceiling || o.drain) == (flag.NArg() > 0) {
+		fail(fmt.Errorf("want a scheduler after --, -ceiling or -drain"))
 	}
 	if o.ceiling && (o.shape == "evict" || o.shape == "backlog") {
 		fail(fmt.Errorf("-ceiling: -shape %s needs a scheduler", o.shape))
@@ -104,6 +111,11 @@ func main() {
 	defer cancel()
 	w := &world{options: o, client: client, ctx: ctx,
 		ns: fmt.Sprintf("load-%d-%d", time.Now().Unix(), os.Getpid())}
+	if o.drain {
+		quiet := w.awaitQuiet()
+		fail(json.NewEncoder(os.Stdout).Encode(map[string]any{"timeout": !quiet, "writes": w.writes()}))
+		return
+	}
 	fail(w.prepare())
 	result := map[string]any{"bench": "compare", "shape": o.shape, "scheduler": o.label,
 		"nodes": o.nodes, "pods": o.pods, "size": o.size, "while": o.while, "ceiling": o.ceiling,
@@ -160,12 +172,9 @@ func schedule(w *world, result map[string]any) error {
 			return err
 		}
 	}
+	backlog, writesBefore := w.options.shape == "backlog", w.writes()
 	if err := w.collect(); err != nil {
 		return err
-	}
-	backlog, writesBefore := w.options.shape == "backlog", 0.0
-	if backlog {
-		writesBefore = w.writes()
 	}
 	begin := time.Now()
 	command := exec.Command(flag.Arg(0), flag.Args()[1:]...)
@@ -186,7 +195,7 @@ func schedule(w *world, result map[string]any) error {
 		failed = w.create(nil)
 	}
 	if backlog {
-		failed = drainBacklog(w, seen, writesBefore, result)
+		failed = drainBacklog(w, seen, result)
 	} else if failed == nil {
 		select {
 		case <-seen.all:
@@ -196,6 +205,12 @@ func schedule(w *world, result map[string]any) error {
 			failed = fmt.Errorf("the scheduler ended: %v", err)
 			ended <- err
 		}
+	}
+	if failed == nil && !w.awaitQuiet() {
+		result["timeout"] = true
+	}
+	if failed == nil && len(ended) > 0 {
+		failed = fmt.Errorf("the scheduler ended after its last binding")
 	}
 	_ = command.Process.Signal(syscall.SIGTERM)
 	select {
@@ -214,6 +229,8 @@ func schedule(w *world, result map[string]any) error {
 	if use, ok := command.ProcessState.SysUsage().(*syscall.Rusage); ok {
 		result["cpu_s"] = time.Duration(use.Utime.Nano() + use.Stime.Nano()).Seconds()
 	}
-	result["rss_max_mib"] = <-peak
+	written := w.writes().since(writesBefore)
+	result["writes"], result["api_writes"] = written, written.total()
+	result["scheduled_events"], result["rss_max_mib"] = w.scheduledEvents(), <-peak
 	return nil
 }

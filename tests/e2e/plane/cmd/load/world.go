@@ -35,6 +35,9 @@ type world struct {
 	made    []time.Time // by pod, when the API server said that it is created
 }
 
+// afterwards is for the requests that report on a run, whose time may be over.
+func (w *world) afterwards() context.Context { return context.WithoutCancel(w.ctx) }
+
 // each calls f(0..n-1) with so many workers and gives back the first error.
 func (w *world) each(n int, f func(i int) error) error {
 	next, failures := make(chan int, n), make(chan error, w.options.workers)
