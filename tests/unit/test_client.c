@@ -95,6 +95,26 @@ static void test_client_crowd(struct mst_test *t)
     rig_end(&rig);
 }
 
+/* Over HTTP/1.1 each has a connection, so no number of requests that hang holds another back. */
+static void test_client_passes_those_that_hang(struct mst_test *t)
+{
+    enum { HANGING = 2 * MST_CLIENT_STREAMS_MAX + 1 };
+    struct rig rig;
+    struct rig_reply hung = { 0 }, last = { 0 };
+    rig_begin(&rig, answers, MST_COUNT(answers));
+    rig_client(&rig);
+    for (int i = 0; i < HANGING; i++)
+        send_to(&rig, "/hang", &hung);
+    send_to(&rig, "/ok", &last);
+    while (!last.told)
+        event_base_loop(rig.loop, EVLOOP_ONCE);
+    t_int(t, last.status, 200);
+    t_int(t, hung.told, 0);
+    t_int(t, mst_client_pending(rig.client), HANGING);
+    rig_reply_done(&last);
+    rig_end(&rig);
+}
+
 /* ---- the rate ---- */
 
 static void test_client_rate(struct mst_test *t)
@@ -391,7 +411,8 @@ static void test_client_refuses_to_start(struct mst_test *t)
     event_base_free(loop);
 }
 
-MST_TEST_MAIN(T(test_client_counts), T(test_client_many), T(test_client_crowd), T(test_client_rate),
+MST_TEST_MAIN(T(test_client_counts), T(test_client_many), T(test_client_crowd),
+              T(test_client_passes_those_that_hang), T(test_client_rate),
               T(test_client_rate_goes_on), T(test_client_seen),
               T(test_client_hides_the_password_of_its_server), T(test_client_cancel),
               T(test_client_cancel_from_done), T(test_client_cancel_from_data),

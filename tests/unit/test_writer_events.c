@@ -105,15 +105,15 @@ static void test_events_yield(struct mst_test *t)
     t_int(t, r.client.sent.n, 3);
     rig_reply(&r, 0, 201, NULL);
     t_int(t, r.client.sent.n, 4); /* 2 of 8 are busy */
-    for (int i = 0; i < 9; i++) {
-        const char name[] = { (char)('q' + i), '\0' };
+    for (int i = 0; i < 30; i++) {
+        const char name[] = { (char)('a' + i / 10), (char)('0' + i % 10), '\0' };
         rig_want(&r, rig_event(name, "m"));
     }
-    t_int(t, r.client.sent.n, 7); /* four of them at most */
+    t_int(t, r.client.sent.n, 28); /* 25 of them at most */
     t_int(t, mst_writer_events_pending(r.writer), 6);
     t_int(t, mst_writer_pending(r.writer), 2);
     rig_reply(&r, 4, 201, NULL);
-    t_int(t, r.client.sent.n, 8);
+    t_int(t, r.client.sent.n, 29);
     rig_stop(&r, t);
 }
 
@@ -121,15 +121,15 @@ static void test_events_budget(struct mst_test *t)
 {
     struct rig r;
     rig_start(&r, (struct mst_writer_options){ .events_qps = 20 });
-    for (int i = 0; i < 26; i++) {
-        const char name[] = { (char)('a' + i), '\0' };
+    for (int i = 0; i < 36; i++) {
+        const char name[] = { (char)('a' + i / 10), (char)('0' + i % 10), '\0' };
         rig_want(&r, rig_event(name, "m"));
         if (r.client.sent.n > (uint32_t)i)
             rig_reply(&r, (uint32_t)i, 201, NULL);
     }
     t_int(t, r.client.sent.n, 20); /* a second's worth at once, then with time */
-    rig_wait(&r, 22);
-    t_int(t, r.client.sent.n, 22);
+    rig_wait(&r, 21);
+    t_int(t, r.client.sent.n, 30); /* half a second's worth */
     rig_stop(&r, t);
     rig_start(&r, (struct mst_writer_options){ .events_qps = -1 });
     rig_want(&r, rig_event("p", "m"));

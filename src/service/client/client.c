@@ -161,12 +161,29 @@ static void start(struct mst_request_handle *r)
     }
 }
 
-static void start_queued(struct mst_client *client)
+/*
+ * When its connections are full, libcurl 7.88 opens one for each request until the first of them is
+ * ready. So it gets what the ready ones can carry, and one request that opens the next. A limit on
+ * connections would let watches take all of them where each has few streams; this one then has no
+ * effect.
+ */
+static uint32_t started_max(const struct mst_client *client)
+{
+    int64_t ready = client->liveness.sockets.n;
+    for (const struct mst_request_handle *r = client->lists[MST_REQ_RUNNING].first; r; r = r->next)
+        ready -= r->connects && !r->attempts;
+    return (uint32_t)MST_MAX(ready, INT64_C(1)) * MST_CLIENT_STREAMS_MAX + 1;
+}
+
+static uint32_t started(const struct mst_client *client)
+{
+    return client->lists[MST_REQ_WAITING].count + client->lists[MST_REQ_RUNNING].count;
+}
+
+static void start_queued(struct mst_client *client, uint32_t most)
 {
     const struct mst_request_list *queued = &client->lists[MST_REQ_QUEUED];
-    while (queued->first &&
-           client->lists[MST_REQ_WAITING].count + client->lists[MST_REQ_RUNNING].count <
-               MST_CLIENT_RUNNING_MAX) {
+    while (queued->first && started(client) < most) {
         const int64_t wait_ns = mst_rate_take(&client->rate, mst_client_now_ns());
         if (wait_ns) {
             const struct timeval wait = { .tv_sec = wait_ns / 1000000000,
@@ -209,15 +226,23 @@ static void on_kick(evutil_socket_t fd, short what, void *ctx)
         curl_multi_remove_handle(client->multi, r->easy);
         mst_request_drop(r);
     }
+    const uint32_t most = started_max(client);
     /* Those that wait now: whoever is told of a failure may ask again at once. */
-    for (uint32_t n = lists[MST_REQ_URGENT].count; n && lists[MST_REQ_URGENT].first; n--)
-        start(lists[MST_REQ_URGENT].first);
-    start_queued(client);
+    const struct mst_request_list *urgent = &lists[MST_REQ_URGENT];
+    for (uint32_t n = urgent->count; n && urgent->first && started(client) < most; n--)
+        start(urgent->first);
+    start_queued(client, MST_MIN(most, (uint32_t)MST_CLIENT_RUNNING_MAX));
 }
 
 void mst_client_kick(struct mst_client *client)
 {
     event_active(&client->kick, EV_TIMEOUT, 0);
+}
+
+void mst_client_kick_waiting(struct mst_client *client)
+{
+    if (client->lists[MST_REQ_URGENT].first || client->lists[MST_REQ_QUEUED].first)
+        mst_client_kick(client);
 }
 
 /* ---- the client ---- */
@@ -344,9 +369,7 @@ void mst_client_cancel(struct mst_client *client, struct mst_request_handle *r)
     if (r->state == MST_REQ_RUNNING)
         curl_multi_remove_handle(client->multi, r->easy);
     mst_request_drop(r);
-    /* There may be room for one that waits. */
-    if (client->lists[MST_REQ_QUEUED].first)
-        mst_client_kick(client);
+    mst_client_kick_waiting(client);
 }
 
 bool mst_client_unsent(const struct mst_request_handle *handle)

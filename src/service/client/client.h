@@ -11,7 +11,7 @@
  *             are answers like others. Credentials that the server refuses (401) are renewed for
  *             the requests to come, as are certificates and authorities whose files were.
  *
- * Over TLS all requests share one connection if the server speaks HTTP/2. gzip is accepted for
+ * Over TLS up to 50 requests share a connection if the server speaks HTTP/2. gzip is accepted for
  * whole answers to GET (the server does not compress streams), unless the connection turns it off
  * or leads to this machine, where it would cost both ends more than it saves.
  */
@@ -137,7 +137,7 @@ void mst_client_free(struct mst_client *client);
 struct mst_request_handle *mst_client_send(struct mst_client *client,
                                            const struct mst_request_spec *spec);
 void mst_client_cancel(struct mst_client *client, struct mst_request_handle *handle);
-/* True while the request waits for the rate limit or for credentials: cancelling it is final. */
+/* True while the request waits for the rate, a stream or credentials: cancelling it is final. */
 bool mst_client_unsent(const struct mst_request_handle *handle);
 
 /* Requests that are sent or wait to be. */

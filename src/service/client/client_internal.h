@@ -15,6 +15,7 @@
 
 enum {
     MST_CLIENT_RUNNING_MAX = 1000, /* requests at libcurl, without urgent ones */
+    MST_CLIENT_STREAMS_MAX = 50,   /* requests on one connection; the server may want fewer */
     MST_CLIENT_POOL_MAX = 256,     /* requests that are kept for later ones */
 };
 
@@ -47,6 +48,7 @@ struct mst_request_handle {
     CURL *easy;
     bool awaits_end; /* see mst_liveness_await_end */
     bool spent;      /* `easy` has begun a transfer that did not leave it reusable */
+    bool connects;   /* has opened a socket, which is not ready before `attempts` grows */
     uint32_t attempts;
     uint64_t tls_version;  /* of the certificates that `easy` has */
     uint64_t auth_version; /* of the credentials it was sent with */
@@ -152,6 +154,8 @@ void mst_request_drop(struct mst_request_handle *request);
 void mst_client_credentials(struct mst_client *client, bool have);
 /* What can be started is started when the loop comes round. */
 void mst_client_kick(struct mst_client *client);
+/* The same after a request has ended or a connection is ready, if any waits for that. */
+void mst_client_kick_waiting(struct mst_client *client);
 
 /* True for a write that `may_write` forbids now. */
 bool mst_request_fenced(const struct mst_request_handle *request);

@@ -18,7 +18,6 @@
 #include "credentials/curl_help.h"
 
 enum {
-    STREAMS_MAX = 50,       /* requests at once on one connection; the server may want fewer */
     CONNECTIONS_KEPT = 128, /* with HTTP/1.1, one for each request under way */
     MANY_DUE = 16,          /* so many answers due: reads wait for more */
     MORE_MS = 3,            /* so long */
@@ -53,8 +52,7 @@ void mst_loop_collect(struct mst_client *client)
         else
             mst_transfer_finish(r, code);
     }
-    if (client->lists[MST_REQ_QUEUED].first)
-        mst_client_kick(client);
+    mst_client_kick_waiting(client);
 }
 
 static void act(struct mst_client *client, curl_socket_t fd, int what)
@@ -155,7 +153,7 @@ void mst_loop_init(struct mst_client *client)
     SET(client->multi, CURLMOPT_TIMERFUNCTION, set_timer);
     SET(client->multi, CURLMOPT_TIMERDATA, client);
     SET(client->multi, CURLMOPT_PIPELINING, (long)CURLPIPE_MULTIPLEX);
-    SET(client->multi, CURLMOPT_MAX_CONCURRENT_STREAMS, (long)STREAMS_MAX);
+    SET(client->multi, CURLMOPT_MAX_CONCURRENT_STREAMS, (long)MST_CLIENT_STREAMS_MAX);
     SET(client->multi, CURLMOPT_MAXCONNECTS, (long)CONNECTIONS_KEPT);
 }
 

@@ -5,8 +5,12 @@ CutProxy   passes bytes on and cuts every connection again and again: watches br
 FaultProxy ends TLS itself, speaks HTTP/1.1, and for each request asks a rule what to do: pass it
            on, hold it back for a while, answer it with an error, or carry it out and lose the
            answer.
+StreamsProxy ends TLS itself and passes bytes on. It speaks HTTP/1.1, or HTTP/2 with a limit on the
+           streams of a connection.
 """
+import asyncio
 import collections
+import contextlib
 import http.client
 import http.server
 import json
@@ -16,6 +20,8 @@ import socket
 import ssl
 import threading
 import time
+
+from .plane import Plane
 
 
 class CutProxy:
@@ -205,6 +211,51 @@ class FaultProxy:
             request.wfile.flush()
         if chunked:
             request.wfile.write(b"0\r\n\r\n")
+
+
+class StreamsProxy:
+    """Without `streams`, it speaks HTTP/1.1. `connections` counts those that it has accepted."""
+
+    def __init__(self, plane: Plane, streams: int | None = None) -> None:
+        self.target_port, self.streams, self.connections = plane.port, streams, 0
+        near = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        near.load_cert_chain(plane.path("server.crt"), plane.path("server.key"))
+        self.far = ssl.create_default_context(cafile=plane.path("ca.crt"))
+        for context in near, self.far:
+            context.set_alpn_protocols(["h2" if streams else "http/1.1"])
+        listener = socket.create_server(("127.0.0.1", 0))
+        self.port = listener.getsockname()[1]
+        self.stopping = threading.Event()
+        self.thread = threading.Thread(target=asyncio.run, args=(self._listen(listener, near),), daemon=True)
+        self.thread.start()
+
+    def stop(self) -> None:
+        self.stopping.set()
+        self.thread.join()
+
+    async def _listen(self, listener: socket.socket, context: ssl.SSLContext) -> None:
+        server = await asyncio.start_server(self._serve, sock=listener, ssl=context, backlog=256)
+        while not self.stopping.is_set():
+            await asyncio.sleep(0.1)
+        server.close()
+        server.abort_clients()
+
+    async def _serve(self, from_client: asyncio.StreamReader, to_client: asyncio.StreamWriter) -> None:
+        self.connections += 1
+        from_server, to_server = await asyncio.open_connection("127.0.0.1", self.target_port, ssl=self.far)
+        await asyncio.gather(self._relay(from_client, to_server), self._relay(from_server, to_client, self.streams))
+
+    @staticmethod
+    async def _relay(source: asyncio.StreamReader, sink: asyncio.StreamWriter, streams: int | None = None) -> None:
+        """A server's first frame is its SETTINGS, in which the last value of a setting counts."""
+        with contextlib.closing(sink), contextlib.suppress(OSError, EOFError):
+            if streams:
+                head = await source.readexactly(9)
+                settings = await source.readexactly(int.from_bytes(head[:3])) + b"\0\3" + streams.to_bytes(4)
+                sink.write(len(settings).to_bytes(3) + head[3:] + settings)
+            while data := await source.read(65536):
+                sink.write(data)
+                await sink.drain()
 
 
 def storm(share, seed=1, retry_after=None, statuses=(429, 500), only=None):
