@@ -235,14 +235,12 @@ void naive_sample(struct rig *r, struct naive *n, uint32_t rejected_first)
             order[candidates++] = order[i];
     uint32_t enough = naive_enough(r, candidates), found = 0;
     uint32_t rejected = rejected_first != MST_ROW_NONE;
-    for (uint32_t i = 0; i < candidates; i++) {
+    for (uint32_t i = 0; i < candidates && found < enough; i++) {
         uint32_t row = order[(r->next_start + i) % candidates]; /* candidates > 0 */
         if (n->verdict[row] != MST_VERDICT_OK) {
             rejected += row != rejected_first;
             continue;
         }
-        if (found == enough)
-            break;
         n->feasible[row] = true;
         found++;
     }

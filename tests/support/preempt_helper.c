@@ -23,6 +23,7 @@ void world_start(struct eviction_world *w, bool upstream, const char *config)
     mst_diags_done(&diags);
     mst_cluster_init(&w->cluster, w->syms);
     w->cluster.groups_enabled = true;
+    w->cluster.victims_follow_group = w->config.behaviour.victims_follow_group;
     struct mst_err err;
     mst_rc rc = mst_framework_init(&w->fw, &w->cluster, &w->config, 0, &err);
     mst_assert(rc == MST_OK);

@@ -156,20 +156,15 @@ static bool pod_passes(struct twin *x, uint32_t pod)
     return status.code == MST_SUCCESS;
 }
 
-/* Upstream: every member, the last one gated counts. Muster: the former one, then the first. */
+/* The member that gated before counts, or else the first one. */
 static bool passes(struct twin *x, struct twin_entity *e)
 {
     uint32_t members[PODS];
     uint32_t n = members_of(x, e, members), gate = MST_ROW_NONE;
-    if (x->w->config.upstream) {
-        for (uint32_t i = 0; i < n; i++)
-            gate = pod_passes(x, members[i]) ? gate : members[i];
-    } else {
-        if (e->gate_pod != MST_ROW_NONE && !pod_passes(x, e->gate_pod))
-            gate = e->gate_pod;
-        for (uint32_t i = 0; i < n && gate == MST_ROW_NONE; i++)
-            gate = pod_passes(x, members[i]) ? gate : members[i];
-    }
+    if (e->gate_pod != MST_ROW_NONE && !pod_passes(x, e->gate_pod))
+        gate = e->gate_pod;
+    for (uint32_t i = 0; i < n && gate == MST_ROW_NONE; i++)
+        gate = pod_passes(x, members[i]) ? gate : members[i];
     e->gate_pod = gate;
     if (gate == MST_ROW_NONE)
         return true;
@@ -408,7 +403,7 @@ static void twin_event_for(struct twin *x, struct twin_entity *e,
     bool blamed = false, hinted = false;
     for (uint32_t i = 0; i < n; i++) {
         blamed |= (x->pods[members[i]].bad | x->pods[members[i]].pending) != 0;
-        bool strict = is_group(x, e) && (!upstream || e->store != MST_STORE_UNSCHEDULABLE);
+        bool strict = is_group(x, e);
         mst_requeue how = judge(x, members[i], event, strict);
         hinted |= how != MST_REQUEUE_SKIP;
         best = MST_MAX(best, wildcard ? MST_REQUEUE_AFTER_BACKOFF : how);
@@ -446,7 +441,7 @@ static void twin_pod_updated(struct twin *x, uint32_t pod, const struct mst_clus
     for (uint32_t i = 0; i < n; i++) {
         if (x->pods[pod].at != MST_AT_ENTITY || e->store != MST_STORE_UNSCHEDULABLE)
             return;
-        mst_requeue how = judge(x, pod, &events[i], is_group(x, e) && !x->w->config.upstream);
+        mst_requeue how = judge(x, pod, &events[i], is_group(x, e));
         if (how != MST_REQUEUE_SKIP)
             requeue(x, e, how);
     }

@@ -173,21 +173,24 @@ static void test_signature_follows_the_pod(struct mst_test *t)
     "---\napiVersion: v1\nkind: Node\nmetadata: {name: " name ", labels: {n: " name "}}\n"         \
     "status: {allocatable: {cpu: " cpu ", memory: 8Gi, pods: 110}}\n"
 
+#define FOUR_NODES NODE("n1", "4") NODE("n2", "4") NODE("n3", "4") NODE("n4", "4")
+
+static const char *const three[] = { "a", "b", "c" };
+
 /*
- * Four nodes, the first the best. The members of a gang fill one node each until the last fits
- * nowhere; all is taken back. A pod like them comes next: it is offered what the gang left: the
- * third node, chosen last and free again, or the fourth, although the first two are free, too.
+ * Four nodes, the first the best. Three pods fill one node each, and leave. A pod like them comes
+ * next. It is offered what they left: the third node, chosen last and free again, or the fourth,
+ * although the first two are free, too.
  */
-static struct host *after_failed_gang(bool upstream, const char *gates, int64_t wait_ns)
+static struct host *after_three_left(bool upstream, const char *gates, int64_t wait_ns)
 {
     struct host *h = host_with(upstream, listed, gates);
-    host_apply(h, NODE("n1", "4") NODE("n2", "4") NODE("n3", "4") NODE("n4", "4"));
-    host_gang(h, "g", 4, NULL);
-    static const char *const names[] = { "a", "b", "c", "z" };
-    for (int i = 0; i < 4; i++)
-        host_add(h, (struct host_pod_spec){
-                        .name = names[i], .group = "g", .cpu = i < 3 ? "3" : "30" });
-    (void)host_step(h);
+    host_apply(h, FOUR_NODES);
+    for (size_t i = 0; i < MST_COUNT(three); i++)
+        host_add(h, (struct host_pod_spec){ .name = three[i], .cpu = "3" });
+    host_run(h);
+    for (size_t i = 0; i < MST_COUNT(three); i++)
+        host_delete(h, three[i]);
     host_forget(h);
     h->now += wait_ns;
     host_add(h, (struct host_pod_spec){ .name = "p", .cpu = "3" });
@@ -195,7 +198,22 @@ static struct host *after_failed_gang(bool upstream, const char *gates, int64_t 
     return h;
 }
 
-static void test_batching_hint_after_rollback(struct mst_test *t)
+static void test_batching_failed_gang_leaves_no_hint(struct mst_test *t)
+{
+    struct host *h = host_with(true, listed, NULL);
+    host_apply(h, FOUR_NODES);
+    host_gang(h, "g", 4, NULL);
+    for (size_t i = 0; i < MST_COUNT(three); i++)
+        host_add(h, (struct host_pod_spec){ .name = three[i], .group = "g", .cpu = "3" });
+    host_add(h, (struct host_pod_spec){ .name = "z", .group = "g", .cpu = "30" });
+    (void)host_step(h);
+    host_add(h, (struct host_pod_spec){ .name = "p", .cpu = "3" });
+    (void)host_step(h);
+    t_ok(t, host_saw(h, "bind default/p n1"));
+    host_free(h);
+}
+
+static void test_batching_stale_hint(struct mst_test *t)
 {
     static const struct {
         const char *name;
@@ -212,7 +230,7 @@ static void test_batching_hint_after_rollback(struct mst_test *t)
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         t_case(t, cases[i].name);
-        struct host *h = after_failed_gang(cases[i].upstream, cases[i].gates, cases[i].wait_ns);
+        struct host *h = after_three_left(cases[i].upstream, cases[i].gates, cases[i].wait_ns);
         t_ok(t, host_saw(h, cases[i].bind));
         host_free(h);
     }
@@ -237,7 +255,7 @@ static void test_batching_last_node_again(struct mst_test *t)
 /* A pod of another signature in between: its own list counts, and the next finds none. */
 static void test_batching_other_signature(struct mst_test *t)
 {
-    struct host *h = after_failed_gang(true, NULL, 0);
+    struct host *h = after_three_left(true, NULL, 0);
     host_add(h, (struct host_pod_spec){ .name = "q", .cpu = "2" });
     host_forget(h);
     (void)host_step(h);
@@ -255,7 +273,7 @@ static void test_batching_node_gone(struct mst_test *t)
                  { "n3", "bind default/q n1" } };
     for (size_t i = 0; i < MST_COUNT(gone); i++) {
         t_case(t, gone[i].node);
-        struct host *h = after_failed_gang(true, NULL, 0);
+        struct host *h = after_three_left(true, NULL, 0);
         t_ok(t, host_saw(h, "bind default/p n3"));
         host_remove(h, MST_KIND_NODE, gone[i].node);
         host_add(h, (struct host_pod_spec){ .name = "q", .cpu = "3" });
@@ -291,7 +309,8 @@ static void test_batching_counts(struct mst_test *t)
 /* clang-format off */
 MST_TEST_MAIN(T(test_signature_of_two), T(test_signature_refused), T(test_signature_labels_ignored),
               T(test_signature_default_configuration), T(test_signature_not_asked_for),
-              T(test_signature_follows_the_pod), T(test_batching_hint_after_rollback),
+              T(test_signature_follows_the_pod), T(test_batching_stale_hint),
+              T(test_batching_failed_gang_leaves_no_hint),
               T(test_batching_last_node_again), T(test_batching_other_signature),
               T(test_batching_node_gone), T(test_batching_counts))
 /* clang-format on */

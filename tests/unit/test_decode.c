@@ -102,7 +102,7 @@ static const struct {
       MST_DIAG_ERROR, 0 },
     { "{apiVersion: scheduling.k8s.io/v1, kind: CompositePodGroup}",
       "apiVersion \"scheduling.k8s.io/v1\" is not known for kind CompositePodGroup, expected "
-      "\"scheduling.k8s.io/v1alpha3\" or \"scheduling.k8s.io/v1beta1\"",
+      "\"scheduling.k8s.io/v1beta1\" or \"scheduling.k8s.io/v1alpha3\"",
       MST_DIAG_ERROR, 0 },
     { "{apiVersion: v1, kind: ConfigMap}", "kind ConfigMap (v1) is ignored", MST_DIAG_WARNING, 0 },
     { "{apiVersion: scheduling.example.io/v1beta1, kind: PodGroup}",

@@ -224,9 +224,10 @@ static void test_events_other_schedulers(struct mst_test *t)
     host_bind(h, "a", "n1"); /* now it is scheduled, and the others must not differ from it */
     host_run(h);
     t_ok(t,
-         host_saw(h, "group default/g False SchedulerError: all pods in a single pod group should "
-                     "have the same .spec.schedulerName set, got: \"other\" and "
-                     "\"default-scheduler\""));
+         host_saw(h,
+                  "group default/g False PodGroupError: all pods in a pod group hierarchy should "
+                  "have the same .spec.schedulerName set, got: \"other\" (\"a\") and "
+                  "\"default-scheduler\" (\"b\")"));
     host_add(h, (struct host_pod_spec){ .name = "lone", .cpu = "2" });
     host_run(h);
     t_ok(t,
@@ -329,7 +330,7 @@ static void test_events_group_with_a_parent(struct mst_test *t)
     t_str(t, host_log(h),
           "pod default/a NotReadyForScheduling: compositepodgroup/default/tree not found in "
           "workload forest\n"
-          "group default/g False SchedulerError: compositepodgroup/default/tree not found in "
+          "group default/g False PodGroupError: compositepodgroup/default/tree not found in "
           "workload forest\n"
           "event default/g WaitingToStart: compositepodgroup/default/tree not found in "
           "workload forest\n");

@@ -165,10 +165,7 @@ static void test_the_last_victim_is_gone(struct mst_test *t)
     }
 }
 
-/*
- * The API says that the last victim is gone although the watch has not: profile muster tries again
- * at once, upstream waits for an event.
- */
+/* The API says that the last victim is gone before the watch does, and the pod is tried again. */
 static void test_gone_by_the_answer(struct mst_test *t)
 {
     for (int upstream = 0; upstream < 2; upstream++) {
@@ -183,7 +180,7 @@ static void test_gone_by_the_answer(struct mst_test *t)
         mst_engine_event(h->engine, &event, h->now);
         host_run(h);
         t_bool(t, host_saw(h, "event default/v0 Preempted*"), false);
-        t_bool(t, host_saw(h, "try default/high #2"), !upstream);
+        t_ok(t, host_saw(h, "try default/high #2"));
         host_free(h);
     }
 }
@@ -232,7 +229,6 @@ static void test_lower_nominations_are_cleared(struct mst_test *t)
     host_free(h);
 }
 
-/* A group's room is on many nodes; upstream looks for promises of one called "cluster". */
 static void test_lower_nominations_of_a_group(struct mst_test *t)
 {
     for (int upstream = 0; upstream < 2; upstream++) {
@@ -247,7 +243,7 @@ static void test_lower_nominations_of_a_group(struct mst_test *t)
         host_add(h, (struct host_pod_spec){ .name = "b", .group = "g", .priority = 9 });
         host_step(h);
         t_ok(t, host_saw(h, "evict default/v0" MARK "podgroup"));
-        t_bool(t, host_saw(h, "pod default/low nominated []"), !upstream);
+        t_ok(t, host_saw(h, "pod default/low nominated []"));
         host_run(h);
         t_ok(t, host_saw(h, upstream
                                 ? "event default/v1 Preempted: Preempted by podgroup uid-*"

@@ -170,7 +170,7 @@ static void test_a_group(struct mst_test *t)
         t_ok(t, a.kind == MST_ENTITY_GROUP && a.priority == 9);
         t_int(t, a.result, MST_PREEMPT_PREEMPTING);
         t_str(t, a.chosen.node, "cluster");
-        t_int(t, a.chosen.pods.n, 2);
+        t_int(t, a.chosen.pods.n, upstream ? 3 : 2); /* Upstream fills the cheaper node. */
         t_str(t, a.chosen.pods.v[0].pod, "default/job-0");
         t_str(t, a.chosen.pods.v[0].unit, "default/job");
         t_str(t, a.chosen.pods.v[1].node, "n2");
@@ -227,8 +227,8 @@ static void test_a_group_that_is_refused(struct mst_test *t)
     look(h, NULL, "g", &a);
     t_int(t, a.result, MST_PREEMPT_UNSCHEDULABLE);
     t_str(t, a.message,
-          "all pods in a single pod group should have the same priority as the pod group's "
-          "priority, got 9 and 3");
+          "all pods in a pod group hierarchy should have the same priority as the root pod group's "
+          "priority, got 9 (\"g-1\") and 3 (\"podgroup/default/g\")");
     host_free(h);
 }
 
@@ -252,7 +252,7 @@ static void test_what_is_held(struct mst_test *t)
     host_free(h);
 }
 
-/* ---- where the profiles differ (docs/compatibility.md) ---- */
+/* ---- corner cases, in both profiles ---- */
 
 /* One of two pods goes from n1; returns which, for a preemptor that needs one CPU. */
 static struct mst_str who_goes(struct host *h, struct mst_preempt_answer *a)
@@ -273,7 +273,7 @@ static void test_equal_units_by_uid(struct mst_test *t)
                                                 .uid = i ? "a" : "b",
                                                 .more = "nodeName: n1",
                                                 .status = "startTime: '2020-01-01T00:00:00Z'" });
-        t_str(t, who_goes(h, &a), upstream ? "default/second" : "default/first");
+        t_str(t, who_goes(h, &a), "default/first");
         host_free(h);
     }
 }
@@ -287,7 +287,7 @@ static void test_a_lone_pod_of_a_group_ranks_as_a_pod(struct mst_test *t)
         host_gang(h, "single", 1, "priorityClassName: p1");
         runs(h, "older", "n1", 1, NULL, "01");
         runs(h, "younger", "n1", 1, "single", "02");
-        t_str(t, who_goes(h, &a), upstream ? "default/older" : "default/younger");
+        t_str(t, who_goes(h, &a), "default/younger");
         host_free(h);
     }
 }
@@ -321,7 +321,7 @@ static void test_a_budget_for_everybody(struct mst_test *t)
                       "status: {disruptionsAllowed: 0}\n");
         runs(h, "only", "n1", 1, NULL, "01");
         t_str(t, who_goes(h, &a), "default/only");
-        t_int(t, a.chosen.violations, !upstream);
+        t_int(t, a.chosen.violations, 1);
         host_free(h);
     }
 }

@@ -46,11 +46,7 @@ static void test_group_cycle_gang_is_placed_together(struct mst_test *t)
     host_free(h);
 }
 
-/*
- * Profile upstream shows its Permit barrier: all but the one that completes the quorum are
- * nominated.
- */
-static void test_group_cycle_upstream_permit_nominates(struct mst_test *t)
+static void test_group_cycle_upstream_nominates_nobody(struct mst_test *t)
 {
     struct host *h = host_new(true);
     host_node(h, "n1", "cpu: 8", NULL);
@@ -59,8 +55,7 @@ static void test_group_cycle_upstream_permit_nominates(struct mst_test *t)
     host_step(h);
     t_str(t, host_log(h),
           "try default/g #1: default/a default/b default/c default/d\n"
-          "pod default/a nominated [n1]\nbind default/a n1\n"
-          "pod default/b nominated [n1]\nbind default/b n1\n"
+          "bind default/a n1\nbind default/b n1\n"
           "bind default/c n1\nbind default/d n1\n"
           "group default/g True Scheduled: \n");
     host_run(h);
@@ -68,33 +63,14 @@ static void test_group_cycle_upstream_permit_nominates(struct mst_test *t)
     host_free(h);
 }
 
-/*
- * The barrier's patch moves a promise from one node to the other, but the pod has its node by then:
- * nobody else is woken for the room it was promised before.
- */
-static void test_group_cycle_upstream_permit_frees_nothing(struct mst_test *t)
-{
-    struct host *h = host_new(true);
-    host_node(h, "n1", "cpu: 8", NULL);
-    host_node(h, "n2", "cpu: 100m", NULL);
-    host_add(h, (struct host_pod_spec){ .name = "big", .cpu = "20" });
-    host_run(h);
-    host_gang(h, "g", 3, NULL);
-    host_add(h, (struct host_pod_spec){
-                    .name = "a", .group = "g", .status = "nominatedNodeName: n2" });
-    host_add(h, (struct host_pod_spec){ .name = "b", .group = "g" });
-    host_add(h, (struct host_pod_spec){ .name = "c", .group = "g" });
-    host_wait(h, 12);
-    t_ok(t, host_saw(h, "pod default/a nominated [n1]"));
-    t_ok(t, host_saw(h, "bind default/a n1"));
-    t_bool(t, host_saw(h, "try default/big #2"), false);
-    host_free(h);
-}
-
 /* The texts of 4.2, row by row, both profiles, without and with placements. */
 static void test_group_cycle_texts(struct mst_test *t)
 {
-#define CANNOT(s, r) "minCount (3) cannot be satisfied: " #s " scheduled, " #r " remaining"
+#define CANNOT                                                                                     \
+    "scheduling policy's minimum threshold (3) cannot be satisfied: 1 scheduled, 1 "               \
+    "unschedulable, "                                                                              \
+    "1 not-evaluated"
+#define PARENT "parent pod group \"g\" is unschedulable"
 #define WOULD "minCount (3) cannot be satisfied: 1 would fit, 1 remaining"
 #define G "pod group is unschedulable"
 #define T1 "0/1 placements are available, first placement status: "
@@ -109,12 +85,11 @@ static void test_group_cycle_texts(struct mst_test *t)
         const char *gates;
         const char *condition, *placed, *rejected, *untried;
     } cases[] = {
-        { "upstream", true, NULL, CANNOT(1, 1) NO, G ", " CANNOT(1, 1) NO, FIT, CANNOT(1, 1) },
+        { "upstream", true, NULL, CANNOT NO, PARENT, FIT, PARENT },
         { "muster", false, "TopologyAwareWorkloadScheduling=false,CompositePodGroup=false",
           WOULD NO, G ", " WOULD NO "; " CAUSE, CAUSE, WOULD "; " CAUSE },
-        { "upstream, placements", true, "TopologyAwareWorkloadScheduling=true",
-          G ", " T1 CANNOT(1, 1) NO, G ", " G ", " T1 CANNOT(1, 1) NO, FIT,
-          G ", " T1 CANNOT(1, 1) },
+        { "upstream, placements", true, "TopologyAwareWorkloadScheduling=true", T1 CANNOT NO,
+          PARENT, FIT, PARENT },
         { "muster, placements", false, NULL, G ", " T1 WOULD NO, G ", " T1 WOULD NO "; " CAUSE,
           CAUSE, G ", " T1 WOULD "; " CAUSE },
     };
@@ -137,6 +112,7 @@ static void test_group_cycle_texts(struct mst_test *t)
     }
 #undef CAUSE
 #undef CANNOT
+#undef PARENT
 #undef WOULD
 #undef G
 #undef T1
@@ -194,40 +170,30 @@ static void test_group_cycle_all_members_deleted(struct mst_test *t)
 
 static void test_group_cycle_checks(struct mst_test *t)
 {
+#define SAME "all pods in a pod group hierarchy should have the same "
+#define PRIORITY                                                                                   \
+    SAME "priority as the root pod group's priority, got 0 (\"a\") and 5 (\"podgroup/default/g\")"
+#define POLICY SAME "preemption policy, got PreemptLowerPriority (\"a\") and Never"
     static const struct {
         const char *name;
         bool upstream;
-        const char *gates, *group, *second, *text;
+        const char *group, *second, *text;
     } cases[] = {
-        { "priority", false, NULL, "priorityClassName: p5", NULL,
-          "all pods in a single pod group should have the same priority as the pod group's "
-          "priority, "
-          "got 0 and 5" },
-        { "priority, upstream", true, NULL, "priorityClassName: p5", NULL,
-          "all pods in a single pod group should have the same priority as the pod group's "
-          "priority, "
-          "got 0 and 5" },
-        { "scheduler name", false, NULL, NULL, "schedulerName: other",
-          "all pods in a single pod group should have the same .spec.schedulerName set, got: "
-          "\"other\" and \"default-scheduler\"" },
-        { "policy among members", true, NULL, NULL, "priorityClassName: never",
-          "all pods in a single pod group should have the same preemption policy, got Never and "
-          "PreemptLowerPriority" },
-        { "policy of the group", true, "PodGroupPreemptionPolicy=true", "priorityClassName: never",
-          NULL,
-          "all pods in a single pod group should have the same preemption policy as the pod "
-          "group's "
-          "preemption policy, got PreemptLowerPriority and Never" },
-        { "policy of the group, muster", false, NULL, "priorityClassName: never", NULL,
-          "all pods in a single pod group should have the same preemption policy as the pod "
-          "group's "
-          "preemption policy, got PreemptLowerPriority and Never" },
+        { "priority", false, "priorityClassName: p5", NULL, PRIORITY },
+        { "priority, upstream", true, "priorityClassName: p5", NULL, PRIORITY },
+        { "scheduler name", false, NULL, "schedulerName: other",
+          SAME
+          ".spec.schedulerName set, got: \"other\" (\"b\") and \"default-scheduler\" (\"a\")" },
+        { "policy among members", true, NULL, "priorityClassName: never",
+          SAME "preemption policy, got Never (\"b\") and PreemptLowerPriority" },
+        { "policy of the group", true, "priorityClassName: never", NULL, POLICY },
+        { "policy of the group, muster", false, "priorityClassName: never", NULL, POLICY },
     };
     static const char two[] =
         "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"
         "profiles: [{schedulerName: default-scheduler}, {schedulerName: other}]\n";
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
-        struct host *h = host_with(cases[i].upstream, two, cases[i].gates);
+        struct host *h = host_with(cases[i].upstream, two, NULL);
         t_case(t, cases[i].name);
         host_node(h, "n1", "cpu: 8", NULL);
         host_gang(h, "g", 2, cases[i].group);
@@ -237,18 +203,18 @@ static void test_group_cycle_checks(struct mst_test *t)
         t_ok(t, saw(h, "pod default/a SchedulerError: ", cases[i].text));
         t_ok(t, saw(h, "pod default/b SchedulerError: ", cases[i].text));
         t_ok(t, saw(h, "event default/b FailedScheduling: ", cases[i].text));
-        t_ok(t, saw(h, "group default/g False SchedulerError: ", cases[i].text));
+        t_ok(t, saw(h, "group default/g False PodGroupError: ", cases[i].text));
         t_int(t, host_store(h, "a", NULL), MST_STORE_ERROR_BACKOFF);
         t_int(t, bound(h), 0);
         host_free(h);
     }
 }
 
-/* Members that all are Never, in a group that says nothing: only upstream's gate refuses them. */
+/* Members that all are Never, in a group that says nothing, are scheduled. */
 static void test_group_cycle_unset_policy_defers_to_the_pods(struct mst_test *t)
 {
     for (int upstream = 0; upstream < 2; upstream++) {
-        struct host *h = host_with(upstream, NULL, "PodGroupPreemptionPolicy=true");
+        struct host *h = host_new(upstream);
         host_node(h, "n1", "cpu: 8", NULL);
         host_gang(h, "g", 1, NULL);
         host_get(h, MST_KIND_POD_GROUP, "g")->u.group.spec.preemption_policy = MST_SYM_NONE;
@@ -256,7 +222,7 @@ static void test_group_cycle_unset_policy_defers_to_the_pods(struct mst_test *t)
         host_add(h, (struct host_pod_spec){
                         .name = "a", .group = "g", .more = "priorityClassName: never" });
         host_run(h);
-        t_bool(t, host_saw(h, "bind default/a n1"), !upstream);
+        t_ok(t, host_saw(h, "bind default/a n1"));
         host_free(h);
     }
 }
@@ -338,11 +304,10 @@ static void test_group_cycle_old_nominations(struct mst_test *t)
         const char *name;
         bool upstream;
         const char *policy;
-        bool kept;
     } cases[] = {
-        { "upstream", true, NULL, true },
-        { "muster", false, NULL, false },
-        { "muster, Never", false, "priorityClassName: never", false },
+        { "upstream", true, NULL },
+        { "muster", false, NULL },
+        { "muster, Never", false, "priorityClassName: never" },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct host *h = host_new(cases[i].upstream);
@@ -358,7 +323,7 @@ static void test_group_cycle_old_nominations(struct mst_test *t)
         host_run(h);
         mst_sym nominated =
             mst_engine_cluster(h->engine)->pods.v[host_pod(h, "b")].status_nominated;
-        t_bool(t, nominated != MST_SYM_NONE, cases[i].kept);
+        t_ok(t, nominated == MST_SYM_NONE);
         host_free(h);
     }
 }
@@ -418,8 +383,7 @@ static void test_group_cycle_bind_failure_after_rejections(struct mst_test *t)
 }
 
 MST_TEST_MAIN(T(test_group_cycle_gang_is_placed_together),
-              T(test_group_cycle_upstream_permit_nominates),
-              T(test_group_cycle_upstream_permit_frees_nothing), T(test_group_cycle_texts),
+              T(test_group_cycle_upstream_nominates_nobody), T(test_group_cycle_texts),
               T(test_group_cycle_refused_before_the_first_pod),
               T(test_group_cycle_all_members_deleted), T(test_group_cycle_checks),
               T(test_group_cycle_unset_policy_defers_to_the_pods),

@@ -35,23 +35,23 @@ enum { ADD = MST_ACT_ADD, DELETE = MST_ACT_DELETE };
 static const struct {
     const char *pod, *other;
     uint32_t action;
-    mst_hint upstream, muster;
+    mst_hint hint;
 } pod_cases[] = {
-    { "plain", "web", ADD, MST_HINT_SKIP, MST_HINT_SKIP },
-    { "likes", "web", ADD, MST_HINT_QUEUE, MST_HINT_QUEUE },
-    { "likes", "db", ADD, MST_HINT_SKIP, MST_HINT_SKIP },
-    { "likes", "blueweb", ADD, MST_HINT_SKIP, MST_HINT_SKIP },
-    { "likes", "web", DELETE, MST_HINT_SKIP, MST_HINT_SKIP },
-    { "hates", "web", ADD, MST_HINT_SKIP, MST_HINT_SKIP },
-    { "hates", "web", DELETE, MST_HINT_QUEUE, MST_HINT_QUEUE },
-    { "hates", "db", DELETE, MST_HINT_SKIP, MST_HINT_SKIP },
-    { "plain", "hater", DELETE, MST_HINT_QUEUE, MST_HINT_QUEUE },
-    { "plain", "hater", ADD, MST_HINT_SKIP, MST_HINT_SKIP },
-    { "blues", "blueweb", ADD, MST_HINT_SKIP, MST_HINT_QUEUE }, /* labels of the namespace */
-    { "blues", "web", ADD, MST_HINT_SKIP, MST_HINT_QUEUE },     /* no object: not known */
-    { "blues", "lostweb", ADD, MST_HINT_SKIP, MST_HINT_QUEUE },
-    { "lonely", "blueweb", DELETE, MST_HINT_SKIP, MST_HINT_QUEUE },
-    { "lonely", "lostweb", DELETE, MST_HINT_SKIP, MST_HINT_QUEUE },
+    { "plain", "web", ADD, MST_HINT_SKIP },
+    { "likes", "web", ADD, MST_HINT_QUEUE },
+    { "likes", "db", ADD, MST_HINT_SKIP },
+    { "likes", "blueweb", ADD, MST_HINT_SKIP },
+    { "likes", "web", DELETE, MST_HINT_SKIP },
+    { "hates", "web", ADD, MST_HINT_SKIP },
+    { "hates", "web", DELETE, MST_HINT_QUEUE },
+    { "hates", "db", DELETE, MST_HINT_SKIP },
+    { "plain", "hater", DELETE, MST_HINT_QUEUE },
+    { "plain", "hater", ADD, MST_HINT_SKIP },
+    { "blues", "blueweb", ADD, MST_HINT_QUEUE }, /* labels of the namespace */
+    { "blues", "web", ADD, MST_HINT_QUEUE },     /* no object: not known */
+    { "blues", "lostweb", ADD, MST_HINT_QUEUE },
+    { "lonely", "blueweb", DELETE, MST_HINT_QUEUE },
+    { "lonely", "lostweb", DELETE, MST_HINT_QUEUE },
 };
 
 static void test_hint_of_pods_that_come_and_go(struct mst_test *t)
@@ -69,9 +69,9 @@ static void test_hint_of_pods_that_come_and_go(struct mst_test *t)
                                                                             : pod_cases[i].other),
         };
         f->view.behaviour = mst_behaviour_of(true);
-        t_int(t, fixture_hint(f, &p, pod_cases[i].pod, &event), pod_cases[i].upstream);
+        t_int(t, fixture_hint(f, &p, pod_cases[i].pod, &event), pod_cases[i].hint);
         f->view.behaviour = mst_behaviour_of(false);
-        t_int(t, fixture_hint(f, &p, pod_cases[i].pod, &event), pod_cases[i].muster);
+        t_int(t, fixture_hint(f, &p, pod_cases[i].pod, &event), pod_cases[i].hint);
     }
     fixture_plugin_done(&p);
     fixture_free(f);

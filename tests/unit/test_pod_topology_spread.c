@@ -128,8 +128,8 @@ static void test_spread_verdicts(struct mst_test *t)
     }
 }
 
-/* `{}` counts nobody upstream although the pod matches itself; profile muster counts everybody. */
-static void test_empty_selector_by_profile(struct mst_test *t)
+/* `{}` counts everybody. */
+static void test_empty_selector(struct mst_test *t)
 {
     for (uint32_t upstream = 0; upstream < 2; upstream++) {
         struct mst_fixture *f = fixture_new(nodes);
@@ -139,7 +139,7 @@ static void test_empty_selector_by_profile(struct mst_test *t)
         struct fixture_plugin p = fixture_plugin(f, &mst_plugin_pod_topology_spread, NULL);
         struct domain_run *run = domain_run_new(f, &p, "w");
         domain_run_pick(run, NULL);
-        t_str(t, domain_run_verdict(run, "n1"), upstream ? OK : NO);
+        t_str(t, domain_run_verdict(run, "n1"), NO);
         t_str(t, domain_run_verdict(run, "n3"), OK);
         domain_run_free(run);
         fixture_plugin_done(&p);
@@ -149,7 +149,7 @@ static void test_empty_selector_by_profile(struct mst_test *t)
 
 /*
  * A nominated pod is put on its node for a trial and taken off again. Upstream counts it then even
- * if it is terminating, and under an empty selector. As a member it counts like any pod.
+ * if it is terminating. As a member it counts like any pod.
  */
 static void test_nominated_pod_in_a_trial(struct mst_test *t)
 {
@@ -175,7 +175,7 @@ static void test_nominated_pod_in_a_trial(struct mst_test *t)
             mst_cluster_place(&f->cluster, guest, n1);
             f->cluster.pods.v[guest].as_nominee = as_nominee;
             domain_run_pick(run, NULL);
-            t_str(t, domain_run_verdict(run, "n1"), as_nominee || i == 0 ? NO : OK);
+            t_str(t, domain_run_verdict(run, "n1"), as_nominee || i % 2 == 0 ? NO : OK);
             mst_txn_rollback(&f->cluster, mark);
             domain_run_pick(run, NULL);
             t_str(t, domain_run_verdict(run, "n1"), OK);
@@ -262,6 +262,6 @@ static void test_spread_bad_args(struct mst_test *t)
     fixture_free(f);
 }
 
-MST_TEST_MAIN(T(test_spread_verdicts), T(test_empty_selector_by_profile),
-              T(test_nominated_pod_in_a_trial), T(test_selector_that_cannot_be_parsed),
-              T(test_default_constraints), T(test_spread_bad_args))
+MST_TEST_MAIN(T(test_spread_verdicts), T(test_empty_selector), T(test_nominated_pod_in_a_trial),
+              T(test_selector_that_cannot_be_parsed), T(test_default_constraints),
+              T(test_spread_bad_args))

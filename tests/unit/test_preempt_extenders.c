@@ -307,8 +307,8 @@ static void test_preempt_extender_no_victims(struct mst_test *t)
     struct script s = { .first = MAP(NODE("n3", POD("d1"))), .refused = "n3" };
     struct host *h = start(&s, true, "");
     add_vip(h, "spare");
-    t_ok(t, host_saw(h, NOT_FOUND "expected at least one victim pod on node \"n3\""));
-    t_int(t, s.calls, 0);
+    t_ok(t, host_saw(h, "evict default/d1 *"));
+    t_int(t, s.calls, 1);
     host_free(h);
 }
 

@@ -174,21 +174,21 @@ static void test_gate_of_group(struct mst_test *t)
     }
 }
 
-static void test_gate_last_member_upstream_first_muster(struct mst_test *t)
+static void test_first_gated_member_holds_the_group(struct mst_test *t)
 {
     for (int upstream = 0; upstream < 2; upstream++) {
         struct world w;
         world_init(&w, upstream);
         uint32_t a = add(&w, (struct pod_spec){ .name = "a", .group = "g", .gates = "x" });
         uint32_t b = add(&w, (struct pod_spec){ .name = "b", .group = "g" });
-        uint32_t c = add(&w, (struct pod_spec){ .name = "c", .group = "g" });
+        (void)add(&w, (struct pod_spec){ .name = "c", .group = "g" });
         t_int(t, store(&w, a), MST_STORE_INCOMPLETE);
         t_int(t, store(&w, b), MST_STORE_INCOMPLETE);
         uint32_t group = add_group(&w, (struct group_spec){ .name = "g", .min_count = 5 });
         const struct mst_entity *e = mst_q_entity(w.queue, mst_q_group_id(group));
         t_bool(t, e->gated, true);
-        t_int(t, e->gate_pod, upstream ? c : a);
-        t_int(t, e->gate_slot, upstream ? SLOT_GANG : SLOT_GATES);
+        t_int(t, e->gate_pod, a);
+        t_int(t, e->gate_slot, SLOT_GATES);
         mst_queue_check(w.queue);
         world_done(&w);
     }
@@ -214,5 +214,5 @@ static void test_raised_min_count_gates_at_next_change(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_active_order), T(test_pod_regains_its_turn_among_those_of_one_instant),
               T(test_backoff_duration), T(test_backoff_is_computed_once), T(test_floor_second),
-              T(test_gate_of_group), T(test_gate_last_member_upstream_first_muster),
+              T(test_gate_of_group), T(test_first_gated_member_holds_the_group),
               T(test_raised_min_count_gates_at_next_change))

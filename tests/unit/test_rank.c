@@ -179,13 +179,13 @@ static void test_a_search_without_proof_begins_twice(struct mst_test *t)
 }
 
 /* Profile upstream places by scores alone. */
-static void test_upstream_does_not_rank(struct mst_test *t)
+static void test_upstream_ranks_too(struct mst_test *t)
 {
     struct eviction_world w;
     world_start(&w, true, NULL);
-    t_text(t, victims_of(&w, 0), "x");
+    t_text(t, victims_of(&w, 0), "y");
     world_stop(&w);
 }
 
 MST_TEST_MAIN(T(test_ranking_chooses_the_nodes), T(test_a_nominated_node_is_not_compared),
-              T(test_a_search_without_proof_begins_twice), T(test_upstream_does_not_rank))
+              T(test_a_search_without_proof_begins_twice), T(test_upstream_ranks_too))

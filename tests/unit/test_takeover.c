@@ -115,7 +115,7 @@ static void test_success_outlives_an_older_object(struct mst_test *t)
         host_apply(h, GROUP(GANG(1), ""));
         host_add(h, (struct host_pod_spec){ .name = "b", .cpu = "99", .group = "g" });
         host_run(h);
-        t_bool(t, host_saw(h, "group default/g False Unschedulable*"), upstream);
+        t_bool(t, host_saw(h, "group default/g False Unschedulable*"), false);
         host_free(h);
     }
 }

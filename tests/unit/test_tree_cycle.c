@@ -45,7 +45,7 @@ static void test_every_arrival_order(struct mst_test *t)
         }
         t_int(t, tree_lines(h, "try "), 1);
         t_int(t, tree_lines(h, "bind "), 3);
-        t_int(t, tree_lines(h, "group default/root True"), order % 2 == 0);
+        t_int(t, tree_lines(h, "group default/root True"), 1);
         host_free(h);
     }
 }
@@ -119,7 +119,7 @@ static void test_scale_up_and_deletion(struct mst_test *t)
     host_node(h, "n2", "cpu: 1", NULL);
     host_wait(h, 11);
     t_int(t, tree_lines(h, "bind "), 2);
-    t_ok(t, host_saw(h, "group default/c False SchedulerError: compositepodgroup/default/root not "
+    t_ok(t, host_saw(h, "group default/c False PodGroupError: compositepodgroup/default/root not "
                         "found in workload forest"));
     COMPOSITE("root", .min = 3);
     host_run(h);
@@ -135,9 +135,8 @@ static void test_cycle(struct mst_test *t)
     COMPOSITE("c2", "c1");
     LEAF("a", "c2", 1, 1);
     host_wait(h, 11);
-    t_ok(t,
-         host_saw(h,
-                  "group default/c1 False Invalid: cycle detected in hierarchy: c1 -> c2 -> c1"));
+    t_ok(t, host_saw(h, "group default/c1 False CompositePodGroupError: cycle detected in "
+                        "hierarchy: c1 -> c2 -> c1"));
     t_int(t, tree_lines(h, "group "), 3);
     host_remove(h, MST_KIND_COMPOSITE_POD_GROUP, "c1");
     COMPOSITE("c1");
@@ -162,9 +161,11 @@ static void test_depth(struct mst_test *t)
         host_run(h);
         t_int(t, tree_lines(h, "bind "), composites[i / 2] <= 4);
         t_bool(t,
-               host_saw(h, "group default/c1 False Invalid: hierarchy depth exceeds maximum "
-                           "allowed depth 5 at \"compositepodgroup/default/c5\""),
-               !upstream && composites[i / 2] > 4);
+               host_saw(
+                   h,
+                   "group default/c1 False CompositePodGroupError: hierarchy depth exceeds maximum "
+                   "allowed depth 5 at \"compositepodgroup/default/c5\""),
+               composites[i / 2] > 4);
         host_free(h);
     }
 }
@@ -178,10 +179,9 @@ static void test_groups_must_agree(struct mst_test *t)
         COMPOSITE("mid", "root", .workload = workload ? "other" : NULL, .priority = !workload);
         LEAF("a", "mid", 1, 1);
         host_run(h);
-        t_int(t, tree_lines(h, "bind "), upstream);
-        t_int(t, tree_lines(h, "group default/root False Invalid"), !upstream);
-        t_bool(t, logged(h, workload ? "does not match root workload" : "same priority"),
-               !upstream);
+        t_int(t, tree_lines(h, "bind "), 0);
+        t_int(t, tree_lines(h, "group default/root False CompositePodGroupError"), 1);
+        t_ok(t, logged(h, workload ? "does not match root workload" : "same priority"));
         host_free(h);
     }
 }
@@ -231,7 +231,7 @@ static void test_preemption_for_a_failed_branch(struct mst_test *t)
         LEAF("a", "root", 2, 2, .priority = 9);
         LEAF("b", "root", 3, 3, .priority = 9);
         host_run(h);
-        t_int(t, tree_lines(h, "evict "), upstream ? 4 : 2);
+        t_int(t, tree_lines(h, "evict "), 2);
         t_ok(t, logged(h, "Preempted by compositepodgroup"));
         for (int i = 0; i < 4; i++) {
             const char *name = mst_arena_printf(&h->arena, "low-%d", i).p;
@@ -240,7 +240,7 @@ static void test_preemption_for_a_failed_branch(struct mst_test *t)
         }
         host_wait(h, 10);
         t_int(t, tree_lines(h, "bind default/a"), 2);
-        t_int(t, tree_lines(h, "evict "), upstream ? 4 : 2);
+        t_int(t, tree_lines(h, "evict "), 2);
         host_free(h);
     }
 }

@@ -20,7 +20,7 @@ struct model {
     struct host *h;
     struct mst_rng rng;
     struct {
-        bool live;
+        bool live, whole;
         int parent, min;
     } groups[GROUPS];
     struct {
@@ -51,6 +51,19 @@ static bool reaches_minimum(const struct model *m, int group, bool bound_only)
     return n >= MST_MAX(m->groups[group].min, 1);
 }
 
+/* Profile upstream refuses a basic child under a gang, and a single child under a whole parent. */
+static bool is_consistent(const struct model *m, int group)
+{
+    for (int i = 0; i < GROUPS; i++) {
+        if (!m->groups[i].live || m->groups[i].parent != group)
+            continue;
+        if ((m->groups[group].min && !m->groups[i].min) ||
+            (m->groups[group].whole && !m->groups[i].whole) || !is_consistent(m, i))
+            return false;
+    }
+    return true;
+}
+
 static bool may_run(const struct model *m, int pod, bool bound_only)
 {
     int depth = 0;
@@ -58,7 +71,7 @@ static bool may_run(const struct model *m, int pod, bool bound_only)
         if (!m->groups[g].live || ++depth > COMPOSITES + 1)
             return false;
     for (int g = m->pods[pod].group; g >= 0; g = m->groups[g].parent)
-        if (!reaches_minimum(m, g, bound_only))
+        if (!reaches_minimum(m, g, bound_only) || (m->h->config.upstream && !is_consistent(m, g)))
             return false;
     return true;
 }
@@ -77,11 +90,12 @@ static void change_group(struct model *m, int i)
     m->groups[i].live = true;
     m->groups[i].parent = parent;
     m->groups[i].min = draw(m, 3);
+    m->groups[i].whole = draw(m, 3) == 0;
     const struct tree_group g = { .name = name_of(m, 'g', i),
                                   .parent = parent < 0 ? NULL : name_of(m, 'g', parent),
                                   .min = m->groups[i].min,
                                   .priority = i / FAMILY,
-                                  .whole = draw(m, 3) == 0 };
+                                  .whole = m->groups[i].whole };
     (composite ? tree_composite : tree_leaf)(m->h, g);
 }
 

@@ -192,8 +192,9 @@ static void test_find_provisions(struct mst_test *t)
             t_int(t, fixture_score(f, &p, provisions[i].pod, "a"), provisions[i].score_a);
     }
     f->view.behaviour = mst_behaviour_of(true);
-    t_case(t, "profile upstream rounds up");
-    t_str(t, fixture_verdict(f, &p, "fraction", "a"), "Success");
+    t_case(t, "profile upstream does not round either");
+    t_str(t, fixture_verdict(f, &p, "fraction", "a"),
+          "UaU: node(s) did not have enough free storage");
     fixture_plugin_done(&p);
     fixture_free(f);
 }

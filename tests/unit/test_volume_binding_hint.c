@@ -99,7 +99,7 @@ static void test_binding_hints_of_changes(struct mst_test *t)
     fixture_free(f);
 }
 
-/* Profile upstream compares whole units, rounded up: 1.5 bytes and 2 bytes are the same. */
+/* 2 bytes are more than 1.5, in both profiles. */
 static void test_binding_hint_of_a_fraction(struct mst_test *t)
 {
     struct mst_fixture *f = fixture_new("");
@@ -109,7 +109,7 @@ static void test_binding_hint_of_a_fraction(struct mst_test *t)
     const struct mst_object *more = storage_object(f, MST_VOL_CAPACITY, "default/milli");
     t_int(t, hint(f, &p, "open", MST_ON_CSI_STORAGE_CAPACITY, less, more), MST_HINT_QUEUE);
     f->view.behaviour = mst_behaviour_of(true);
-    t_int(t, hint(f, &p, "open", MST_ON_CSI_STORAGE_CAPACITY, less, more), MST_HINT_SKIP);
+    t_int(t, hint(f, &p, "open", MST_ON_CSI_STORAGE_CAPACITY, less, more), MST_HINT_QUEUE);
     fixture_plugin_done(&p);
     fixture_free(f);
 }
