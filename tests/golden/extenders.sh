@@ -187,13 +187,12 @@ preempts '' "extender: @/far ${lost}uid-t1}) on node: n1, but the pod is not fou
 # A node that needs no victims: only the extender can know whom it wants to go.
 preempts 'a2 t1 t2 ' '1 No preemption victims found for incoming pod, 5 Preemption is not helpful' muster \
     "urlPrefix: '@/keep', filterVerb: filter, nodeCacheCapable: true"
-preempts 'a2 t1 t2 ' 'preemption: expected at least one victim pod on node \"n4\""' upstream \
+preempts 'a2 t1 t2 ' '1 No preemption victims found for incoming pod, 5 Preemption is not helpful' upstream \
     "urlPrefix: '@/keep', filterVerb: filter, nodeCacheCapable: true"
 preempts 'a2 t1 t2 ' 'preemption: no candidate node for preemption"' muster \
     "urlPrefix: '@/keep', filterVerb: filter, $asks"
 preempts 'c1 d1 t1 t2 ' "$found n4, preempting 1 victims" muster "urlPrefix: '@/swap', filterVerb: filter, $asks"
-preempts 'c1 ' 'preemption: expected at least one victim pod on node \"n4\""' upstream \
-    "urlPrefix: '@/swap', filterVerb: filter, $asks"
+preempts 'c1 d1 ' "$found n4, preempting 1 victims" upstream "urlPrefix: '@/swap', filterVerb: filter, $asks"
 # The questions, in whole pods and in UIDs.
 before=$(wc -l <"$work/log")
 preempts 'b1 t1 t2 ' "$found n2" muster "urlPrefix: '@/swap', preemptVerb: preempt" "urlPrefix: '@/even', $asks"

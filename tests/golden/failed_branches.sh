@@ -14,7 +14,7 @@ victims() {
 }
 low() { pod "$1" '' "nodeName: $2, priorityClassName: low" 'phase: Running'; }
 
-# g-1 takes n1 until g-2 fails; then h-1 does. kube-scheduler wants room for both, so nobody is reprieved.
+# g-1 takes n1 until g-2 fails; then h-1 does. Only h-1 needs room there.
 {
     object scheduling.k8s.io/v1 PriorityClass 'name: low' 'value: -1'
     nodes 3
@@ -25,10 +25,10 @@ low() { pod "$1" '' "nodeName: $2, priorityClassName: low" 'phase: Running'; }
     pod h-1 '' 'nodeSelector: {rack: r-n1}'
     pod h-2 '' 'nodeSelector: {rack: r-n2}'
 } >in.yaml
-victims upstream 'elsewhere first second'
+victims upstream 'first second'
 victims muster 'first second'
 
-# With CPU for both on n1, the one device that both want does not count: the pod elsewhere stays.
+# With a second CPU, the pod on n1 stays too, although g-1 and h-1 want the same device.
 claim() {
     object resource.k8s.io/v1 ResourceClaim "name: $1" \
         'spec: {devices: {requests: [{name: r, exactly: {deviceClassName: any}}]}}'
@@ -48,12 +48,12 @@ apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 profiles: [{plugins: {filter: {enabled: [{name: DynamicResources}]}}}]
 END
+victims upstream second
+victims upstream second --config config.yaml
+
+# Without it, that pod goes, whichever filter is asked first.
+sed -i '/name: n1,/s/cpu: "2"/cpu: "1"/' in.yaml
 victims upstream 'first second'
 victims upstream 'first second' --config config.yaml
-
-# Without CPU for both, nobody is reprieved, whichever filter is asked first.
-sed -i '/name: n1,/s/cpu: "2"/cpu: "1"/' in.yaml
-victims upstream 'elsewhere first second'
-victims upstream 'elsewhere first second' --config config.yaml
 
 finish

@@ -17,7 +17,17 @@ for recording in "$stored"/*.jsonl; do
     *upstream-gang-one-rack*) # Its engine refused topology constraints.
         expect 1 "replayed to the end: 2 of 2 steps differ" simulate --replay "$recording" ;;
     *v3-failed-branch*) # Its preemption did not check the seats of a failed branch.
-        expect 1 "replayed to the end: 3 of 13 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 6 of 13 steps differ" simulate --replay "$recording" ;;
+    *upstream-bind-failure*) # This and the next four follow kube-scheduler v1.37, with its messages and its wait at Permit.
+        expect 1 "replayed to the end: 6 of 8 steps differ" simulate --replay "$recording" ;;
+    *upstream-preemption* | *upstream-v3-preemption*)
+        expect 1 "replayed to the end: 7 of 9 steps differ" simulate --replay "$recording" ;;
+    *upstream-two-gangs*)
+        expect 1 "replayed to the end: 39 of 83 steps differ" simulate --replay "$recording" ;;
+    *upstream-v3-prefill-decode*)
+        expect 1 "replayed to the end: 1 of 3 steps differ" simulate --replay "$recording" ;;
+    *upstream-v3-rack-gang*)
+        expect 1 "replayed to the end: 3 of 6 steps differ" simulate --replay "$recording" ;;
     *v3-nominated-member*) # Its spreading counted a member on its nominated node as a nominee.
         expect 1 "replayed to the end: 3 of 4 steps differ" simulate --replay "$recording" ;;
     *v3-nominee-claim*) # Its reasons were worded without the nominated pods.

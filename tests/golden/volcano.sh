@@ -70,7 +70,7 @@ status: {phase: Pending}"
 }
 waiting p10 >in.yaml
 expect 0 version preflight -f in.yaml --scheduler-name volcano
-absent evict
+absent "waits with priority"
 waiting p90 >in.yaml
 expect 0 'waits with priority 90 while default/low runs with 10' preflight -f in.yaml --scheduler-name volcano -o json
 
