@@ -209,6 +209,37 @@ static void test_fit_node_hints(struct mst_test *t)
     }
 }
 
+static void test_fit_a_nominated_node_shrinks(struct mst_test *t)
+{
+    static const struct {
+        const char *name, *pod, *nominated, *yaml;
+        mst_hint hint;
+    } cases[] = {
+        { "too small now", "exact", "n1", NODE("n1", "cpu: 4, memory: 1Gi, pods: 3"),
+          MST_HINT_QUEUE },
+        { "still large enough", "exact", "n1", NODE("n1", "cpu: 4, memory: 2Gi, pods: 3"),
+          MST_HINT_SKIP },
+        { "another node", "exact", "full", NODE("n1", "cpu: 4, memory: 1Gi, pods: 3"),
+          MST_HINT_SKIP },
+        { "too small before", "huge", "n1", NODE("n1", "cpu: 3, pods: 3"), MST_HINT_SKIP },
+        { "only a scalar", "gpu", "n1", NODE("n1", "cpu: 4, pods: 3"), MST_HINT_SKIP },
+    };
+    for (size_t i = 0; i < MST_COUNT(cases); i++) {
+        struct mst_fixture *f = fixture_new(cluster);
+        struct fixture_plugin p = fixture_plugin(f, &mst_plugin_node_resources_fit, NULL);
+        f->view.behaviour.complete_hints = false;
+        f->cluster.pods.v[fixture_pod(f, cases[i].pod)].status_nominated =
+            fixture_facts(f, cases[i].nominated)->name;
+        t_case(t, cases[i].name);
+        t_int(t,
+              fixture_node_hint(f, &p, cases[i].pod, "n1", cases[i].yaml,
+                                MST_ACT_UPDATE_NODE_ALLOCATABLE),
+              cases[i].hint);
+        fixture_plugin_done(&p);
+        fixture_free(f);
+    }
+}
+
 static void test_fit_pod_hints(struct mst_test *t)
 {
     struct mst_fixture *f = fixture_new(cluster);
@@ -248,4 +279,5 @@ static void test_fit_bad_args_are_errors(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_fit_verdicts_and_reasons), T(test_fit_ignored_resources),
               T(test_fit_more_scalars_than_bits), T(test_fit_agrees_with_naive_twin),
-              T(test_fit_node_hints), T(test_fit_pod_hints), T(test_fit_bad_args_are_errors))
+              T(test_fit_node_hints), T(test_fit_a_nominated_node_shrinks), T(test_fit_pod_hints),
+              T(test_fit_bad_args_are_errors))

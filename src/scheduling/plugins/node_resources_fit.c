@@ -356,21 +356,30 @@ static mst_hint node_changed(const struct mst_view *view, const void *instance, 
                              const struct mst_class *klass, const struct mst_cluster_event *event)
 {
     (void)instance;
-    (void)pod;
     const struct mst_node_facts *was = event->old_node, *is = event->new_node;
     mst_assert(is);
     const struct mst_usage *want = mst_cluster_usage(view->cluster, klass->usage);
     bool fits = is->pods_allowed >= 1, rose = !was || is->pods_allowed > was->pods_allowed;
+    bool fitted = was && was->pods_allowed >= 1, too_small = false;
     for (uint32_t i = 0; i < want->amounts.n; i++) {
         const struct mst_amount *amount = &want->amounts.v[i];
         if (amount->amount == 0)
             continue;
         const int64_t now = allocatable_of(is, amount->resource);
+        const int64_t before = was ? allocatable_of(was, amount->resource) : 0;
         const bool delegated = now <= 0 && is_provided(view, amount->resource);
         fits &= delegated || amount->amount <= now;
-        rose |= delegated || (was && now > allocatable_of(was, amount->resource));
+        rose |= delegated || now > before;
+        fitted &= amount->amount <= before || (before <= 0 && is_provided(view, amount->resource));
+        /* Other resources vanish for a moment whenever their device plugin restarts. */
+        too_small |= amount->resource < MST_RES_FIXED && amount->amount > now;
     }
-    return fits && rose ? MST_HINT_QUEUE : MST_HINT_SKIP;
+    /* A pod whose nominated node has shrunk may preempt elsewhere. With complete_hints it does so
+     * when its victim leaves. */
+    const struct mst_pod_row *p = &view->cluster->pods.v[pod];
+    const bool lost_node = fitted && too_small && p->status_nominated == is->name &&
+                           p->group == MST_ROW_NONE && !view->behaviour.complete_hints;
+    return (fits && rose) || lost_node ? MST_HINT_QUEUE : MST_HINT_SKIP;
 }
 
 static mst_hint class_changed(const struct mst_view *view, const void *instance, uint32_t pod,
