@@ -437,7 +437,48 @@ static void test_parked_gangs_would_fail(struct mst_test *t)
     t_ok(t, checked > SEEDS * CHANGES);
 }
 
-MST_TEST_MAIN(T(test_search_passes_over_the_first_partition),
+static uint64_t last_write;
+
+static void keep_answer(struct host *h, const struct mst_effect *e)
+{
+    (void)h;
+    last_write = e->id;
+}
+
+/* The answer to the write that unreserves the claim comes after its echo and the next attempt. */
+static void test_a_failed_device_is_released_after_a_late_answer(struct mst_test *t)
+{
+    struct host *h = host_new(true);
+    device_host_prepare(h);
+    device_host_node(h, "n1", "a",
+                     "{name: a, bindingConditions: [Up], bindingFailureConditions: [Down]}");
+    device_host_pod(h, (struct host_pod_spec){ .name = "p" }, "count: 1");
+    host_wait(h, 5);
+    h->write = keep_answer;
+    struct mst_claim_status *status = &host_get(h, MST_KIND_RESOURCE_CLAIM, "p")->u.claim.status;
+    struct mst_device_status failed = {
+        .id = status->allocation->results.v->id,
+        .conditions = host_conditions(h, &(struct mst_condition){ .type = MST_STR("Down"),
+                                                                  .status = MST_STR("True") }),
+    };
+    status->devices.v = &failed;
+    status->devices.n = 1;
+    host_update(h, MST_KIND_RESOURCE_CLAIM, "p");
+    host_wait(h, 5);
+    const uint64_t unreserve = last_write;
+    t_ok(t, unreserve);
+    host_get(h, MST_KIND_RESOURCE_CLAIM, "p")->u.claim.status.consumers.n = 0;
+    host_update(h, MST_KIND_RESOURCE_CLAIM, "p");
+    host_wait(h, 30);
+    t_ok(t, last_write == unreserve);
+    host_answer(h, unreserve, NULL);
+    host_wait(h, 30);
+    t_ok(t, last_write != unreserve);
+    host_free(h);
+}
+
+MST_TEST_MAIN(T(test_a_failed_device_is_released_after_a_late_answer),
+              T(test_search_passes_over_the_first_partition),
               T(test_search_decides_on_many_partitions),
               T(test_gang_starts_when_the_node_declares_a_feature),
               T(test_search_chooses_the_device_of_a_group_claim), T(test_nominee_keeps_its_device),

@@ -72,6 +72,8 @@ static bool release_unavailable(const struct mst_devices *d, const struct mst_un
             continue;
         const uint32_t count = mst_claim_consumer_count(claim);
         if (!count || (count == 1 && mst_str_eq(claim->status->consumers.v->uid, uid))) {
+            /* Behind a write that is under way, its end must requeue the pod. */
+            claim->releasing |= !mst_claim_settled(claim);
             deallocate(claim, out);
             return true;
         }
