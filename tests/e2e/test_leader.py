@@ -155,7 +155,7 @@ def metrics_of_every_component(env):
     assert not [labels for labels in answers if "code=\"5" in labels or "<error>" in labels], answers
     assert 'leader_election_master_status{name="muster"} 1\n' in page(first)
     assert 'leader_election_master_status{name="muster"} 0\n' in page(second)
-    assert 'git_version="v1.37.2"' in page(first) and "muster_build_info{" in page(first)
+    assert 'git_version="v1.38.0"' in page(first) and "muster_build_info{" in page(first)
     assert 'type="readyz"} 1\n' in page(first, "/metrics/slis"), "nobody has looked at /readyz"
     bound = [line for line in page(first, "/metrics/resources").splitlines()
              if line.startswith("kube_pod_resource_request{") and f'namespace="{env.ns}"' in line]

@@ -412,6 +412,8 @@ static void twin_event_for(struct twin *x, struct twin_entity *e,
         if (e->gated && !wildcard && (upstream || !e->attempts) &&
             !listens(x, e->gate_profile, e->gate_slot, event))
             return;
+        if (is_group(x, e) && e->gate_pod == MST_ROW_NONE) /* The member that gated it has left. */
+            best = MST_MAX(best, MST_REQUEUE_AFTER_BACKOFF);
         if (best != MST_REQUEUE_SKIP)
             requeue(x, e, best);
         if (!upstream && is_group(x, e) && e->store == MST_STORE_ERROR_BACKOFF)

@@ -190,7 +190,7 @@ static struct host *after_three_left(bool upstream, const char *gates, int64_t w
         host_add(h, (struct host_pod_spec){ .name = three[i], .cpu = "3" });
     host_run(h);
     for (size_t i = 0; i < MST_COUNT(three); i++)
-        host_delete(h, three[i]);
+        host_remove(h, MST_KIND_POD, three[i]);
     host_forget(h);
     h->now += wait_ns;
     host_add(h, (struct host_pod_spec){ .name = "p", .cpu = "3" });

@@ -68,8 +68,7 @@ static void test_group_cycle_texts(struct mst_test *t)
 {
 #define CANNOT                                                                                     \
     "scheduling policy's minimum threshold (3) cannot be satisfied: 1 scheduled, 1 "               \
-    "unschedulable, "                                                                              \
-    "1 not-evaluated"
+    "unschedulable, 1 not-evaluated, deallocation and deletion of ResourceClaims completed"
 #define PARENT "parent pod group \"g\" is unschedulable"
 #define WOULD "minCount (3) cannot be satisfied: 1 would fit, 1 remaining"
 #define G "pod group is unschedulable"
