@@ -84,9 +84,10 @@ def job_controller_follows_a_template(env):
         # With a spare pod, the minimum alone is lowered.
         env.api.patch(f"{jobs}/train", {"spec": {"parallelism": 12, "completions": 12}})
         procs.until("the Job has grown", 30, lambda: len(env.pods()) == 12)
-        [command] = [shlex.split(line) for line in ask(env, "explain", "job/train", code=3).splitlines()
-                     if "kubectl patch" in line]
-        env.plane.kubectl(*command[command.index("patch"):])
+        for line in ask(env, "explain", "job/train", code=3).splitlines():
+            if "kubectl patch" in line:
+                command = shlex.split(line)
+                env.plane.kubectl(*command[command.index("patch"):])
         env.wait_bound(10, "train-")
     env.check_binds()
 

@@ -133,10 +133,11 @@ class Remedies(unittest.TestCase):
 
     def test_a_patch_changes_only_that_template(self):
         text = muster("explain", "job/train", items=[*nodes(), as_stored(workload(3)), job()]).stdout
-        (command,) = [shlex.split(line) for line in text.splitlines() if "kubectl patch" in line]
+        command, of_group = [shlex.split(line) for line in text.splitlines() if "kubectl patch" in line]
         self.assertIn("workloads.scheduling.k8s.io/training", command)
         self.assertEqual(json.loads(command[-1]), [
             {"op": "replace", "path": "/spec/podGroupTemplates/1/schedulingPolicy/gang/minCount", "value": 2}])
+        self.assertRegex(" ".join(of_group), r'podgroups.scheduling.k8s.io/training-workers-\w+ .*"minCount":2')
 
     def test_the_topology_is_in_the_workload(self):
         racked = workload(2, schedulingConstraints={"topology": [{"key": "rack"}]})

@@ -106,6 +106,29 @@ class Queues(unittest.TestCase):
         self.check("Volcano", two_pods("Volcano", "MPIJob", on_workload=marker("Volcano")), pods=0)
         self.check("Volcano", two_pods("Volcano", "MPIJob", None, marker("Volcano"), runPolicy=policy), "large", 2)
 
+    def test_kubeflow_takes_volcano_for_granted_only_beside_its_queues(self):
+        items = two_pods("Volcano", "PyTorchJob", runPolicy={"schedulingPolicy": {"queue": "small"}})
+        unnamed = json.loads(json.dumps(items).replace('"schedulerName": "volcano", ', ""))
+        self.check("Volcano", unnamed, pods=0)
+        self.assertNotIn("scheduling.volcano.sh", muster("simulate", "-o", "json", items=site("Volcano")[:2] + unnamed,
+                                                         code=0).stdout)
+
+    def test_kai_protects_by_priority_unless_a_label_says_otherwise(self):
+        classes = [make("scheduling.k8s.io/v1", "PriorityClass", f"p{n}", value=n) for n in (10, 500, 1000)]
+        urgent = make("v1", "Pod", "urgent", marker("KAI", "large") | {"annotations": {"simulate.muster/arrive-at": "1m"}},
+                      spec={"schedulerName": "kai-scheduler", "priorityClassName": "p1000",
+                            "containers": [{"name": "c", "image": "i", "resources": {"limits": {GPU: 8}}}]})
+        for kind in "Job", "Deployment":
+            for priority, label, goes in (10, None, True), (500, None, False), (500, "preemptible", True), (
+                    10, "non-preemptible", False):
+                with self.subTest(kind=kind, priority=priority, label=label):
+                    labels = {LABEL: "large"} | ({"kai.scheduler/preemptibility": label} if label else {})
+                    (low,) = two_pods("KAI", kind, {"labels": labels})
+                    low["spec"]["template"]["spec"]["priorityClassName"] = f"p{priority}"
+                    done = muster("simulate", "--until", "10m", "-o", "effects",
+                                  items=[site("KAI")[0], *classes, low, urgent])
+                    self.assertEqual('"op":"delete"' in done.stdout, goes)
+
     def test_each_job_of_a_job_set_has_its_own_queue_in_volcano(self):
         (job_set,), (other,) = (two_pods("Volcano", "JobSet", marker("Volcano", q)) for q in ("small", "large"))
         job_set["spec"]["replicatedJobs"].append(other["spec"]["replicatedJobs"][0] | {"name": "b"})

@@ -70,6 +70,9 @@ done
 sed 's/placementFeasible/permit/' config.yaml >permit.yaml
 expect 0 'v1.38 refuses GangScheduling here' simulate -f cluster.yaml --config permit.yaml
 expect 0 placementFeasible config show --config permit.yaml
+sed 's/GangScheduling/DeferredPodScheduling/' permit.yaml >resize.yaml
+expect 0 'v1.38 refuses DeferredPodScheduling here' simulate -f cluster.yaml --config resize.yaml
+expect 0 plugins config show --feature-gates GenericWorkload=false,AllAlpha=false,DRAWorkloadResourceClaims=false
 sed 's/bind: .*/bind: {disabled: [{name: DefaultBinder}]}/' config.yaml >unbound.yaml
 expect 2 'at least one bind plugin' simulate -f cluster.yaml --config unbound.yaml
 sed 's/: 30/: 101/' config.yaml >range.yaml

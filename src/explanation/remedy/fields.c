@@ -232,6 +232,7 @@ struct mst_minimum mst_advisor_minimum(struct mst_advisor *a, uint32_t group)
         m.object = t.object;
         m.path = MST_ADVICE(a, "%.*s.schedulingPolicy.gang.minCount", MST_ARG(t.path));
         m.resource = t.source ? t.object : MST_STR_NONE;
+        m.templated = true;
         return m;
     }
     const struct workload w = workload_of(a, group);

@@ -95,8 +95,15 @@ void mst_write_min_count(struct mst_writing *w, struct mst_change *c)
               named ? c->group.p : "");
     MST_WRITE(w, " from %lld to %lld%s", now + (long long)g->min_count - c->count, now,
               w->edit->mistake ? ", the size of the job" : "");
-    if (m.resource.n)
-        mst_command_patch(w, w->ns, m.resource, m.path.p, MST_PHRASE(w->a, "%lld", now));
+    if (!m.resource.n)
+        return;
+    const char *value = MST_PHRASE(w->a, "%lld", now);
+    mst_command_patch(w, w->ns, m.resource, m.path.p, value);
+    /* The Job controller does not watch Workloads, so it copies the value only when the Job changes. */
+    if (m.templated)
+        mst_command_patch(w, w->ns,
+                          MST_ADVICE(w->a, "podgroups.scheduling.k8s.io/%.*s", MST_ARG(g->name)),
+                          "spec.schedulingPolicy.gang.minCount", value);
 }
 
 /* Without a command: the pods that remain must know the new size too. */

@@ -616,6 +616,7 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
                                         .ctx = &index };
     for (uint32_t i = 0; i < scenario->docs.n; i++) {
         const struct mst_scenario_doc *doc = &scenario->docs.v[i];
+        options.volcano_queues |= doc->object.kind == MST_KIND_VOLCANO_QUEUE;
         if (doc->object.kind == MST_KIND_NODE)
             (void)mst_evidence_add_condition(&scenario->evidence, scenario->syms, MST_STR("Node"),
                                              doc->object.source);

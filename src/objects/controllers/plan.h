@@ -209,10 +209,11 @@ struct mst_workload_query {
 };
 
 struct mst_plan_options {
-    bool groups;      /* gate GenericWorkload */
-    bool job_groups;  /* gate WorkloadWithJob */
-    bool infer_gangs; /* see behaviour.def */
-    int64_t now_s;    /* names the run of a CronJob */
+    bool groups;         /* gate GenericWorkload */
+    bool job_groups;     /* gate WorkloadWithJob */
+    bool infer_gangs;    /* see behaviour.def */
+    bool volcano_queues; /* The input has a Queue of Volcano. */
+    int64_t now_s;       /* names the run of a CronJob */
     /* Returns its manifest, or NULL. */
     const struct mst_value *(*find_workload)(void *ctx, struct mst_workload_query query);
     mst_class_lookup *find_class;

@@ -2,7 +2,8 @@
  * plan_groupers.c - the PodGroups that Volcano's controller and KAI's podgrouper make for pods that
  * name their scheduler, but no group.
  *
- * Both make one for every such pod. It is planned only if it matters: for a Queue or a minimum.
+ * Both make one for every such pod. It is planned only if it matters: for a Queue, a minimum or
+ * a rule on preemption.
  * KAI's own gangs for the kinds of operators, such as JobSet, are not planned.
  *
  * Source: Volcano pkg/controllers/podgroup, KAI-Scheduler pkg/podgrouper.
@@ -20,7 +21,7 @@ enum { KAI_PREFIX_MAX = 200 }; /* so that the group's name is valid for any pod 
 /* What the pods of the sets from `first` to before `end` ask of their group. */
 struct request {
     uint32_t first, end;
-    struct mst_str queue;
+    struct mst_str queue, preemptibility;
     struct mst_opt_int min;
 };
 
@@ -57,6 +58,7 @@ static void add_group(struct mst_planner *p, mst_group_system system, struct mst
     const struct mst_group_draft group =
         mst_plan_foreign_group(p, system, name, r->min.set ? (uint64_t)r->min.value : 1);
     mst_plan_foreign_text(p, &group, "queue", r->queue);
+    mst_plan_foreign_text(p, &group, "preemptibility", r->preemptibility);
     mst_plan_foreign_join_sets(p, &group, r->first, r->end);
     for (uint32_t i = r->first; i < r->end; i++) {
         struct mst_pod_set *set = &p->drafts.v[i]->set;
@@ -166,10 +168,12 @@ static struct mst_opt_int kai_minimum(struct mst_planner *p)
     return (struct mst_opt_int){ 0 };
 }
 
-/* One group serves the whole workload, whose label comes before that of its pods. */
+/* One group serves the whole workload, whose labels come before those of its pods. */
 static void plan_kai(struct mst_planner *p)
 {
-    struct request r = { .queue = mst_manifest_label(owner_manifest(p), MST_LABEL_KAI_QUEUE) };
+    static const char preemptibility[] = "kai.scheduler/preemptibility";
+    struct request r = { .queue = mst_manifest_label(owner_manifest(p), MST_LABEL_KAI_QUEUE),
+                         .preemptibility = mst_manifest_label(owner_manifest(p), preemptibility) };
     bool awaited = false;
     MST_EACH_ITEM (draft, p->drafts) {
         if (!awaits_kai(*draft))
@@ -177,6 +181,8 @@ static void plan_kai(struct mst_planner *p)
         awaited = true;
         if (!r.queue.n)
             r.queue = pod_marker(*draft, "labels", MST_LABEL_KAI_QUEUE);
+        if (!r.preemptibility.n)
+            r.preemptibility = pod_marker(*draft, "labels", preemptibility);
     }
     if (!awaited)
         return;
@@ -185,7 +191,7 @@ static void plan_kai(struct mst_planner *p)
         mst_plan_warn(p, mst_value_at(p->plan->source, "metadata.labels"),
                       "KAI does not read " MST_LABEL_KAI_QUEUE " from a CronJob, so put it in "
                       "spec.jobTemplate.metadata.labels");
-    if (!r.queue.n && !r.min.set)
+    if (!r.queue.n && !r.min.set && !r.preemptibility.n)
         return;
     const struct mst_str name =
         mst_arena_printf(p->arena, "pg-%.*s-%.*s",

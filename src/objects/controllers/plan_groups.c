@@ -252,8 +252,12 @@ static void plan_job_objects(struct mst_planner *p, const struct mst_job *job,
 {
     const bool delegated = mst_manifest_annotation(job->manifest, WORKLOAD_NAME).n ||
                            (job->parent && mst_manifest_annotation(job->manifest, TEMPLATE_NAME).p);
-    /* Its basic PodGroup would stay empty: the adapted gang takes the pods. */
-    const bool adapted = p->options->infer_gangs && mst_template_names_gang(draft->set.template);
+    /* Its basic PodGroup would stay empty: an adapted group takes the pods. */
+    const struct mst_value *template = draft->set.template;
+    const bool adapted =
+        p->options->infer_gangs &&
+        (mst_template_names_gang(template) ||
+         mst_scheduler_groups_pods(mst_value_text(template, "spec.schedulerName")));
     if (delegated)
         plan_delegated(p, job, draft);
     else if (scheduling || !(job->parent || adapted))

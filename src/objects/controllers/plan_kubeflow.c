@@ -23,15 +23,17 @@ static struct mst_str volcano_queue(struct mst_planner *p, const struct mst_valu
     return mst_manifest_annotation(p->plan->source, MST_ANN_VOLCANO_QUEUE);
 }
 
-/* The operator sets its own scheduler's name in a template without one. */
+/* An operator that is set to use Volcano writes that name into a template without one. */
 static bool may_use_volcano(struct mst_planner *p)
 {
+    bool named = false;
     MST_EACH_ITEM (draft, p->drafts) {
         const struct mst_str name = mst_plan_text(p, (*draft)->set.template, "spec.schedulerName");
         if (name.n && !mst_str_is(name, "volcano"))
             return false;
+        named |= name.n > 0;
     }
-    return true;
+    return named || p->options->volcano_queues;
 }
 
 /* All sets so far, or minAvailable of their pods. */

@@ -124,7 +124,8 @@ struct mst_str mst_pod_set_name(const struct mst_pod_set *set, uint32_t index, u
         return mst_arena_printf(arena, "%.*s-%u", MST_ARG(set->prefix), set->first_index + index);
     const struct mst_str tail =
         set->identity == MST_PODS_INDEXED ? mst_arena_printf(arena, "-%u-", index) : MST_STR("-");
-    const size_t n = MST_MIN(set->prefix.n, MST_GENERATED_BASE_MAX - tail.n);
+    /* The Job controller makes room for an index, but a mere dash is cut off with the rest. */
+    const size_t n = MST_MIN(set->prefix.n, MST_GENERATED_BASE_MAX - (tail.n > 1 ? tail.n : 0));
     return mst_name_generate(mst_arena_printf(arena, "%.*s%.*s", (int)n, set->prefix.p,
                                               MST_ARG(tail)),
                              mst_hash_mix(mst_hash(set->key.p, set->key.n), serial), arena);

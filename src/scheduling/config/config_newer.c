@@ -35,15 +35,16 @@ void mst_cfg_check_gang_points(const struct mst_reading *rd, struct mst_cfg_raw 
     uint32_t kept = 0;
     for (uint32_t i = 0; i < permit->enabled.n; i++) {
         const struct mst_cfg_entry entry = permit->enabled.v[i];
-        if (!mst_str_is(entry.name, "GangScheduling")) {
+        const bool gang = mst_str_is(entry.name, "GangScheduling");
+        if (!gang && !mst_str_is(entry.name, MST_CFG_RESIZE_PLUGIN)) {
             permit->enabled.v[kept++] = entry;
             continue;
         }
         mst_diag_add(rd->diags, MST_DIAG_WARNING, entry.at,
-                     "%.*s.permit: kube-scheduler v1.38 refuses GangScheduling here: enable it "
+                     "%.*s.permit: kube-scheduler v1.38 refuses %.*s here: enable it "
                      "under multiPoint",
-                     MST_ARG(path));
-        if (feasible->enabled.n)
+                     MST_ARG(path), MST_ARG(entry.name));
+        if (!gang || feasible->enabled.n)
             continue;
         feasible->enabled.v = MST_NEW_N(rd->arena, struct mst_cfg_entry, 1);
         feasible->enabled.v[feasible->enabled.n++] = entry;

@@ -148,14 +148,23 @@ static bool parse_bool(struct mst_str s, bool *out)
     return false;
 }
 
+/* kube-scheduler has such a gate off anyway, so "AllAlpha=false" can mean what it did before. */
+static bool has_just_left_alpha(const struct mst_gates *gates, mst_gate gate)
+{
+    return gates->minor == MST_GATES_MINOR && state_of(gates, gate) == BETA_OFF &&
+           infos[gate].states[MST_GATES_MINOR - MST_GATES_OLDEST_MINOR - 1] == ALPHA_OFF;
+}
+
 /* "AllAlpha" and "AllBeta" set every gate of the stage. */
 static void set_stage(struct mst_gates *gates, struct mst_str name, bool value)
 {
     if (!mst_str_is(name, "AllAlpha") && !mst_str_is(name, "AllBeta"))
         return;
-    const char *stage = mst_str_is(name, "AllAlpha") ? "ALPHA" : "BETA";
+    const bool alpha = mst_str_is(name, "AllAlpha");
+    const char *stage = alpha ? "ALPHA" : "BETA";
     for (uint32_t i = 0; i < MST_GATE_COUNT; i++)
-        if (strcmp(mst_gate_stage(gates, (mst_gate)i), stage) == 0)
+        if (strcmp(mst_gate_stage(gates, (mst_gate)i), stage) == 0 ||
+            (alpha && !value && has_just_left_alpha(gates, (mst_gate)i)))
             gates->on[i] = value;
 }
 

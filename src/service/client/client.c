@@ -374,7 +374,8 @@ void mst_client_cancel(struct mst_client *client, struct mst_request_handle *r)
 
 bool mst_client_unsent(const struct mst_request_handle *handle)
 {
-    return handle->state == MST_REQ_QUEUED || handle->state == MST_REQ_WAITING;
+    return handle->state == MST_REQ_QUEUED || handle->state == MST_REQ_URGENT ||
+           handle->state == MST_REQ_WAITING;
 }
 
 uint32_t mst_client_pending(const struct mst_client *client)
