@@ -133,7 +133,7 @@ async function renewExplanation() {
   explaining = undefined;
   explanationFailed = typeof answer === "string";
   showExplanation(typeof answer === "string" ? answer : { ...answer, rowCause: job.cause });
-  if (explainsAgain) renewExplanation();
+  if (explainsAgain || (typeof answer !== "string" && answer.brief)) renewExplanation();
 }
 
 function dropExplanation() {

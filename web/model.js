@@ -30,8 +30,8 @@
  * @typedef {{key: string, domain: string, queued: number, missing: number}} Nearest
  * @typedef {{text: string, cause: Cause, rules: string[], nearest: Nearest[], data: Named & {
  *   kind: string, advice?: string, fixes: Fix[], facts?: {evidence?: string[]},
- * }, madeAt?: number, rowCause?: string}} Explanation `data` is a line of `muster explain -o json`. The page adds when it
- *   was computed, and the cause that the job's row had then.
+ * }, brief?: boolean, madeAt?: number, rowCause?: string}} Explanation `data` is a line of `muster explain -o json`.
+ *   A brief one lacks some remedies. The page adds when it was computed, and the cause that the job's row had then.
  *
  * @typedef {{usage: number, guarantee: number, borrowed?: number, share?: number, limit?: number}} QueueAmounts
  * @typedef {{gpuHours: number, used?: number, left?: number, countedUntil?: string, runsOut?: string, renews?: string,

@@ -260,6 +260,22 @@ class Explanations(Served):
         self.extender.released.set()
         self.assertEqual([each.result()["data"]["name"] for each in asked], list("abcde"))
 
+    def test_in_a_crowd_the_first_answer_is_brief_and_its_renewal_is_whole(self):
+        self.hold("abc")
+        asked = []
+        for name in "abc":
+            asked.append(self.ask(name))
+            self.until(lambda name=name: name in self.extender.calls)
+        for name in "de":  # A viewer's second request ends its first, which shows that the question is queued.
+            both = [self.ask(name, self.fetch, viewer=name) for _ in range(2)]
+            self.until(lambda both=both: any(each.done() for each in both))
+            asked.append(self.ask(name))
+        self.extender.released.set()
+        [brief] = [each.result()["data"]["name"] for each in asked if each.result().get("brief")]
+        self.assertIn(brief, "de")
+        self.assertTrue(self.ask(brief).result()["brief"])
+        self.assertNotIn("brief", self.ask(brief, renews="true").result())
+
     def test_a_viewer_who_moves_on_frees_the_process(self):
         self.hold("abcd")
         for name in "abcd":

@@ -45,6 +45,7 @@ struct task {
     struct mst_web_question question;
     phase phase;
     bool renews; /* All its viewers have an earlier answer to look at. */
+    bool brief;  /* See mst_web_state_explain. */
     uint64_t stamp;
     int64_t began_ns, wanted_ns; /* Without waiters, an unanswered task ends after `wanted_ns`. */
     int64_t answered_ns;
@@ -103,7 +104,7 @@ static int compute(const struct task *task, pid_t parent, int fd)
         return EXIT_FAILURE;
     (void)setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + NICENESS);
     alarm(RUN_S_MAX);
-    mst_web_state_explain(source->state, source->forecast, task->question, &out);
+    mst_web_state_explain(source->state, source->forecast, task->question, task->brief, &out);
     if (out.n > ANSWER_BYTES_MAX)
         return EXIT_FAILURE;
     return fwrite(out.p, 1, out.n, stdout) == out.n && !fflush(stdout) ? EXIT_SUCCESS
@@ -230,6 +231,15 @@ static bool spawn(struct task *task)
     return true;
 }
 
+/* Returns whether a viewer who has nothing to look at waits for a process. */
+static bool is_crowded(const struct mst_web_explainer *x)
+{
+    MST_EACH_ITEM (task, x->tasks)
+        if ((*task)->phase == QUEUED && !(*task)->renews)
+            return true;
+    return false;
+}
+
 /* The state may have changed while the task was queued. */
 static void start(struct task *task)
 {
@@ -237,6 +247,7 @@ static void start(struct task *task)
     task->began_ns = mst_mono_now();
     task->stamp = mst_web_source_stamp(source, task->question);
     task->phase = RUNNING;
+    task->brief = is_crowded(task->explainer);
     if (!mst_web_state_has(source->state, task->question))
         finish(task, 404, NO_SUCH_JOB);
     else if (!spawn(task))
@@ -360,9 +371,10 @@ static void release_viewer(struct mst_web_explainer *x, struct mst_str viewer)
     }
 }
 
-static bool is_current(const struct task *task)
+/* A page that has a brief answer asks for the whole one as a renewal. */
+static bool is_current(const struct task *task, struct mst_web_asker asker)
 {
-    return task->phase == ANSWERED &&
+    return task->phase == ANSWERED && !(task->brief && asker.renews) &&
            task->stamp == mst_web_source_stamp(task->explainer->source, task->question);
 }
 
@@ -374,7 +386,7 @@ void mst_web_explainer_ask(struct mst_web_explainer *x, struct mst_web_question 
     struct task *task = find_task(x, question);
     if (!mst_web_state_has(x->source->state, question)) {
         say(request, 404, NO_SUCH_JOB);
-    } else if (task && is_current(task)) {
+    } else if (task && is_current(task, asker)) {
         send_answer(task, request);
     } else if (x->waiters.n == WAITERS_MAX) {
         say(request, 429, "Too many explanations are wanted at once.\n");

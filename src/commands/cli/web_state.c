@@ -135,7 +135,7 @@ uint64_t mst_web_state_stamp(const struct mst_web_state *state, struct mst_web_q
 }
 
 void mst_web_state_explain(struct mst_web_state *state, struct mst_web_state *forecast,
-                           struct mst_web_question q, struct mst_buf *out)
+                           struct mst_web_question q, bool brief, struct mst_buf *out)
 {
     MST_AUTO(mst_arena) arena = { 0 };
     struct mst_diagnosis *d = &state->diagnosis;
@@ -150,5 +150,6 @@ void mst_web_state_explain(struct mst_web_state *state, struct mst_web_state *fo
         d = &forecast->diagnosis;
     if (!subject.hold && !mst_ref_is_group(subject.entity))
         subject.entity.row = mst_next_pod_for(d, subject.entity.row);
+    d->lists_many = brief;
     mst_web_explanation_json(d, subject, &(struct mst_json_writer){ .out = out });
 }

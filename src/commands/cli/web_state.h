@@ -46,9 +46,10 @@ bool mst_web_state_has(struct mst_web_state *state, struct mst_web_question ques
 uint64_t mst_web_state_stamp(const struct mst_web_state *state, struct mst_web_question question);
 /*
  * For a forked process, since it changes the states. `state` must have the subject. A job that has
- * waited since `forecast` is explained from there. Both may be the same state.
+ * waited since `forecast` is explained from there. Both may be the same state. A `brief`
+ * explanation lacks the remedies that need a forecast of their own, which take most of the time.
  */
 void mst_web_state_explain(struct mst_web_state *state, struct mst_web_state *forecast,
-                           struct mst_web_question question, struct mst_buf *out);
+                           struct mst_web_question question, bool brief, struct mst_buf *out);
 
 #endif

@@ -194,6 +194,8 @@ void mst_web_explanation_json(struct mst_diagnosis *d, struct mst_web_subject su
     mst_job_explanation_print(&e, &(struct mst_job_printing){ .scenario = scenario }, &text);
     mst_jw_object_begin(w);
     mst_jw_put_str(w, "text", mst_buf_span(&text));
+    if (d->lists_many && e.situation.pending)
+        mst_jw_put_bool(w, "brief", true);
     mst_jw_key(w, "cause");
     write_cause(d, &cause, w);
     nearest_json(&e, w);
