@@ -51,7 +51,10 @@ static bool reaches_minimum(const struct model *m, int group, bool bound_only)
     return n >= MST_MAX(m->groups[group].min, 1);
 }
 
-/* Profile upstream refuses a basic child under a gang, and a single child under a whole parent. */
+/*
+ * Profile upstream refuses a basic child under a gang, and a single child under a whole parent.
+ * COMPOSITES bounds the recursion, as above.
+ */
 static bool is_consistent(const struct model *m, int group)
 {
     for (int i = 0; i < GROUPS; i++) {

@@ -99,7 +99,7 @@ void mst_write_min_count(struct mst_writing *w, struct mst_change *c)
         return;
     const char *value = MST_PHRASE(w->a, "%lld", now);
     mst_command_patch(w, w->ns, m.resource, m.path.p, value);
-    /* The Job controller does not watch Workloads, so it copies the value only when the Job changes. */
+    /* The Job controller does not watch Workloads, and copies this only when the Job changes. */
     if (m.templated)
         mst_command_patch(w, w->ns,
                           MST_ADVICE(w->a, "podgroups.scheduling.k8s.io/%.*s", MST_ARG(g->name)),

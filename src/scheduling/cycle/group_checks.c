@@ -137,7 +137,7 @@ static struct mst_str check_pod(const struct reference *ref, uint32_t pod, bool 
     return MST_STR_NONE;
 }
 
-/* Of the pods that have a node, the first by name is reported, so that every leader says the same. */
+/* Of the pods with a node, the first by name is reported, so that every leader says the same. */
 static struct mst_str check_placed_pods(const struct reference *ref, uint32_t group, bool never)
 {
     const struct mst_pod_row *pods = ref->engine->cluster.pods.v;

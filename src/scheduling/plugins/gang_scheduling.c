@@ -28,7 +28,7 @@ static bool is_held(const struct mst_cluster *cluster, const struct mst_group_ro
         return true;
     if (!mst_in_tree(group))
         return group->policy == MST_POLICY_GANG && (int64_t)group->all_count < group->min_count;
-    /* Only the root counts: the pods of a branch that is not ready pass too, and fail in the cycle. */
+    /* Only the root counts: the pods of an unready branch pass too, and fail in the cycle. */
     return group->tree.root == MST_ROW_NONE || !cluster->groups.v[group->tree.root].tree.ready;
 }
 
