@@ -16,6 +16,7 @@
 #include "dra/gpus.h"
 #include "rules/rules.h"
 #include "share/holds.h"
+#include "share/kept_units.h"
 #include "share/share_internal.h"
 
 struct mst_share_pod *mst_share_pod(struct mst_share *s, uint32_t pod)
@@ -295,6 +296,7 @@ void mst_pod_review(struct mst_share *s, uint32_t pod)
     struct mst_share_pod *known = mst_share_pod(s, pod);
     const uint64_t key = c->pods.v[pod].live ? key_of(s, pod) : 0;
     mst_job_review(s, 2 * pod);
+    mst_units_note(s, pod); /* A unit reads more than the key has, such as the pod's start. */
     if (mst_pod_stands_in(&c->pods.v[pod]))
         mst_group_log_add(&s->held, pod);
     /* The confirmation of a binding dates the start. It changes no sum. */
@@ -440,6 +442,7 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     const size_t size = l->counters.n * sizeof(int64_t);
     int64_t amounts[MST_COUNTERS_MAX];
     want_charge(l, pod);
+    mst_units_note(s, pod);
     const mst_charge_state state = mst_charge_state_of(s, pod);
     const bool system = state == MST_CHARGE_EXEMPT && p->group == MST_ROW_NONE &&
                         p->priority > MST_USER_PRIORITY_MAX;
@@ -482,4 +485,5 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     known->saves = saves(s, pod, state);
     memcpy(kept, amounts, size);
     book(s, pod, +1);
+    mst_units_note(s, pod);
 }

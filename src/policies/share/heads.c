@@ -89,13 +89,39 @@ static void link_head(const struct mst_heads *heads, struct mst_unit_list *list,
     }
 }
 
+/* Each ordinary Job is a family without a head, so a filter keeps most of them out of the map. */
+enum { FILTER_WORDS = 64 };
+
+/* Sets a bit for the family of each member that may be a head. Returns whether there is one. */
+static bool filter_families(const struct mst_heads *heads, const struct mst_unit_list *list,
+                            uint64_t *out)
+{
+    bool any = false;
+    MST_EACH_ITEM (m, list->members) {
+        const struct mst_kin own = mst_kin_of(heads, m->pod);
+        if (own.role == MST_KIN_DEPENDENT)
+            continue;
+        out[own.family / 64 % FILTER_WORDS] |= UINT64_C(1) << own.family % 64;
+        any = true;
+    }
+    return any;
+}
+
+static bool may_have_head(const uint64_t *filter, uint64_t family)
+{
+    return filter[family / 64 % FILTER_WORDS] >> family % 64 & 1;
+}
+
 void mst_heads_link(const struct mst_heads *heads, struct mst_unit_list *list)
 {
+    uint64_t led[FILTER_WORDS] = { 0 };
+    if (!filter_families(heads, list, led))
+        return;
     MST_AUTO(mst_map) families = { 0 };
     for (uint32_t m = 0; m < list->members.n; m++) {
         const struct mst_kin own = mst_kin_of(heads, list->members.v[m].pod);
         uint64_t next;
-        if (own.role != MST_KIN_DEPENDENT)
+        if (own.role != MST_KIN_DEPENDENT || !may_have_head(led, own.family))
             continue;
         if (mst_map_get(&families, MST_KEY(own.family), &next))
             list->members.v[m].dependent = (uint32_t)next;

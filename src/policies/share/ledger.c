@@ -2,6 +2,7 @@
  * ledger.c - see ledger.h. Catches up with what hooks and the journal have noted.
  */
 #include "api/api.h"
+#include "share/kept_units.h"
 #include "share/share_internal.h"
 
 static uint64_t namespace_labels(const struct mst_share *s)
@@ -41,6 +42,7 @@ static void drain(struct mst_share *s, struct mst_group_log *log,
 static void review_group(struct mst_share *s, uint32_t group)
 {
     mst_job_review(s, 2 * group + 1);
+    mst_units_note_tree(s, group);
 }
 
 static bool is_current(const struct mst_share *s)

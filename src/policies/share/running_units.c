@@ -1,13 +1,14 @@
 /*
  * running_units.c - the cache of each leaf's running and nominated units.
  */
+#include "share/kept_units.h"
 #include "share/reclaim_internal.h"
-#include "share/replicas.h"
 
 void mst_reclaim_forget(struct mst_reclaim *r)
 {
     while (r->leaves.n) {
         mst_unit_list_done(&r->leaves.v[--r->leaves.n].list);
+        mst_vec_done(&r->leaves.v[r->leaves.n].notes);
         mst_vec_done(&r->leaves.v[r->leaves.n].spare);
         mst_vec_done(&r->leaves.v[r->leaves.n].tradable);
         mst_vec_done(&r->leaves.v[r->leaves.n].borrowed);
@@ -31,7 +32,8 @@ __attribute__((noinline)) static void lay_out(struct mst_reclaim *r, const struc
         r->devices[k] =
             mst_str_contains(mst_sym_str(r->engine->syms, l->counters.v[r->shared.v[k]].name), "/");
     while (r->leaves.n < l->tree->teams.n)
-        mst_vec_push(&r->leaves, (struct mst_leaf_units){ .seen_lowest = INT32_MAX,
+        mst_vec_push(&r->leaves, (struct mst_leaf_units){ .priority_floor = INT32_MIN,
+                                                          .seen_lowest = INT32_MAX,
                                                           .protected_until = INT64_MAX });
     mst_preference_rank_leaves(r, l->tree);
 }
@@ -66,34 +68,31 @@ static bool renew(const struct mst_reclaim *r, struct mst_reclaim_stamp *stamp, 
     return true;
 }
 
-static void index_pods(struct mst_reclaim *r, const struct mst_unit_list *list)
-{
-    while (r->member_of.n < r->engine->cluster.pods.n)
-        mst_vec_push(&r->member_of, MST_NO_UNIT);
-    for (uint32_t m = 0; m < list->members.n; m++)
-        r->member_of.v[list->members.v[m].pod] = m;
-}
-
-struct mst_unit_list *mst_leaf_units(struct mst_reclaim *r, uint32_t leaf)
+/* Not inlined, so that the many calls that find the list current save no registers. */
+__attribute__((noinline)) static void renew_units(struct mst_reclaim *r, uint32_t leaf)
 {
     const struct mst_unit_source s = mst_unit_source_of(r, leaf);
     const struct mst_team_account *account = &s.ledger->accounts[leaf];
     struct mst_leaf_units *units = &r->leaves.v[leaf];
-    struct mst_unit_list *list = &units->list;
-    const bool listed = renew(r, &units->listed, account->usage_generation + 1);
-    if (listed) {
-        mst_units_of_leaf(&s, list);
-        mst_replicas_mark(&s, list);
-        index_pods(r, list);
+    if (renew(r, &units->listed, account->usage_generation + 1)) {
+        mst_kept_units_arrange(r, &s);
+        units->totalled = units->listed;
     }
-    if (!renew(r, &units->covered, mst_account_generation(account)) && !listed)
-        return list;
-    list->left.n = units->borrowed.n = 0;
+    (void)renew(r, &units->covered, mst_account_generation(account));
+    units->list.left.n = units->borrowed.n = 0;
     units->youngest.known = units->graded = false;
     mst_lending_cover(r, &s);
-    for (uint32_t i = 0; i < list->units.n; i++)
-        list->units.v[i].fraction = mst_unit_fraction(&s, list, i);
-    return list;
+    mst_units_measure(&s, &units->list);
+}
+
+struct mst_unit_list *mst_leaf_units(struct mst_reclaim *r, uint32_t leaf)
+{
+    const struct mst_team_account *account = &mst_reclaim_ledger(r)->accounts[leaf];
+    struct mst_leaf_units *units = &r->leaves.v[leaf];
+    if (!mst_stamp_is_current(r, units->listed, account->usage_generation + 1) ||
+        !mst_stamp_is_current(r, units->covered, mst_account_generation(account)))
+        renew_units(r, leaf);
+    return &units->list;
 }
 
 const struct mst_unit_totals *mst_leaf_totals(struct mst_reclaim *r, uint32_t leaf)
@@ -101,7 +100,7 @@ const struct mst_unit_totals *mst_leaf_totals(struct mst_reclaim *r, uint32_t le
     const struct mst_unit_source s = mst_unit_source_of(r, leaf);
     struct mst_leaf_units *units = &r->leaves.v[leaf];
     if (renew(r, &units->totalled, s.ledger->accounts[leaf].usage_generation + 1))
-        mst_unit_totals_of(&s, &units->totals);
+        mst_kept_units_update(r, &s);
     return &units->totals;
 }
 
@@ -162,19 +161,30 @@ const struct mst_share_unit *mst_youngest_borrower(struct mst_reclaim *r, uint32
     return units->youngest.unit == MST_NO_UNIT ? NULL : &list->units.v[units->youngest.unit];
 }
 
+/* Returns the lowest priority of the leaf's running pods. The search ends at `floor`. */
+static int32_t lowest_priority(const struct mst_reclaim *r, uint32_t leaf, int32_t floor)
+{
+    const struct mst_ledger *l = &r->engine->share->ledger;
+    const mst_charged_pods *pods = &l->accounts[leaf].pods;
+    int32_t lowest = INT32_MAX;
+    for (uint32_t i = 0; i < pods->n && lowest > floor; i++)
+        if (mst_ledger_charge(l, pods->v[i]).state == MST_CHARGE_RUNNING)
+            lowest = MST_MIN(lowest, mst_pod_victim_priority(&r->engine->cluster, pods->v[i]));
+    return lowest;
+}
+
 int32_t mst_leaf_priority_min(struct mst_reclaim *r, uint32_t leaf)
 {
-    const struct mst_ledger *l = mst_reclaim_ledger(r);
-    const struct mst_team_account *account = &l->accounts[leaf];
+    const struct mst_team_account *account = &mst_reclaim_ledger(r)->accounts[leaf];
     struct mst_leaf_units *units = &r->leaves.v[leaf];
     if (!renew(r, &units->scanned, account->usage_generation + 1))
         return units->priority_min;
-    units->priority_min = INT32_MAX;
-    for (uint32_t i = 0; i < account->pods.n; i++) {
-        const int32_t priority = mst_pod_victim_priority(&r->engine->cluster, account->pods.v[i]);
-        if (mst_ledger_charge(l, account->pods.v[i]).state == MST_CHARGE_RUNNING)
-            units->priority_min = MST_MIN(units->priority_min, priority);
-    }
+    if (mst_units_are_noted(r))
+        units->priority_min = units->priority_floor =
+            lowest_priority(r, leaf, units->priority_floor);
+    else
+        units->priority_min = lowest_priority(r, leaf, INT32_MIN);
+    mst_assert_slow(units->priority_min == lowest_priority(r, leaf, INT32_MIN));
     return units->priority_min;
 }
 

@@ -3,15 +3,17 @@
  */
 #include "share/units.h"
 
-static void try_unit(const struct mst_unit_source *s, struct mst_unit_list *list, uint32_t unit,
-                     int64_t *left)
+static inline void try_unit(struct mst_share_unit *units, uint32_t unit, const int64_t *amounts,
+                            int64_t *left, uint32_t counters)
 {
-    struct mst_share_unit *u = &list->units.v[unit];
-    const int64_t *amounts = mst_unit_amounts(s, list, unit);
-    u->fits = u->needs == MST_NO_UNIT || list->units.v[u->needs].fits;
-    for (uint32_t k = 0; k < s->shared_count; k++)
-        u->fits &= amounts[k] <= left[k];
-    for (uint32_t k = 0; u->fits && k < s->shared_count; k++)
+    struct mst_share_unit *u = &units[unit];
+    bool fits = u->needs == MST_NO_UNIT || units[u->needs].fits;
+    for (uint32_t k = 0; k < counters; k++)
+        fits &= amounts[k] <= left[k];
+    u->fits = fits;
+    if (!fits)
+        return;
+    for (uint32_t k = 0; k < counters; k++)
         left[k] -= amounts[k];
 }
 
@@ -25,7 +27,8 @@ static void try_job_unit(const struct mst_unit_source *s, const struct mst_unit_
         kept[k] = pays ? MST_MIN(of[s->shared[k]].saving, left[k]) : 0;
         left[k] -= kept[k];
     }
-    try_unit(s, trial->job, unit, left);
+    try_unit(trial->job->units.v, unit, mst_unit_amounts(s, trial->job, unit), left,
+             s->shared_count);
     for (uint32_t k = 0; k < s->shared_count; k++)
         left[k] += kept[k];
 }
@@ -58,30 +61,55 @@ static void begin_trial(const struct mst_unit_source *s, const struct mst_unit_t
         left[k] = MST_MAX(trial->bounds[k] - mst_cover_taken(&of[s->shared[k]]), (int64_t)0);
 }
 
+/* Tries the leaf's units at the places [from, to) of its order. */
+static inline void try_places(const struct mst_unit_trial *trial, uint32_t from, uint32_t to,
+                              int64_t *left, uint32_t counters)
+{
+    const struct mst_unit_list leaf = *trial->leaf;
+    const bool tries_all = !trial->job && !trial->without_holds && !trial->first;
+    for (uint32_t i = from; i < to; i++) {
+        const uint32_t unit = leaf.order.v[i];
+        const struct mst_share_unit *u = &leaf.units.v[unit];
+        if (tries_all ||
+            !(is_left_out(trial, u) || (trial->first && mst_unit_covered(u, trial->first))))
+            try_unit(leaf.units.v, unit, leaf.amounts.v + (size_t)unit * counters, left, counters);
+    }
+}
+
+/* Most sites share only their GPUs, and a constant rids the loop of its inner ones. */
+static void try_leaf(const struct mst_unit_source *s, const struct mst_unit_trial *trial,
+                     uint32_t from, uint32_t to, int64_t *left)
+{
+    if (s->shared_count == 1)
+        try_places(trial, from, to, left, 1);
+    else
+        try_places(trial, from, to, left, s->shared_count);
+}
+
 void mst_units_try(const struct mst_unit_source *source, const struct mst_unit_trial *trial)
 {
     struct mst_unit_list *leaf = trial->leaf, *job = trial->job;
     const uint32_t own_count = job ? job->order.n : 0;
+    uint32_t tried = 0;
     int64_t left[MST_COUNTERS_MAX];
     begin_trial(source, trial, left);
     if (trial->first)
         fit_first(source, trial, left);
-    for (uint32_t i = 0, own = 0; own < own_count || (trial->whole && i < leaf->order.n);) {
-        struct mst_share_unit *u = i < leaf->order.n ? &leaf->units.v[leaf->order.v[i]] : NULL;
-        struct mst_share_unit *v = own < own_count ? &job->units.v[job->order.v[own]] : NULL;
-        if (u && (is_left_out(trial, u) || (trial->first && mst_unit_covered(u, trial->first)))) {
-            i++;
-        } else if (!v || (u && mst_units_compare(source->cluster, u, v) < 0)) {
-            try_unit(source, leaf, leaf->order.v[i++], left);
-        } else if (v->waits && trial->claims && !v->claims) {
+    for (uint32_t own = 0; own < own_count; own++) {
+        struct mst_share_unit *v = &job->units.v[job->order.v[own]];
+        const uint32_t place = mst_unit_place(source->cluster, leaf, v, tried, leaf->order.n);
+        try_leaf(source, trial, tried, place, left);
+        tried = place;
+        if (v->waits && trial->claims && !v->claims) {
             v->fits = false;
-            own++;
-        } else {
-            if (!own && trial->ret_left)
-                memcpy(trial->ret_left, left, source->shared_count * sizeof(*left));
-            try_job_unit(source, trial, job->order.v[own++], left);
+            continue;
         }
+        if (!own && trial->ret_left)
+            memcpy(trial->ret_left, left, source->shared_count * sizeof(*left));
+        try_job_unit(source, trial, job->order.v[own], left);
     }
+    if (trial->whole)
+        try_leaf(source, trial, tried, leaf->order.n, left);
 }
 
 /* Returns whether the job's units follow each other, at a place that only their rank decides. */

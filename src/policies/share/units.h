@@ -27,7 +27,7 @@
 struct mst_toll {
     int64_t start_ns; /* The work since then is lost; INT64_MAX: none is. */
     int64_t aged_ns;  /* the same, as if no restart had happened */
-    double size;      /* see mst_unit_fraction */
+    double size;      /* see mst_share_unit.fraction */
 };
 
 struct mst_share_unit {
@@ -61,14 +61,16 @@ struct mst_share_unit {
     uint8_t covered[MST_TEAM_DEPTH_MAX];      /* a bit for each mst_bound that the unit fits into */
     uint8_t traded[MST_TEAM_DEPTH_MAX];       /* likewise, if it may change places with a replica */
     uint8_t behind_holds[MST_TEAM_DEPTH_MAX]; /* likewise, if only holds keep it out */
-    double fraction;                          /* mst_unit_fraction, as of `covered` */
-    uint8_t grade;                            /* See preference.c for this and the next six. */
+    double fraction; /* its largest part of a shared counter's capacity, as of `covered` */
+    uint8_t grade;   /* See preference.c for this and the next six. */
     bool has_twin, splits_cover;
     uint32_t position, first_equal, first_twin;
     double twins_size;
     struct mst_toll toll;
     uint32_t lost; /* lending.c counts victims here. */
 };
+/* The first part of a unit follows from its job alone, and has no padding. */
+#define MST_UNIT_OWN_BYTES offsetof(struct mst_share_unit, is_replica)
 
 /* Reads a unit's `covered`, or an array like it. */
 static inline bool mst_bounds_have(const uint8_t *by_level, mst_bound bound)
@@ -96,6 +98,7 @@ struct mst_unit_list {
     MST_VEC(int64_t) amounts; /* by unit, times the shared counters */
     MST_VEC(uint32_t) order;  /* indices of units, the most important first */
     MST_VEC(int64_t) left;    /* mst_units_try_job's keys, each with amounts by shared counter */
+    uint32_t sorted;          /* `order` holds for so many; mst_unit_list_sort places the rest. */
     bool has_replicas, has_holds; /* Some unit has `is_replica`, or `is_hold`. */
 };
 void mst_unit_list_done(struct mst_unit_list *list);
@@ -130,9 +133,20 @@ void mst_unit_start_at(const struct mst_cluster *c, struct mst_share_unit *unit,
 int mst_units_compare(const struct mst_cluster *c, const struct mst_share_unit *u,
                       const struct mst_share_unit *v);
 
-/* Replaces the list by the leaf's running and nominated units. O(n log n) in its pods. */
+/* Returns the first place in [from, to) of the order whose unit is not before this one, or `to`. */
+uint32_t mst_unit_place(const struct mst_cluster *c, const struct mst_unit_list *list,
+                        const struct mst_share_unit *unit, uint32_t from, uint32_t to);
+
+/* Replaces the list by the leaf's running and nominated units, unsorted. O(its pods). */
 void mst_units_of_leaf(const struct mst_unit_source *source, struct mst_unit_list *out);
-/* Likewise by those of one job, as if its pending pods had started. */
+/* Returns whether the pod makes the units of one job depend on another job. */
+bool mst_pod_links_jobs(const struct mst_unit_source *source, uint32_t pod);
+/* Adds those units of the pod's job, unsorted. No pod of the leaf may link jobs. */
+void mst_units_append(const struct mst_unit_source *source, uint32_t pod,
+                      struct mst_unit_list *list);
+/* Takes O(log units) comparisons for each unit that is not sorted yet. */
+void mst_unit_list_sort(const struct mst_unit_source *source, struct mst_unit_list *list);
+/* Replaces the list by the sorted units of one job, as if its pending pods had started. */
 void mst_units_of_job(const struct mst_unit_source *source, struct mst_ref job,
                       struct mst_unit_list *out);
 /* The same, as if its gated pods had started too. */
@@ -141,12 +155,12 @@ void mst_units_of_ungated_job(const struct mst_unit_source *source, struct mst_r
 
 /* What is true of all units of a leaf, whatever their order. The arrays are by shared counter. */
 struct mst_unit_totals {
-    int64_t sum[MST_COUNTERS_MAX], largest[MST_COUNTERS_MAX];
-    int64_t ahead_of;  /* The units all come before a new job of this priority or a lower one. */
-    bool any_unshared; /* Some unit requests no shared resource. */
+    int64_t sum[MST_COUNTERS_MAX];
+    uint32_t unshared; /* So many units request no shared resource. */
+    uint32_t gone;     /* So many units that have gone may have widened the next two bounds. */
+    int64_t largest[MST_COUNTERS_MAX];
+    int64_t ahead_of; /* The units all come before a new job of this priority or a lower one. */
 };
-/* O(n) in the leaf's standalone pods, which is far less than listing them costs. */
-void mst_unit_totals_of(const struct mst_unit_source *source, struct mst_unit_totals *out);
 
 static inline const int64_t *mst_unit_amounts(const struct mst_unit_source *source,
                                               const struct mst_unit_list *list, uint32_t unit)
@@ -158,12 +172,17 @@ static inline const int64_t *mst_unit_amounts(const struct mst_unit_source *sour
 void mst_waive_amounts(const struct mst_unit_source *source, int64_t *amounts, const int64_t *by);
 
 /* Returns whether the unit has any amount of a shared counter. */
-bool mst_unit_requests_shared(const struct mst_unit_source *source,
-                              const struct mst_unit_list *list, uint32_t unit);
+static inline bool mst_unit_requests_shared(const struct mst_unit_source *source,
+                                            const struct mst_unit_list *list, uint32_t unit)
+{
+    for (uint32_t k = 0; k < source->shared_count; k++)
+        if (mst_unit_amounts(source, list, unit)[k] > 0)
+            return true;
+    return false;
+}
 
-/* Returns the largest fraction of a shared counter's capacity that the unit has. */
-double mst_unit_fraction(const struct mst_unit_source *source, const struct mst_unit_list *list,
-                         uint32_t unit);
+/* Sets each unit's `fraction`. */
+void mst_units_measure(const struct mst_unit_source *source, struct mst_unit_list *list);
 #define MST_FRACTION_ERROR 1e-9 /* of a sum of fractions */
 
 struct mst_unit_trial {
