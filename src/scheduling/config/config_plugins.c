@@ -112,7 +112,7 @@ static const struct known_plugin in_tree[] = {
     { "TaintToleration", FILTERS | SCORES, 3, NO_GATE, 0 },
     { "NodeAffinity", FILTERS | SCORES, 2, NO_GATE, 0 },
     { "NodePorts", FILTERS, 0, NO_GATE, 0 },
-    { MST_CFG_RESIZE_PLUGIN, FILTERS | BIND, 0,
+    { "DeferredPodScheduling", FILTERS | BIND, 0,
       MST_GATE_InPlacePodVerticalScalingSchedulerPreemption, 0 },
     { "NodeResourcesFit", FILTERS | SCORES | PLACEMENT_SCORE, 1, NO_GATE, 0 },
     { "VolumeRestrictions", FILTERS, 0, NO_GATE, MST_NEEDS_VOLUMES },
