@@ -11,7 +11,7 @@ NODE = "roomy"
 
 
 def burst(env, pods, streams):
-    """Binds the pods through a proxy, and returns the number of connections and the count of bindings at each renewal."""
+    """Binds the pods through a proxy. Returns the number of connections, and the bindings before each renewal."""
     env.namespace()
     proxy = StreamsProxy(env.plane, streams)
     env.proxies.append(proxy)

@@ -11,7 +11,8 @@ API = "scheduling.k8s.io/v1beta1"
 
 
 def node(name, cpu=8, gpus=1):
-    made = make("Node", name, status={"allocatable": {"cpu": cpu, "memory": "32Gi", "pods": 110, "nvidia.com/gpu": gpus}})
+    room = {"cpu": cpu, "memory": "32Gi", "pods": 110, "nvidia.com/gpu": gpus}
+    made = make("Node", name, status={"allocatable": room})
     made["metadata"]["labels"] = {"kubernetes.io/hostname": name}
     return made
 
@@ -36,7 +37,8 @@ def group(name, parent=None, **spec):
 
 
 def composite(name, parent=None, **spec):
-    spec |= {"schedulingPolicy": {"gang": {"minGroupCount": 1}}, "workloadRef": {"workloadName": "w", "templateName": name}}
+    spec |= {"schedulingPolicy": {"gang": {"minGroupCount": 1}},
+             "workloadRef": {"workloadName": "w", "templateName": name}}
     return make("CompositePodGroup", name, API, spec=spec | ({"parentCompositePodGroupName": parent} if parent else {}))
 
 
@@ -55,7 +57,8 @@ class Run:
         self.bound = {name: e["node"] for name, e in named if e["op"] == "bind"}
         self.evicted = [name for name, e in named if e["op"] == "delete"]
         patches = [(name, e) for name, e in named if e["op"] == "patch"]
-        self.reasons = {name: c["reason"] for name, e in patches for c in e["conditions"] if "InitiallyScheduled" in c["type"]}
+        self.reasons = {name: c["reason"] for name, e in patches for c in e["conditions"]
+                        if "InitiallyScheduled" in c["type"]}
         self.nominated = {name for name, e in patches if e.get("nominatedNodeName")}
 
 
@@ -78,7 +81,8 @@ class Shared(unittest.TestCase):
         assert Run("upstream", node("a", gpus=2), rank("high", 10), *running, *urgent).evicted == ["young"]
 
     def test_an_empty_selector_spreads_among_all_pods(self):
-        spread = [{"maxSkew": 1, "topologyKey": "kubernetes.io/hostname", "whenUnsatisfiable": "DoNotSchedule", "labelSelector": {}}]
+        spread = [{"maxSkew": 1, "topologyKey": "kubernetes.io/hostname", "whenUnsatisfiable": "DoNotSchedule",
+                   "labelSelector": {}}]
         pods = pod("x", gpus=0, nodeName="a"), pod("p", gpus=0, topologySpreadConstraints=spread)
         for run in both(node("a", cpu=64), node("b"), *pods):
             assert run.bound == {"p": "b"}
@@ -123,10 +127,12 @@ class Different(unittest.TestCase):
 
 class Commands(unittest.TestCase):
     def test_status_reads_the_reasons_of_every_release(self):
-        for reason, state in ("PodGroupError", "Error"), ("SchedulerError", "Error"), ("Unschedulable", "Unschedulable"):
+        states = {"PodGroupError": "Error", "SchedulerError": "Error", "Unschedulable": "Unschedulable"}
+        for reason, state in states.items():
             said = {"type": "PodGroupInitiallyScheduled", "status": "False", "reason": reason, "message": "the cause",
                     "lastTransitionTime": "2026-01-01T00:00:00Z"}
-            table = muster("status", objects=[node("a"), group("g") | {"status": {"conditions": [said]}}, pod("p", "g")])
+            reported = group("g") | {"status": {"conditions": [said]}}
+            table = muster("status", objects=[node("a"), reported, pod("p", "g")])
             assert f" {state} " in table, table
             assert "the cause" in table
 

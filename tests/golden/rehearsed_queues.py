@@ -115,7 +115,8 @@ class Queues(unittest.TestCase):
 
     def test_kai_protects_by_priority_unless_a_label_says_otherwise(self):
         classes = [make("scheduling.k8s.io/v1", "PriorityClass", f"p{n}", value=n) for n in (10, 500, 1000)]
-        urgent = make("v1", "Pod", "urgent", marker("KAI", "large") | {"annotations": {"simulate.muster/arrive-at": "1m"}},
+        later = {"annotations": {"simulate.muster/arrive-at": "1m"}}
+        urgent = make("v1", "Pod", "urgent", marker("KAI", "large") | later,
                       spec={"schedulerName": "kai-scheduler", "priorityClassName": "p1000",
                             "containers": [{"name": "c", "image": "i", "resources": {"limits": {GPU: 8}}}]})
         for kind in "Job", "Deployment":
