@@ -175,7 +175,7 @@ void mst_naive_schedule(const struct mst_framework *fw, const uint32_t *pods, ui
     uint32_t mark = mst_txn_begin(cluster);
     for (uint32_t i = 0; i < pod_count; i++) {
         uint32_t row = pick(&n, pods[i]);
-        out[i] = row == MST_ROW_NONE ? (mst_sym)MST_SYM_NONE : cluster->nodes.name[row];
+        out[i] = row == MST_ROW_NONE ? MST_SYM_NONE : cluster->nodes.name[row];
         if (row != MST_ROW_NONE)
             mst_cluster_place(cluster, pods[i], row);
     }

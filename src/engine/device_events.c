@@ -54,7 +54,7 @@ static void inventory_changed(struct mst_engine *engine, mst_kind kind, uint32_t
 static void label_model(struct mst_engine *engine, mst_sym node)
 {
     struct mst_nodes *nodes = &engine->cluster.nodes;
-    const uint32_t row = node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(nodes, node);
+    const uint32_t row = node == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(nodes, node);
     if (row == MST_ROW_NONE)
         return;
     const struct mst_label_set old = nodes->label_sets.v[nodes->label_set[row]];

@@ -24,7 +24,7 @@ static uint32_t known_row(const struct mst_cluster *c, const struct mst_object *
     const struct mst_meta *meta = &object->u.meta;
     const uint32_t row = mst_cluster_group_as(c, object->kind == MST_KIND_COMPOSITE_POD_GROUP,
                                               meta->namespace_, meta->name);
-    return row != MST_ROW_NONE && c->groups.v[row].known ? row : (uint32_t)MST_ROW_NONE;
+    return row != MST_ROW_NONE && c->groups.v[row].known ? row : MST_ROW_NONE;
 }
 
 void mst_engine_group_removed(struct mst_engine *engine, const struct mst_object *object)

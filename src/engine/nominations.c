@@ -114,8 +114,8 @@ static void trial_begins(struct mst_engine *engine, const struct mst_trial_scope
     for (uint32_t i = 0; i < popped->pod_count && !repels; i++)
         repels = mst_pod_repels_in_domain(c, popped->pods[i]);
     for (uint32_t row = 0; row < c->nodes.count; row++) {
-        uint32_t pod = c->nodes.nominated_count[row] ? mst_cluster_nominated_first(c, row)
-                                                     : (uint32_t)MST_ROW_NONE;
+        uint32_t pod =
+            c->nodes.nominated_count[row] ? mst_cluster_nominated_first(c, row) : MST_ROW_NONE;
         for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].nominated_next) {
             /* A plan is about a later time, when the pod of a stand-in may have ended. */
             if (c->pods.v[pod].nominee == MST_NOMINEE_RESERVED ||

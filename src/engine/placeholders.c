@@ -98,7 +98,7 @@ static enum likeness likeness_of(const struct mst_cluster *c, const struct mst_p
 static bool hand_over(struct mst_engine *engine, const struct mst_pod_row *from)
 {
     struct mst_cluster *c = &engine->cluster;
-    uint32_t pod = from->assumed ? c->groups.v[from->group].last_pod : (uint32_t)MST_ROW_NONE;
+    uint32_t pod = from->assumed ? c->groups.v[from->group].last_pod : MST_ROW_NONE;
     uint32_t heir = MST_ROW_NONE;
     enum likeness best = UNFIT;
     const bool has_claims =
@@ -152,7 +152,7 @@ static uint32_t real_member(const struct mst_cluster *c, uint32_t group)
 void mst_placeholders_node_removed(struct mst_engine *engine, uint32_t node)
 {
     const struct mst_cluster *c = &engine->cluster;
-    uint32_t pod = engine->placeholders->made ? c->nodes.first_pod[node] : (uint32_t)MST_ROW_NONE;
+    uint32_t pod = engine->placeholders->made ? c->nodes.first_pod[node] : MST_ROW_NONE;
     for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next) {
         const struct mst_pod_row *p = &c->pods.v[pod];
         if (p->placeholder && p->group != MST_ROW_NONE)

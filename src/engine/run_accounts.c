@@ -206,11 +206,9 @@ void mst_run_enter_end(struct mst_engine *engine, struct run *run)
 /* The last leader has counted from the binding, which precedes the kubelet's start. */
 static int64_t bound_at(const struct mst_engine *engine, uint32_t pod)
 {
-    const struct mst_cond *scheduled = &engine->cluster.pods.v[pod].scheduled;
+    const struct mst_time bound = mst_pod_binding_time(&engine->cluster.pods.v[pod]);
     const int64_t start_ns = mst_runtime_start(&engine->cluster, pod, engine->now_ns);
-    if (!scheduled->last_transition.set || !mst_str_is(scheduled->status, "True"))
-        return start_ns;
-    return mst_clamped_ns(scheduled->last_transition.unix_s, start_ns);
+    return bound.set ? mst_clamped_ns(bound.unix_s, start_ns) : start_ns;
 }
 
 /* Returns whether the pod is its run's first. */

@@ -148,7 +148,7 @@ void wish_spread(struct rig *r, struct wishes *w, uint32_t kind, struct mst_pod 
             .when_unsatisfiable = sym(r, (kind / 10 + i) % 2 ? "ScheduleAnyway" : "DoNotSchedule"),
             .label_selector = { .set = true, .match_labels = { &w->like, 1 } },
             .min_domains = { 3, kind % 20 == 3 && (kind / 10 + i) % 2 == 0 },
-            .node_taints_policy = kind / 3 % 2 ? sym(r, "Honor") : (mst_sym)MST_SYM_NONE,
+            .node_taints_policy = kind / 3 % 2 ? sym(r, "Honor") : MST_SYM_NONE,
         };
     pod->spec.spread.v = w->spread;
     pod->spec.spread.n = 1 + kind / 10 % 2;

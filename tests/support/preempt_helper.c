@@ -104,7 +104,7 @@ uint32_t world_pod(struct eviction_world *w, const struct world_pod *p)
     pod.spec.containers.v = &container;
     pod.spec.containers.n = 1;
     pod.spec.priority = (struct mst_opt_int){ .value = p->priority, .set = true };
-    pod.spec.node_name = p->node ? world_sym(w, p->node) : (mst_sym)MST_SYM_NONE;
+    pod.spec.node_name = p->node ? world_sym(w, p->node) : MST_SYM_NONE;
     pod.spec.group_set = p->group != NULL;
     pod.spec.group_name = mst_str_of(p->group);
     pod.spec.node_selector.v = &only;

@@ -280,7 +280,7 @@ bool gated(const struct world *w, uint32_t pod)
 uint32_t pop(struct world *w)
 {
     struct mst_popped popped;
-    return mst_queue_pop(w->queue, w->now, &popped) ? popped.entity.row : (uint32_t)MST_ROW_NONE;
+    return mst_queue_pop(w->queue, w->now, &popped) ? popped.entity.row : MST_ROW_NONE;
 }
 
 void tick_at(struct world *w, int64_t now)

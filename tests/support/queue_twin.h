@@ -150,7 +150,7 @@ static bool pod_passes(struct twin *x, uint32_t pod)
     struct mst_status status;
     mst_framework_pre_enqueue(&x->w->frameworks[row_of(x, pod)->profile], pod, p->gate_slot, NULL,
                               &x->w->arena, &status);
-    p->gate_slot = status.code == MST_SUCCESS ? (uint32_t)MST_ROW_NONE : status.plugin;
+    p->gate_slot = status.code == MST_SUCCESS ? MST_ROW_NONE : status.plugin;
     if (status.code != MST_SUCCESS)
         p->bad |= BIT(status.plugin);
     return status.code == MST_SUCCESS;

@@ -113,7 +113,7 @@ static bool policies_take(const struct twin *w, const struct mst_spread_constrai
 static bool same_domain(const struct twin *w, mst_sym key, uint32_t a, uint32_t b)
 {
     const mst_sym x = label(w, a, key), y = label(w, b, key);
-    return (x ? x : (mst_sym)MST_SYM_EMPTY) == (y ? y : (mst_sym)MST_SYM_EMPTY);
+    return (x ? x : MST_SYM_EMPTY) == (y ? y : MST_SYM_EMPTY);
 }
 
 /* Sum over the eligible rows of the row's domain; *ret_exists: there is one. */

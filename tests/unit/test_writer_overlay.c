@@ -19,7 +19,7 @@ static struct mst_str print(struct seen *s, const struct mst_object *object)
         text = mst_arena_printf(&s->arena, "%.*s%.*s=%.*s: %.*s; ", MST_ARG(text),
                                 MST_ARG(list->v[i].type), MST_ARG(list->v[i].status),
                                 MST_ARG(list->v[i].message));
-    const mst_sym node = is_pod ? object->u.pod.status.nominated_node_name : (mst_sym)MST_SYM_NONE;
+    const mst_sym node = is_pod ? object->u.pod.status.nominated_node_name : MST_SYM_NONE;
     return node == MST_SYM_NONE ? text
                                 : mst_arena_printf(&s->arena, "%.*son %.*s", MST_ARG(text),
                                                    MST_ARG(mst_sym_str(s->syms, node)));

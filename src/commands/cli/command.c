@@ -7,6 +7,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "base/utf8.h"
 #include "codec/encoding.h"
 #include "view/local_time.h"
 #include "view/status_line.h"
@@ -164,9 +165,8 @@ static int write_out(const struct mst_buf *buf)
     bool ok = true;
     mst_status_line_erase();
     for (size_t at = 0; ok && at < buf->n; shown.n = 0) {
-        size_t n = MST_MIN(buf->n - at, (size_t)PIECE_BYTES);
-        while (at + n < buf->n && (buf->p[at + n] & 0xC0) == 0x80)
-            n++; /* to the end of the character */
+        const size_t end = MST_MIN(buf->n, at + PIECE_BYTES);
+        const size_t n = mst_utf8_boundary(mst_buf_span(buf), end) - at;
         mst_terminal_text((struct mst_str){ buf->p + at, n }, &shown);
         ok = fwrite(shown.p, 1, shown.n, stdout) == shown.n;
         at += n;

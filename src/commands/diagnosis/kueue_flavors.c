@@ -209,7 +209,7 @@ static struct mst_wait unlabelled(const struct fitting *f, const char *topology)
     mst_strs names = { MST_NEW_N(&d->arena, struct mst_str, d->sums->nodes.n), 0 };
     mst_sym level = MST_SYM_NONE;
     for (uint32_t i = 0; i < d->sums->nodes.n; i++) {
-        const mst_sym lacked = slots(f, i, LABELLED) ? missing_level(f, i) : (mst_sym)MST_SYM_NONE;
+        const mst_sym lacked = slots(f, i, LABELLED) ? missing_level(f, i) : MST_SYM_NONE;
         level = level == MST_SYM_NONE ? lacked : level;
         if (lacked != MST_SYM_NONE && lacked == level)
             names.v[names.n++] = node_at(f, i)->meta.name;

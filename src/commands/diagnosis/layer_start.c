@@ -115,7 +115,7 @@ static bool is_member(struct mst_diagnosis *d, uint32_t index, struct mst_gang_l
     const struct mst_pod *pod = &mst_facts_object(&d->facts, index)->u.pod;
     const uint32_t row = d->cluster
                              ? mst_cluster_pod(d->cluster, pod->meta.namespace_, pod->meta.name)
-                             : (uint32_t)MST_ROW_NONE;
+                             : MST_ROW_NONE;
     if (row != MST_ROW_NONE && d->cluster->pods.v[row].group != MST_ROW_NONE)
         return true;
     if (!gangs->adapters) {

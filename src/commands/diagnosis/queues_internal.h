@@ -21,7 +21,7 @@ static inline mst_sym mst_queue_sym(const struct mst_diagnosis *d, const struct 
                                     const char *path)
 {
     const struct mst_str text = mst_value_text(object, path);
-    return text.n ? mst_sym_of(d->syms, text) : (mst_sym)MST_SYM_EMPTY;
+    return text.n ? mst_sym_of(d->syms, text) : MST_SYM_EMPTY;
 }
 
 /* Returns a field of 32 bits, or `absent` if it is no such number. */

@@ -77,12 +77,12 @@ static const struct mst_failure_event *last_word(const struct mst_diagnosis *d,
     const struct mst_evidence *evidence = &d->scenario->evidence;
     const struct mst_cluster *c = d->cluster;
     const bool group = mst_ref_is_group(entity);
-    const uint32_t root = group ? mst_group_root(c, entity.row) : (uint32_t)MST_ROW_NONE;
+    const uint32_t root = group ? mst_group_root(c, entity.row) : MST_ROW_NONE;
     const struct mst_failure_event *worst = NULL;
     int worst_rank = 0;
     for (uint32_t row = group ? mst_tree_first_pod(c, root) : entity.row;
          row != MST_ROW_NONE && evidence->list.n;
-         row = group ? mst_tree_next_pod(c, root, row) : (uint32_t)MST_ROW_NONE) {
+         row = group ? mst_tree_next_pod(c, root, row) : MST_ROW_NONE) {
         const struct mst_pod_row *p = &c->pods.v[row];
         const struct mst_meta meta = { .namespace_ = p->ns, .name = p->name, .uid = p->uid };
         const struct mst_failure_event *e =

@@ -127,8 +127,7 @@ void mst_sum_charge(struct mst_diagnosis *d, struct mst_sum *sum, struct mst_hol
 
 static uint32_t row_of(const struct mst_diagnosis *d, const struct mst_meta *pod)
 {
-    return d->options.run ? mst_cluster_pod(d->cluster, pod->namespace_, pod->name)
-                          : (uint32_t)MST_ROW_NONE;
+    return d->options.run ? mst_cluster_pod(d->cluster, pod->namespace_, pod->name) : MST_ROW_NONE;
 }
 
 /* A job ends with the last of its pods. Without a run, only the pod itself is examined. */

@@ -29,7 +29,7 @@ uint32_t mst_group_in_fact(struct mst_engine *engine, const struct mst_pod *pod,
     if (row != MST_ROW_NONE)
         return c->pods.v[row].group;
     return pod->spec.group_name.n ? mst_cluster_group(c, pod->meta.namespace_, pod->spec.group_name)
-                                  : (uint32_t)MST_ROW_NONE;
+                                  : MST_ROW_NONE;
 }
 
 struct mst_ref mst_entity_in_fact(struct mst_engine *engine, const struct mst_pod *pod,

@@ -266,7 +266,7 @@ void mst_take_default_class(const struct mst_scenario *scenario, struct mst_pod_
     }
     spec->priority_class_name = class ? class->meta.name : MST_STR_NONE;
     spec->priority = (struct mst_opt_int){ .value = class ? class->value : 0, .set = true };
-    spec->preemption_policy = class ? class->preemption_policy : (mst_sym)MST_SYM_NONE;
+    spec->preemption_policy = class ? class->preemption_policy : MST_SYM_NONE;
 }
 
 static void use_own_queue(const struct editing *x, struct mst_pod *pod)

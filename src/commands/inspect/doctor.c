@@ -20,8 +20,8 @@ static struct subject *mark_in_use(struct doctor *d, const struct mst_pod *pod, 
     const struct mst_str root = adapters && pod->spec.scheduling_gates.n
                                     ? mst_adapters_root_of(adapters, &pod->meta)
                                     : MST_STR_NONE;
-    const uint32_t adapted = root.n ? mst_adapted_root_row(d->cluster, pod->meta.namespace_, root)
-                                    : (uint32_t)MST_ROW_NONE;
+    const uint32_t adapted =
+        root.n ? mst_adapted_root_row(d->cluster, pod->meta.namespace_, root) : MST_ROW_NONE;
     if (native != MST_ROW_NONE)
         d->subjects[native].in_use = true;
     if (adapted != MST_ROW_NONE)
@@ -64,8 +64,8 @@ static void count_failed(struct doctor *d, const struct mst_pod *pod)
     if (!adapters || mst_gangs_state_of(&d->gangs, pod) != MST_STATE_FAILED)
         return;
     const struct mst_str root = mst_adapters_root_of(adapters, &pod->meta);
-    const uint32_t row = root.n ? mst_adapted_root_row(d->cluster, pod->meta.namespace_, root)
-                                : (uint32_t)MST_ROW_NONE;
+    const uint32_t row =
+        root.n ? mst_adapted_root_row(d->cluster, pod->meta.namespace_, root) : MST_ROW_NONE;
     if (row != MST_ROW_NONE)
         (void)mst_gang_add(&d->gangs, &d->subjects[row].gang, pod, 0);
 }
@@ -78,7 +78,7 @@ static void assign_pod(struct doctor *d, uint32_t index)
     const uint32_t row = mst_cluster_pod(d->cluster, ns, pod->meta.name);
     const uint32_t group = pod->spec.group_name.n
                                ? mst_cluster_group(d->cluster, ns, pod->spec.group_name)
-                               : (uint32_t)MST_ROW_NONE;
+                               : MST_ROW_NONE;
     const bool unseen = row == MST_ROW_NONE && !mst_aside_condition(pod) &&
                         !mst_served_finished(server, &server->served.v[index]);
     if (unseen && is_named(d, ns, MST_STR("Pod"), pod->meta.name) && !d->unseen_count++)

@@ -255,7 +255,7 @@ void mst_preflight_inspect_limits(struct mst_preflight *p, const struct mst_docu
     const bool is_pod = mst_str_is(d->kind, "Pod");
     if (name.n && mst_str_is(d->kind, "Namespace"))
         (void)mst_map_set(&p->limits.namespace_queues, name,
-                          queue.n ? mst_sym_of(syms, queue) : (mst_sym)MST_SYM_NONE);
+                          queue.n ? mst_sym_of(syms, queue) : MST_SYM_NONE);
     if (!name.n || !(is_pod || mst_workload_kind_of(d->api_version, d->kind)) || is_node_agent(d))
         return;
     struct mst_str ns = mst_value_text(d->value, "metadata.namespace");

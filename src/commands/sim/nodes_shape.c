@@ -222,7 +222,7 @@ static void check_taints(struct fitting *f)
             continue;
         const struct mst_taint taint = { mst_sym_of(f->syms, item->key),
                                          item->value.n ? mst_sym_of(f->syms, item->value)
-                                                       : (mst_sym)MST_SYM_EMPTY,
+                                                       : MST_SYM_EMPTY,
                                          mst_sym_of(f->syms, item->effect) };
         bool tolerated = false;
         for (uint32_t k = 0; k < spec->tolerations.n; k++)

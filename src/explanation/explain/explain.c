@@ -266,8 +266,7 @@ static bool fill_class(const struct mst_trial *t, uint32_t class_id,
     for (uint32_t i = 0; i < ce->node_count && eval->pre_code == MST_SUCCESS; i++)
         ce->feasible += eval->verdict[mst_node_set_row(set, i)] == MST_VERDICT_OK;
     if (ce->message.p && eval->pre_code == MST_SUCCESS) {
-        fill_reasons(t, eval, c->reservations_applied ? example : (uint32_t)MST_ROW_NONE, set, max,
-                     ce);
+        fill_reasons(t, eval, c->reservations_applied ? example : MST_ROW_NONE, set, max, ce);
         ce->devices = diagnose_devices(t, eval, example, set);
     }
     mst_eval_restore(eval, &forced);

@@ -13,7 +13,7 @@
 /* Returns the job itself if it has none. */
 static struct mst_ref pending_pod_of(const struct mst_cluster *c, struct mst_ref job)
 {
-    uint32_t pod = mst_ref_is_group(job) ? mst_tree_first_pod(c, job.row) : (uint32_t)MST_ROW_NONE;
+    uint32_t pod = mst_ref_is_group(job) ? mst_tree_first_pod(c, job.row) : MST_ROW_NONE;
     while (pod != MST_ROW_NONE && c->pods.v[pod].assigned)
         pod = mst_tree_next_pod(c, job.row, pod);
     return pod == MST_ROW_NONE ? job : mst_pod_ref(pod);

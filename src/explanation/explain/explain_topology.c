@@ -79,7 +79,7 @@ static void describe(const struct mst_trial *t, const struct mst_group_try *g,
         describe_failure(t, g, out);
 }
 
-/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* MST_TREE_DEPTH_MAX bounds the recursion. */
 static void add_groups(const struct mst_trial *t, const struct mst_group_try *g,
                        struct mst_explanation *out)
 {

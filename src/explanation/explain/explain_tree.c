@@ -29,7 +29,7 @@ static mst_branch_result result_of(const struct mst_cluster *c, const struct mst
     return g->placed ? MST_BRANCH_FITS : MST_BRANCH_SCHEDULED;
 }
 
-/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* MST_TREE_DEPTH_MAX bounds the recursion. */
 static void add_branch(const struct mst_cluster *c, const struct mst_group_try *g, uint32_t parent,
                        struct mst_explanation *out)
 {
@@ -53,7 +53,7 @@ static void add_branch(const struct mst_cluster *c, const struct mst_group_try *
         add_branch(c, &g->children[i], index, out);
 }
 
-/* Assumes the pods that `g` placed. MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* Assumes the pods that `g` placed. MST_TREE_DEPTH_MAX bounds the recursion. */
 static void assume_branch(const struct mst_placer *placer, struct mst_group_try *g)
 {
     for (uint32_t i = 0; i < g->child_count; i++)

@@ -12,9 +12,8 @@ uint32_t mst_advisor_filter(const struct mst_advisor *a, const char *plugin)
 {
     const struct mst_framework *fw = a->placer.fw;
     const uint32_t slot = mst_framework_slot(fw, plugin);
-    return slot != MST_ROW_NONE && memchr(fw->filter, (int)slot, fw->filter_count)
-               ? slot
-               : (uint32_t)MST_ROW_NONE;
+    return slot != MST_ROW_NONE && memchr(fw->filter, (int)slot, fw->filter_count) ? slot
+                                                                                   : MST_ROW_NONE;
 }
 
 bool mst_advisor_counts(const struct mst_advisor *a, uint32_t pod, const struct mst_amount *want)

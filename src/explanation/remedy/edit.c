@@ -294,7 +294,7 @@ static void restart(struct mst_advisor *a, const struct mst_edit *e)
 static void set_priority(struct mst_advisor *a, const struct mst_edit *e)
 {
     const struct mst_cluster *c = a->cluster;
-    const uint32_t root = mst_ref_is_group(a->entity) ? a->entity.row : (uint32_t)MST_ROW_NONE;
+    const uint32_t root = mst_ref_is_group(a->entity) ? a->entity.row : MST_ROW_NONE;
     for (uint32_t i = 0; i < a->pods.n; i++) {
         struct mst_pod_row *p = mst_whatif_pod(&a->whatif, a->pods.v[i]);
         p->priority = (int32_t)e->amount;

@@ -157,7 +157,7 @@ static mst_sym widest_level(const struct mst_shortfall *s)
     const struct mst_domain *d = s->member->nodes ? s->member->nodes->domain : NULL;
     while (d && d->parent && d->parent->key != MST_SYM_NONE)
         d = d->parent;
-    return d ? d->key : (mst_sym)MST_SYM_NONE;
+    return d ? d->key : MST_SYM_NONE;
 }
 
 static bool has_pending_placeholder(const struct mst_cluster *c, const struct mst_group_try *t)

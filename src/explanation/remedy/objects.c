@@ -134,7 +134,7 @@ mst_sym mst_advisor_exclusive(const struct mst_advisor *a, uint32_t pod)
         key = mst_meta_annotation(&entry.object->u.meta, MST_ANN_JOBSET_EXCLUSIVE);
     if (!key.n)
         key = mst_meta_annotation(&entry.object->u.meta, MST_ANN_LWS_EXCLUSIVE);
-    return key.n ? mst_sym_of(a->syms, key) : (mst_sym)MST_SYM_NONE;
+    return key.n ? mst_sym_of(a->syms, key) : MST_SYM_NONE;
 }
 
 uint32_t mst_advisor_replicas(const struct mst_advisor *a, uint32_t pod, uint32_t *ret_waiting)

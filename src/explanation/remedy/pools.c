@@ -9,7 +9,7 @@
 static mst_sym pool_of(const struct mst_advisor *a, uint32_t pod, uint32_t row)
 {
     const mst_sym pool = mst_nodes_label_of(a->nodes, row, mst_advisor_class(a, pod)->pool_key);
-    return pool == MST_SYM_NONE ? (mst_sym)MST_SYM_EMPTY : pool;
+    return pool == MST_SYM_NONE ? MST_SYM_EMPTY : pool;
 }
 
 bool mst_queue_has_pool_of(const struct mst_advisor *a, uint32_t pod, uint32_t row)

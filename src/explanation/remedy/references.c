@@ -16,8 +16,7 @@ struct reference {
 
 static mst_sym namespace_for(const struct mst_advisor *a, mst_kind kind)
 {
-    return mst_kind_info(kind)->namespaced ? a->cluster->pods.v[a->pending.v[0]].ns
-                                           : (mst_sym)MST_SYM_NONE;
+    return mst_kind_info(kind)->namespaced ? a->cluster->pods.v[a->pending.v[0]].ns : MST_SYM_NONE;
 }
 
 static const struct mst_object *find(const struct mst_advisor *a, mst_kind kind,

@@ -5,6 +5,7 @@
 
 #include "api/redact.h"
 #include "api/unmodelled.h"
+#include "base/utf8.h"
 #include "codec/doc.h"
 #include "codec/url_secrets.h"
 #include "controllers/plan.h"
@@ -247,7 +248,7 @@ struct mst_str mst_evidence_quote(struct mst_str reason, struct mst_str message,
                          MST_ARG(message));
     size_t i = 0;
     /* A character of UTF-8 is not cut. */
-    for (; i < text.n && (line.n < QUOTE_BYTES_MAX || (text.p[i] & 0xc0) == 0x80); i++) {
+    for (; i < text.n && (line.n < QUOTE_BYTES_MAX || mst_utf8_continues(text.p[i])); i++) {
         if (!strchr(" \t\r\n", text.p[i]))
             mst_buf_char(&line, text.p[i]);
         else if (i + 1 < text.n && !strchr(" \t\r\n", text.p[i + 1]))

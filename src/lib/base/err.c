@@ -6,6 +6,8 @@
  */
 #include "base/err.h"
 
+#include "base/utf8.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -14,9 +16,7 @@ enum { TEXT_BYTES = sizeof(((struct mst_err *)0)->text) };
 /* Ends text, which was cut at `size` - 1 bytes, in "...", at a character's boundary. */
 static void mark_cut(char *text, size_t size)
 {
-    size_t at = size - sizeof("...");
-    while (at > 0 && ((unsigned char)text[at] & 0xc0) == 0x80)
-        at--;
+    const size_t at = mst_utf8_head((struct mst_str){ text, size - 1 }, size - sizeof("...")).n;
     memcpy(text + at, "...", sizeof("..."));
 }
 

@@ -14,7 +14,8 @@
 #include "base/base.h"
 
 typedef uint32_t mst_sym;
-enum { MST_SYM_NONE = 0, MST_SYM_EMPTY = 1 }; /* absent; the empty string */
+constexpr mst_sym MST_SYM_NONE = 0;  /* absent */
+constexpr mst_sym MST_SYM_EMPTY = 1; /* the empty string */
 
 struct mst_syms;
 

@@ -1,5 +1,5 @@
 /*
- * utf8.h - reading and writing single UTF-8 sequences.
+ * utf8.h - reading and writing single UTF-8 sequences, and finding their boundaries.
  */
 #ifndef MST_UTF8_H
 #define MST_UTF8_H
@@ -27,6 +27,29 @@ static inline uint32_t mst_utf8_len(const char *p, const char *end)
                                                                                              : 0;
     }
     return 0;
+}
+
+static inline bool mst_utf8_continues(char byte)
+{
+    return (byte & 0xC0) == 0x80;
+}
+
+/* Returns the longest start of `text` that has at most `max` bytes, and cuts no character. */
+static inline struct mst_str mst_utf8_head(struct mst_str text, size_t max)
+{
+    if (text.n <= max)
+        return text;
+    while (max > 0 && mst_utf8_continues(text.p[max]))
+        max--;
+    return (struct mst_str){ text.p, max };
+}
+
+/* Returns `at`, or the end of the character that a cut at that byte would split. */
+static inline size_t mst_utf8_boundary(struct mst_str text, size_t at)
+{
+    while (at < text.n && mst_utf8_continues(text.p[at]))
+        at++;
+    return at;
 }
 
 /*

@@ -5,6 +5,7 @@
  * Invariants: error_count counts every error, also those that are not kept; entry number
  *             MST_DIAGS_MAX says that the list is full, and only errors follow it.
  */
+#include "base/utf8.h"
 #include "codec/tape.h"
 
 #include <stdarg.h>
@@ -36,9 +37,7 @@ static struct mst_str format_text(struct mst_diags *diags, const char *format, v
     int n = vsnprintf(text, sizeof(text), format, args);
     mst_assert(n >= 0);
     if ((size_t)n >= sizeof(text)) {
-        n = TEXT_MAX - 3;
-        while (n > 0 && ((unsigned char)text[n] & 0xC0) == 0x80)
-            n--;
+        n = (int)mst_utf8_head((struct mst_str){ text, TEXT_MAX }, TEXT_MAX - 3).n;
         memcpy(text + n, "...", 3);
         n += 3;
     }

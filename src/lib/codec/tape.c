@@ -4,6 +4,7 @@
  * Owns:       nothing.
  * Invariants: as in tape.h; mst_tape_dedup is what makes "duplicate keys are gone" true.
  */
+#include "base/utf8.h"
 #include "codec/tape_internal.h"
 
 #include "base/map.h"
@@ -55,12 +56,7 @@ bool mst_value_int(const struct mst_value *v, int64_t *out)
 
 struct mst_str mst_clip(struct mst_str s)
 {
-    if (s.n <= MST_DIAG_KEY_MAX)
-        return s;
-    size_t n = MST_DIAG_KEY_MAX;
-    while (n > 0 && ((unsigned char)s.p[n] & 0xC0) == 0x80)
-        n--;
-    return (struct mst_str){ s.p, n };
+    return mst_utf8_head(s, MST_DIAG_KEY_MAX);
 }
 
 /*

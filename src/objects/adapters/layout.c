@@ -4,6 +4,7 @@
 #include "adapters/adapter_internal.h"
 #include "api/names.h"
 #include "api/unmodelled.h"
+#include "base/utf8.h"
 
 enum { SHOWN_MAX = 100, NOTES_MAX = 800 };
 
@@ -48,9 +49,7 @@ static struct mst_str json_of(struct mst_layout *l, const struct mst_value *valu
 {
     MST_AUTO(mst_buf) text = { 0 };
     mst_jw_value(&(struct mst_json_writer){ .out = &text }, value);
-    size_t n = MST_MIN(text.n, (size_t)SHOWN_MAX);
-    while (n < text.n && (text.p[n] & 0xc0) == 0x80) /* inside a character */
-        n++;
+    const size_t n = mst_utf8_boundary(mst_buf_span(&text), MST_MIN(text.n, (size_t)SHOWN_MAX));
     return mst_arena_printf(l->arena, "%.*s%s", (int)n, text.p, n < text.n ? "..." : "");
 }
 

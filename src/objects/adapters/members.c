@@ -274,7 +274,7 @@ static void take_state(struct mst_adapters *a, struct mst_gang_member *m, const 
     m->priority = (int32_t)pod->spec.priority.value;
     m->priority_class = pod->spec.priority_class_name.n
                             ? mst_sym_of(a->o.syms, pod->spec.priority_class_name)
-                            : (mst_sym)MST_SYM_NONE;
+                            : MST_SYM_NONE;
     m->never_preempts = pod->spec.preemption_policy == a->never;
     m->scheduler = pod->spec.scheduler_name;
 }

@@ -268,7 +268,7 @@ bool mst_node_term_matches(struct mst_syms *syms, const struct mst_node_selector
         bool is_name =
             r->key != MST_SYM_NONE && mst_str_is(mst_sym_str(syms, r->key), "metadata.name");
         /* A field that nodes do not have reads as "". */
-        bool equal = r->values.v[0] == (is_name ? node_name : (mst_sym)MST_SYM_EMPTY);
+        bool equal = r->values.v[0] == (is_name ? node_name : MST_SYM_EMPTY);
         if (equal != (r->op == MST_OP_IN))
             return false;
     }

@@ -3,6 +3,7 @@
  *
  * PCRE2 backtracks, so each of its steps counts against the cost limit.
  */
+#include "base/utf8.h"
 #include "cel/cel_internal.h"
 
 #define PCRE2_CODE_UNIT_WIDTH 8
@@ -145,9 +146,7 @@ static struct cel_value find_matches(struct cel_run *run, const pcre2_code *code
         if (span[1] != last_end)
             found.v[found.n++] = cel_string(s.p + span[0], span[1] - span[0]);
         last_end = span[1];
-        at = MST_MAX(span[1], at + 1);
-        while (at < s.n && (s.p[at] & 0xc0) == 0x80)
-            at++;
+        at = mst_utf8_boundary(s, MST_MAX(span[1], at + 1));
     }
     pcre2_match_context_free(context);
     pcre2_match_data_free(data);

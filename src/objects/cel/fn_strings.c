@@ -1,6 +1,7 @@
 /*
  * fn_strings.c - string functions. Their positions and sizes count code points.
  */
+#include "base/utf8.h"
 #include "cel/cel_internal.h"
 
 #include <inttypes.h>
@@ -8,10 +9,7 @@
 /* The byte after the code point at byte `at`; s.n + 1 at the end. */
 static size_t next_point(struct mst_str s, size_t at)
 {
-    do
-        at++;
-    while (at < s.n && (s.p[at] & 0xc0) == 0x80);
-    return at;
+    return mst_utf8_boundary(s, at + 1);
 }
 
 int64_t mst_cel_point_count(struct mst_str s)

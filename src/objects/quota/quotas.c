@@ -119,8 +119,7 @@ static bool in_scope(const struct quota *quota, const struct charge *c)
 static mst_sym alias_of(const struct mst_quotas *q, mst_sym resource)
 {
     uint64_t alias;
-    return mst_map_get(&q->aliases, MST_KEY(resource), &alias) ? (mst_sym)alias
-                                                               : (mst_sym)MST_SYM_NONE;
+    return mst_map_get(&q->aliases, MST_KEY(resource), &alias) ? (mst_sym)alias : MST_SYM_NONE;
 }
 
 /* For one pod. */
@@ -347,8 +346,7 @@ static void set_quota(struct mst_quotas *q, const struct mst_resource_quota *fro
 static void set_class(struct mst_quotas *q, const struct mst_object *class, bool exists)
 {
     const mst_sym own = class_resource(q, class->u.meta.name), old = alias_of(q, own);
-    const mst_sym extended =
-        exists ? class->u.device_class.extended_resource : (mst_sym)MST_SYM_NONE;
+    const mst_sym extended = exists ? class->u.device_class.extended_resource : MST_SYM_NONE;
     const struct mst_map_entry *e;
     mst_arena_reset(&q->scratch);
     if (old == extended)

@@ -4,6 +4,7 @@
 #include "accounts/accounts.h"
 
 #include "base/sort.h"
+#include "base/utf8.h"
 #include "codec/json.h"
 
 enum {
@@ -171,13 +172,10 @@ struct mst_team_row *mst_accounts_team(struct mst_accounts *a, struct mst_month_
 
 static mst_sym shortened(struct mst_syms *syms, mst_sym name)
 {
-    struct mst_str text = mst_sym_str(syms, name);
+    const struct mst_str text = mst_sym_str(syms, name);
     if (text.n <= MST_ACCOUNT_NAME_MAX)
         return name;
-    text.n = MST_ACCOUNT_NAME_MAX;
-    while (text.n > 1 && (text.p[text.n] & 0xC0) == 0x80) /* within a character */
-        text.n--;
-    return mst_sym_of(syms, text);
+    return mst_sym_of(syms, mst_utf8_head(text, MST_ACCOUNT_NAME_MAX));
 }
 
 static struct mst_user_row *user_of(struct mst_accounts *a, struct mst_month_account *month,

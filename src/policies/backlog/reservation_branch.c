@@ -11,7 +11,7 @@ static uint32_t skip_branch(const struct mst_cluster *c, uint32_t root, uint32_t
 {
     while (top != root && c->groups.v[top].tree.next == MST_ROW_NONE)
         top = c->groups.v[top].tree.parent;
-    return top == root ? (uint32_t)MST_ROW_NONE : c->groups.v[top].tree.next;
+    return top == root ? MST_ROW_NONE : c->groups.v[top].tree.next;
 }
 
 uint32_t mst_short_branch(const struct mst_cluster *c, uint32_t root, uint32_t after)

@@ -85,8 +85,8 @@ uint32_t mst_health_group_of_finished(struct mst_engine *engine, const struct ms
     const mst_sym ns = pod->meta.namespace_;
     const struct mst_str root =
         engine->adapters ? mst_adapters_root_of(engine->adapters, &pod->meta) : MST_STR_NONE;
-    const uint32_t native = pod->spec.group_name.n ? mst_cluster_group(c, ns, pod->spec.group_name)
-                                                   : (uint32_t)MST_ROW_NONE;
+    const uint32_t native =
+        pod->spec.group_name.n ? mst_cluster_group(c, ns, pod->spec.group_name) : MST_ROW_NONE;
     if (!root.n || (native != MST_ROW_NONE && c->groups.v[native].policy == MST_POLICY_GANG))
         return native;
     return mst_adapted_root_row(c, ns, root);

@@ -74,7 +74,7 @@ static inline struct mst_member_health member_of(const struct mst_health *health
 static inline uint32_t parent_of(const struct mst_cluster *c, uint32_t group)
 {
     const struct mst_tree_node *node = &c->groups.v[group].tree;
-    return node->cyclic ? (uint32_t)MST_ROW_NONE : node->parent;
+    return node->cyclic ? MST_ROW_NONE : node->parent;
 }
 
 /* Returns whether the group is a gang that has been bound, at least in part. */

@@ -38,7 +38,7 @@ static void merge(struct mst_losses *to, const struct mst_engine *engine, uint32
     const struct mst_usage *usage = mst_cluster_usage(c, p->usage);
     for (uint32_t i = 0; i <= usage->amounts.n; i++) {
         const bool claims = i == usage->amounts.n;
-        __int128 *sum = amount_of(to, claims ? (mst_sym)MST_SYM_NONE : usage->amounts.v[i].name);
+        __int128 *sum = amount_of(to, claims ? MST_SYM_NONE : usage->amounts.v[i].name);
         const __int128 own = (__int128)count * (claims ? mst_devices_pod_has_claims(c->devices, pod)
                                                        : usage->amounts.v[i].amount);
         *sum = most ? MST_MAX(*sum, own) : *sum + own;

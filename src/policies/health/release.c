@@ -14,7 +14,7 @@
 static uint32_t next_pod(const struct mst_cluster *c, struct mst_ref job, uint32_t pod)
 {
     if (!mst_ref_is_group(job))
-        return pod == MST_ROW_NONE ? job.row : (uint32_t)MST_ROW_NONE;
+        return pod == MST_ROW_NONE ? job.row : MST_ROW_NONE;
     return pod == MST_ROW_NONE ? mst_tree_first_pod(c, job.row)
                                : mst_tree_next_pod(c, job.row, pod);
 }

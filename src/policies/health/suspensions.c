@@ -210,7 +210,7 @@ static void restore(struct mst_engine *engine, uint32_t pod, const struct mst_co
     *r = (struct record){ .lineage = r->lineage,
                           .from_ns = from_ns,
                           .until_ns = until_ns,
-                          .carrier = holds ? pod : (uint32_t)MST_ROW_NONE,
+                          .carrier = holds ? pod : MST_ROW_NONE,
                           .cause = (mst_setback)cause,
                           .setbacks = forgiven ? 0 : SETBACKS_MAX,
                           .reported = true };

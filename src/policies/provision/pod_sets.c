@@ -43,7 +43,7 @@ static struct mst_str pinned_domains(const struct collecting *x, uint32_t leaf)
     struct mst_doc *labels = mst_doc_new(x->arena, MST_OBJECT);
     for (uint32_t g = leaf; g != MST_ROW_NONE; g = c->groups.v[g].tree.parent) {
         const mst_sym_list keys = c->groups.v[g].topology_keys;
-        const uint32_t node = keys.n ? occupied_node(c, g) : (uint32_t)MST_ROW_NONE;
+        const uint32_t node = keys.n ? occupied_node(c, g) : MST_ROW_NONE;
         for (uint32_t i = 0; i < keys.n && node != MST_ROW_NONE; i++) {
             const mst_sym value = mst_nodes_label_of(&c->nodes, node, keys.v[i]);
             if (value != MST_SYM_NONE)

@@ -91,7 +91,7 @@ static uint32_t root_of(const struct mst_cluster *c, const struct mst_provision 
                              : mst_cluster_group_as(c, r->composite, r->ns, r->root_name);
     const bool same = row != MST_ROW_NONE && c->groups.v[row].tree.root == row &&
                       mst_str_eq(mst_request_id_of(&c->groups.v[row], &id), r->root_id);
-    return same ? row : (uint32_t)MST_ROW_NONE;
+    return same ? row : MST_ROW_NONE;
 }
 
 static void activate(struct mst_engine *engine, uint32_t root)

@@ -61,7 +61,7 @@ static uint32_t head_of(struct mst_engine *engine, uint32_t root)
     if (!g->live || !g->adapted)
         return MST_ROW_NONE;
     const bool lacks = mst_adapters_returning_head(engine->adapters, g->ns, g->name, &head);
-    return lacks ? head : (uint32_t)MST_ROW_NONE;
+    return lacks ? head : MST_ROW_NONE;
 }
 
 /* Tries the head as a standalone pod, without victims. Extenders have their say in its attempt. */

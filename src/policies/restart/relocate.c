@@ -77,7 +77,7 @@ void mst_stand_in_contest(const struct mst_engine *engine, struct mst_stand_in *
 
 static uint32_t row_of(const struct mst_nodes *nodes, const struct mst_stand_in *s)
 {
-    return s->node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(nodes, s->node);
+    return s->node == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(nodes, s->node);
 }
 
 static struct mst_eval *eval_of(struct mst_engine *engine, const struct mst_stand_in *s)
@@ -302,7 +302,7 @@ static void seek_node(struct mst_engine *engine, struct mst_stand_in *s,
     const mst_sym left = s->node;
     mst_stand_in_move(engine, s, MST_SYM_NONE);
     const bool hopeless = s->bare || (failed && left == MST_SYM_NONE && are_alike(c, s, failed));
-    uint32_t row = hopeless ? (uint32_t)MST_ROW_NONE : best_node(engine, s);
+    uint32_t row = hopeless ? MST_ROW_NONE : best_node(engine, s);
     /* The old pod's own place looks taken, and costs the cluster nothing. */
     if (c->pods.v[s->row].nominee == MST_NOMINEE_RESTART && mst_old_pod_remains(c, s->row)) {
         const uint32_t own = c->pods.v[mst_stand_in_old_pod(c, s->row)].node;
@@ -495,8 +495,7 @@ bool mst_stand_ins_relocate(struct mst_engine *engine, mst_stand_ins list,
     for (uint32_t i = 0; i < list.n; i++) {
         mst_stand_in_review(&engine->cluster, list.v[i]);
         list.v[i]->drained = false;
-        before[i] =
-            row_of(nodes, list.v[i]) == MST_ROW_NONE ? (mst_sym)MST_SYM_NONE : list.v[i]->node;
+        before[i] = row_of(nodes, list.v[i]) == MST_ROW_NONE ? MST_SYM_NONE : list.v[i]->node;
     }
     /* A trial frees the devices of its pods, so the stand-ins that stay are not in the last. */
     bool settled = false;
@@ -546,7 +545,7 @@ bool mst_stand_ins_make_way(struct mst_engine *engine, mst_stand_ins list, mst_s
         mst_cluster_nominate(c, s->row, MST_SYM_NONE);
     for (; placed < r.chosen.n; placed++) {
         const struct mst_stand_in *s = r.chosen.v[placed];
-        const uint32_t row = s->bare ? (uint32_t)MST_ROW_NONE : best_node(engine, s);
+        const uint32_t row = s->bare ? MST_ROW_NONE : best_node(engine, s);
         if (row == MST_ROW_NONE)
             break;
         mst_cluster_nominate(c, s->row, c->nodes.name[row]);

@@ -165,7 +165,7 @@ static int64_t time_of(const struct restoring *r, int64_t unix_s, int64_t ahead_
 
 static mst_sym sym_of(const struct restoring *r, struct mst_str text)
 {
-    return text.n ? mst_sym_of(r->engine->syms, text) : (mst_sym)MST_SYM_EMPTY;
+    return text.n ? mst_sym_of(r->engine->syms, text) : MST_SYM_EMPTY;
 }
 
 /* The lost pod must have tolerated its node's taints, except those that report a failure. */
@@ -260,9 +260,8 @@ static void restore_hold(const struct restoring *r)
     struct mst_restart_gang *gang = r->gang;
     const struct mst_stored_hold *s = &r->stored;
     const uint32_t part = mst_restart_part_of(gang, (uint64_t)s->part);
-    const uint32_t like =
-        s->like.n ? mst_cluster_pod(c, gang->ns, s->like) : (uint32_t)MST_ROW_NONE;
-    const mst_sym node = s->node.n ? sym_of(r, s->node) : (mst_sym)MST_SYM_NONE;
+    const uint32_t like = s->like.n ? mst_cluster_pod(c, gang->ns, s->like) : MST_ROW_NONE;
+    const mst_sym node = s->node.n ? sym_of(r, s->node) : MST_SYM_NONE;
     if (is_replaced(r, part, node))
         return;
     gang->parts.v[part].minimum = s->minimum;

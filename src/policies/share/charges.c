@@ -459,9 +459,9 @@ void mst_pod_recharge(struct mst_share *s, uint32_t pod, uint32_t leaf)
     if (p->live && p->node != MST_ROW_NONE && p->team != team) /* The node's index has it. */
         mst_nodes_restamp(&s->engine->cluster.nodes, p->node);
     p->team = team;
-    p->team_name = team ? s->teams[team].name : (mst_sym)MST_SYM_NONE;
+    p->team_name = team ? s->teams[team].name : MST_SYM_NONE;
     p->user_limited = s->teams[team].limits_users;
-    const mst_sym user = p->user_limited ? p->user : (mst_sym)MST_SYM_NONE;
+    const mst_sym user = p->user_limited ? p->user : MST_SYM_NONE;
     const struct mst_stake stake = mst_stake_of(s, pod, charge);
     mst_stake_add(s, stake, +1);
     mst_stake_add(s, known->stake, -1);

@@ -123,7 +123,7 @@ struct mst_share_gap mst_find_empty_pools(const struct mst_nodes *nodes,
     mst_sym_list present = { MST_NEW_N(arena, mst_sym, nodes->count), 0 };
     mst_sym_list absent = { MST_NEW_N(arena, mst_sym, tree->pools.n), 0 };
     for (uint32_t row = 0; row < nodes->count; row++) {
-        const mst_sym pool = MST_MAX(mst_nodes_label_of(nodes, row, key), (mst_sym)MST_SYM_EMPTY);
+        const mst_sym pool = MST_MAX(mst_nodes_label_of(nodes, row, key), MST_SYM_EMPTY);
         if (mst_map_set(&seen, MST_KEY(pool), 0) && pool != MST_SYM_EMPTY)
             present.v[present.n++] = pool;
     }

@@ -25,13 +25,13 @@ uint32_t mst_job_next_pod(const struct mst_share *s, uint32_t slot, uint32_t pod
         return pod == MST_ROW_NONE && row < c->pods.n && c->pods.v[row].live &&
                        c->pods.v[row].group == MST_ROW_NONE
                    ? row
-                   : (uint32_t)MST_ROW_NONE;
+                   : MST_ROW_NONE;
     if (pod != MST_ROW_NONE)
         return mst_tree_next_pod(c, row, pod);
     /* In a tree without a root, each PodGroup is a job. */
     const struct mst_group_row *g = &c->groups.v[row];
     const bool is_job = g->live && (g->composite ? g->tree.root : mst_group_root(c, row)) == row;
-    return is_job ? mst_tree_first_pod(c, row) : (uint32_t)MST_ROW_NONE;
+    return is_job ? mst_tree_first_pod(c, row) : MST_ROW_NONE;
 }
 
 static bool waits(const struct mst_share *s, uint32_t slot)
@@ -124,13 +124,13 @@ static struct least least_of_pods(struct mst_share *s, const struct mst_group_ro
     return (struct least){ missing <= 0, least_sum(amounts, n, MST_MAX(missing, (int64_t)1)) };
 }
 
-/* MST_ATTEMPT_DEPTH_MAX bounds the recursion; a deeper tree is never placed. */
+/* MST_TREE_DEPTH_MAX bounds the recursion; a deeper tree is never placed. */
 static struct least least_of(struct mst_share *s, uint32_t group, uint32_t counter)
 {
     const struct mst_group_row *groups = s->engine->cluster.groups.v, *g = &groups[group];
     if (!g->composite)
         return least_of_pods(s, g, counter);
-    if (g->tree.depth >= MST_ATTEMPT_DEPTH_MAX)
+    if (g->tree.depth >= MST_TREE_DEPTH_MAX)
         return (struct least){ false, NEVER };
     int64_t *amounts = MST_NEW_N(&s->scratch, int64_t, g->tree.child_count);
     int64_t missing = g->min_count, smallest = NEVER;

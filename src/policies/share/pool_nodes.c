@@ -21,7 +21,7 @@ void mst_pools_done(struct mst_pools *pools)
 static mst_sym label_of(const struct mst_share *s, uint32_t row)
 {
     const mst_sym value = mst_nodes_label_of(&s->engine->cluster.nodes, row, s->pools.key);
-    return value == MST_SYM_NONE ? (mst_sym)MST_SYM_EMPTY : value;
+    return value == MST_SYM_NONE ? MST_SYM_EMPTY : value;
 }
 
 static mst_labels labels_of(const struct mst_nodes *nodes, uint32_t row)

@@ -15,9 +15,8 @@ struct models {
 static void note(struct models *m, uint32_t pod)
 {
     const uint32_t row = m->cluster->pods.v[pod].node;
-    const mst_sym model = row == MST_ROW_NONE
-                              ? (mst_sym)MST_SYM_NONE
-                              : mst_levels_model(m->levels, &m->cluster->nodes, row);
+    const mst_sym model =
+        row == MST_ROW_NONE ? MST_SYM_NONE : mst_levels_model(m->levels, &m->cluster->nodes, row);
     bool known = model == MST_SYM_NONE;
     for (uint32_t i = 0; i < m->seen.n; i++)
         known |= m->seen.v[i] == model;

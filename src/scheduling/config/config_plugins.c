@@ -190,11 +190,8 @@ static uint32_t points_of_linked(const struct mst_plugin *p)
     static const struct {
         uint32_t bit, points;
     } bits[] = {
-        { MST_POINT_QUEUE_SORT, QUEUE_SORT },
-        { MST_POINT_RESERVE, RESERVE },
-        { MST_POINT_PERMIT, PERMIT },
-        { MST_POINT_PRE_BIND, PRE_BIND },
-        { MST_POINT_BIND, BIND },
+        { MST_POINT_QUEUE_SORT, QUEUE_SORT }, { MST_POINT_RESERVE, RESERVE },
+        { MST_POINT_PRE_BIND, PRE_BIND },     { MST_POINT_BIND, BIND },
         { MST_POINT_POST_BIND, POST_BIND },
     };
     uint32_t at = (p->pre_enqueue ? PRE_ENQUEUE : 0) | (p->pre_filter ? PRE_FILTER : 0) |

@@ -26,7 +26,7 @@ static bool has_own_reason(const struct mst_member *m)
     return m->state == MST_MEMBER_REJECTED && !mst_str_is(m->pick.message, MST_DEFERRED_TEXT);
 }
 
-/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* MST_TREE_DEPTH_MAX bounds the recursion. */
 static void drop_overruled(struct mst_group_try *t, const struct mst_group_try *cause)
 {
     for (uint32_t i = 0; i < t->child_count; i++)
@@ -136,7 +136,7 @@ static struct mst_group_texts texts_upstream(const struct conclusion *c,
     return texts;
 }
 
-/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* MST_TREE_DEPTH_MAX bounds the recursion. */
 static void conclude_upstream(struct conclusion *c, struct mst_group_outcome outcome,
                               const struct mst_group_try *failed_ancestor)
 {
@@ -153,7 +153,7 @@ static void conclude_upstream(struct conclusion *c, struct mst_group_outcome out
     }
 }
 
-/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* MST_TREE_DEPTH_MAX bounds the recursion. */
 static void conclude(struct conclusion *c, struct mst_group_outcome outcome, bool inherits_texts)
 {
     if (outcome.cause == outcome.group && !inherits_texts)

@@ -191,7 +191,7 @@ void mst_effect_pod_status(struct mst_engine *engine, uint32_t pod, const char *
         .last_transition = same_status ? p->scheduled.last_transition : mst_effect_time(engine),
     };
     bool change = !same_condition(&p->scheduled, &next);
-    node = nominated == MST_NNN_SET ? node : (mst_sym)MST_SYM_NONE;
+    node = nominated == MST_NNN_SET ? node : MST_SYM_NONE;
     bool renominate = nominated != MST_NNN_KEEP && change_nomination(engine, pod, node);
     MST_CALL_HOOKS(pod_unscheduled, engine, pod);
     if (!change && !renominate)

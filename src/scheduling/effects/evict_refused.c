@@ -15,6 +15,7 @@
  *             evicting other pods than its protected ones. While it has, nothing is evicted for a
  *             set of victims that includes one of its pods. All but the last of them are protected.
  */
+#include "base/utf8.h"
 #include "cluster/tree.h"
 #include "effects/effects.h"
 #include "effects/evict_internal.h"
@@ -125,16 +126,6 @@ static bool awaits_room(const struct mst_cluster *c, struct mst_ref entity)
     return false;
 }
 
-static struct mst_str shortened(struct mst_str text)
-{
-    if (text.n <= ERROR_BYTES_MAX)
-        return text;
-    text.n = ERROR_BYTES_MAX;
-    while (text.n && (text.p[text.n] & 0xc0) == 0x80) /* within a character of UTF-8 */
-        text.n--;
-    return text;
-}
-
 static struct refused_pod *refused_pod_of(const struct mst_engine *engine,
                                           const struct mst_eviction *e)
 {
@@ -151,7 +142,7 @@ static struct refused_pod *refused_pod_of(const struct mst_engine *engine,
     else
         pod->message = mst_arena_printf(&pod->arena, MST_SAYS_CANNOT_EVICT "%.*s/%.*s: %.*s",
                                         MST_ARG(mst_sym_str(engine->syms, v->ns)), MST_ARG(v->name),
-                                        MST_ARG(shortened(e->error)));
+                                        MST_ARG(mst_utf8_head(e->error, ERROR_BYTES_MAX)));
     pod->denied_ns = INT64_MAX;
     return pod;
 }

@@ -65,7 +65,7 @@ static uint32_t row_named(const struct extended *x, struct mst_str name)
 {
     const struct mst_cluster *cluster = x->eval->fw->view.cluster;
     const mst_sym sym = mst_sym_find(cluster->syms, name);
-    return sym == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&cluster->nodes, sym);
+    return sym == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(&cluster->nodes, sym);
 }
 
 /* ---- filter ---- */

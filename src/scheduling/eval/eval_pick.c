@@ -132,7 +132,7 @@ static uint32_t spare_racks(const struct mst_eval *eval, uint32_t best)
     /* Replicas stay in the zone that their built-in spreading has chosen. */
     const mst_sym zone = mst_cluster_class(fw->view.cluster, eval->class_id)->default_selector.set
                              ? mst_sym_find(fw->view.syms, MST_STR(MST_LABEL_ZONE))
-                             : (mst_sym)MST_SYM_NONE;
+                             : MST_SYM_NONE;
     for (uint32_t row = 0, count = fw->view.nodes->count; row < count; row++) {
         if (eval->verdict[row] != MST_VERDICT_OK || total[row] < tie)
             continue;

@@ -96,8 +96,7 @@ static void update(struct mst_series *s, struct mst_eval *eval, uint32_t pod)
 static void note_nomination(struct mst_series *s, const struct mst_cluster *c, uint32_t pod)
 {
     const mst_sym name = c->pods.v[pod].nominated;
-    const uint32_t row =
-        name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
+    const uint32_t row = name == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
     if (row != MST_ROW_NONE)
         mst_vec_push(&s->stale, row);
 }

@@ -87,7 +87,9 @@ const char *mst_gate_name(mst_gate gate)
 const char *mst_gate_stage(const struct mst_gates *gates, mst_gate gate)
 {
     const char state = state_of(gates, gate);
-    return state == ALPHA_OFF ? "ALPHA" : state == BETA_OFF || state == BETA_ON ? "BETA" : "";
+    if (state == ALPHA_OFF)
+        return "ALPHA";
+    return state == BETA_OFF || state == BETA_ON ? "BETA" : "";
 }
 
 static bool default_of(const struct mst_gates *gates, mst_gate gate, bool upstream)

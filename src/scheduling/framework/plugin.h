@@ -189,10 +189,9 @@ struct mst_pod_notice {
 enum {
     MST_POINT_QUEUE_SORT = 1 << 0,
     MST_POINT_RESERVE = 1 << 1,
-    MST_POINT_PERMIT = 1 << 2,
-    MST_POINT_PRE_BIND = 1 << 3,
-    MST_POINT_BIND = 1 << 4,
-    MST_POINT_POST_BIND = 1 << 5,
+    MST_POINT_PRE_BIND = 1 << 2,
+    MST_POINT_BIND = 1 << 3,
+    MST_POINT_POST_BIND = 1 << 4,
 };
 
 /*

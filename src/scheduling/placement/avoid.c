@@ -25,8 +25,8 @@ typedef MST_LIST(struct avoided_node) avoided_nodes;
 /* Returns whether the pod may take what a stand-in, or a nominee of another team, holds there. */
 static bool outranks_hold(const struct mst_cluster *c, uint32_t pod, uint32_t row)
 {
-    uint32_t held = c->nodes.nominated_count[row] ? mst_cluster_nominated_first(c, row)
-                                                  : (uint32_t)MST_ROW_NONE;
+    uint32_t held =
+        c->nodes.nominated_count[row] ? mst_cluster_nominated_first(c, row) : MST_ROW_NONE;
     bool outranks = false;
     for (; held != MST_ROW_NONE; held = c->pods.v[held].nominated_next) {
         const struct mst_pod_row *n = &c->pods.v[held];

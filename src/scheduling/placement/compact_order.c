@@ -32,7 +32,7 @@ int64_t mst_demand_room(const struct mst_eval *eval, const struct mst_group_dema
     /* Each nominated or reserved pod of another job is taken to displace one member. */
     const uint32_t own = demand->classes[0].pod;
     for (uint32_t pod = c->nodes.nominated_count[row] ? mst_cluster_nominated_first(c, row)
-                                                      : (uint32_t)MST_ROW_NONE;
+                                                      : MST_ROW_NONE;
          pod != MST_ROW_NONE && room; pod = c->pods.v[pod].nominated_next)
         room -= mst_nominee_precedes(c, pod, own, true) &&
                 (!demand->levels || mst_levels_concern(demand->levels, c, pod));

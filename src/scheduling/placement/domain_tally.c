@@ -13,7 +13,7 @@ void mst_domain_tally_reset(struct mst_domain_tally *tally, struct mst_nodes *no
 
 void mst_domain_tally_add(struct mst_domain_tally *tally, uint32_t row, int64_t count)
 {
-    const mst_sym value = tally->values ? tally->values[row] : (mst_sym)MST_SYM_EMPTY;
+    const mst_sym value = tally->values ? tally->values[row] : MST_SYM_EMPTY;
     if (value == MST_SYM_NONE || count <= 0)
         return;
     while (tally->by_value.n <= value)

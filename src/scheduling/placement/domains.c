@@ -102,7 +102,7 @@ static struct mst_placements generate(const struct mst_placer *placer,
 
 /* ---- results ---- */
 
-/* Both attempts have the same shape. MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* Both attempts have the same shape. MST_TREE_DEPTH_MAX bounds the recursion. */
 static void copy_groups(struct mst_group_try *to, const struct mst_group_try *from)
 {
     struct mst_member *members = to->members;
@@ -269,8 +269,7 @@ static struct mst_domain_candidate *nominated_candidate(const struct run *r)
     struct mst_domain_candidate *found = NULL;
     for (uint32_t i = 0; i < r->t->member_count; i++) {
         const mst_sym name = mst_pod_first_choice(&c->pods.v[r->t->members[i].pod]);
-        const uint32_t row =
-            name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
+        const uint32_t row = name == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
         if (row == MST_ROW_NONE || (found && mst_node_set_has(&c->nodes, found->nodes, row)))
             continue;
         for (uint32_t k = 0; k < r->placements.n; k++) {
@@ -353,7 +352,7 @@ static bool try_whole(struct run *r, struct mst_domain_candidate **order)
     return false;
 }
 
-/* A lower bound on the new pods of a success. MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* A lower bound on the new pods of a success. MST_TREE_DEPTH_MAX bounds the recursion. */
 static int64_t pods_needed(const struct mst_cluster *cluster, const struct mst_group_try *t)
 {
     const struct mst_group_row *g = &cluster->groups.v[t->group];

@@ -56,7 +56,7 @@ const char *mst_search_result_name(mst_search_result result)
 
 /* ---- the tree ---- */
 
-/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* MST_TREE_DEPTH_MAX bounds the recursion. */
 static uint32_t count_groups(const struct mst_group_try *t)
 {
     uint32_t n = 1;
@@ -74,7 +74,7 @@ static bool interchangeable(const struct mst_cluster *c, const struct slot *a, c
     return same;
 }
 
-/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* MST_TREE_DEPTH_MAX bounds the recursion. */
 static struct slot *add_slots(struct search *s, struct mst_group_try *t, const uint32_t *pods)
 {
     const struct mst_group_row *g = &s->placer->cluster->groups.v[t->group];
@@ -358,7 +358,7 @@ static bool assume_solution(const struct search *s, bool minimal)
 
 /*
  * Writes the results of a chosen group, and adds what fits beyond its minimum.
- * MST_ATTEMPT_DEPTH_MAX bounds the recursion.
+ * MST_TREE_DEPTH_MAX bounds the recursion.
  */
 static void complete(const struct search *s, const struct slot *slot)
 {

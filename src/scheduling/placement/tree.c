@@ -44,11 +44,11 @@ static uint32_t first_of_group(const struct builder *b, uint32_t group)
     return low;
 }
 
-/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* MST_TREE_DEPTH_MAX bounds the recursion. */
 static void build(const struct builder *b, struct mst_group_try *t)
 {
     const struct mst_group_row *groups = b->cluster->groups.v;
-    mst_assert(groups[t->group].tree.depth <= MST_ATTEMPT_DEPTH_MAX);
+    mst_assert(groups[t->group].tree.depth <= MST_TREE_DEPTH_MAX);
     t->member_count = 0;
     for (uint32_t i = first_of_group(b, t->group); i < b->pod_count && b->pods[i].group == t->group;
          i++)
@@ -82,7 +82,7 @@ void mst_group_try_expand(const struct mst_cluster *cluster, struct mst_group_tr
 
 /* ---- placing ---- */
 
-/* MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* MST_TREE_DEPTH_MAX bounds the recursion. */
 static void forget_results(struct mst_group_try *t)
 {
     t->code = MST_SKIP;
@@ -205,7 +205,7 @@ struct mst_group_try *mst_failed_child(const struct mst_group_try *t)
     return first;
 }
 
-/* Counts no spare members. MST_ATTEMPT_DEPTH_MAX bounds the recursion. */
+/* Counts no spare members. MST_TREE_DEPTH_MAX bounds the recursion. */
 static int64_t required_that_fit(const struct mst_cluster *c, const struct mst_group_try *t)
 {
     const struct mst_group_row *g = &c->groups.v[t->group];

@@ -1,7 +1,7 @@
 /*
  * tree.h - places a CompositePodGroup: its children in order, each on a nested transaction.
  *
- * Invariants: an attempt has at most MST_ATTEMPT_DEPTH_MAX levels, which bounds every recursion
+ * Invariants: an attempt has at most MST_TREE_DEPTH_MAX levels, which bounds every recursion
  *             over mst_group_try.children.
  */
 #ifndef MST_PLACEMENT_TREE_H
@@ -9,8 +9,6 @@
 
 #include "cluster/tree.h"
 #include "placement/placement.h"
-
-enum { MST_ATTEMPT_DEPTH_MAX = MST_TREE_DEPTH_MAX };
 
 /* The mst_placer.turn of a child that may place only what its minimum needs. */
 #define MST_TURN_SPENT UINT32_MAX

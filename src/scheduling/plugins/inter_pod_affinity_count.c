@@ -463,7 +463,7 @@ static bool set_share(const struct mst_view *view, struct ipa_state *state, stru
     const uint32_t before = key->index.of_row[row];
     const mst_sym value =
         key->sparse && is_empty(share)
-            ? (mst_sym)MST_SYM_NONE
+            ? MST_SYM_NONE
             : value_of(view, key, mst_nodes_label(view->nodes, key->index.key), row);
     const bool moves = before ? key->index.value[before] != value : value != MST_SYM_NONE;
     if (!moves && (seen ? equal_counts(seen, share) : is_empty(share)))

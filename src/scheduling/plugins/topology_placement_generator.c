@@ -227,9 +227,8 @@ static void generate(const struct mst_view *view, const void *instance,
         return;
     }
     const struct mst_group_row *group = &view->cluster->groups.v[request->group];
-    const mst_sym preference = view->behaviour.preferred_topology
-                                   ? preference_of(view->cluster, group)
-                                   : (mst_sym)MST_SYM_NONE;
+    const mst_sym preference =
+        view->behaviour.preferred_topology ? preference_of(view->cluster, group) : MST_SYM_NONE;
     if (preference == MST_SYM_NONE && !group->topology_keys.n)
         return;
     struct generating g = { .view = view, .arena = request->arena };

@@ -118,7 +118,7 @@ static uint32_t live_pods(const struct mst_preempt *x, const struct mst_unit *un
 static uint32_t lost_pods(const struct mst_preempt *x, const struct mst_unit *unit,
                           struct mst_map *broken)
 {
-    const uint32_t gang = broken ? mst_unit_breaks(x, unit) : (uint32_t)MST_ROW_NONE;
+    const uint32_t gang = broken ? mst_unit_breaks(x, unit) : MST_ROW_NONE;
     const struct mst_str key = { (const char *)&gang, sizeof(gang) };
     if (gang == MST_ROW_NONE)
         return live_pods(x, unit);

@@ -67,7 +67,7 @@ static void forget_changed(struct mst_dry_cache *cache, const struct mst_nodes *
 static uint32_t own_row(const struct mst_cluster *c, uint32_t pod)
 {
     mst_sym name = c->pods.v[pod].nominated;
-    return name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
+    return name == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
 }
 
 /* Which pods of a team are candidates, and their importance, depend on pods elsewhere. */

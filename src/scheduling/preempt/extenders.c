@@ -249,8 +249,7 @@ static bool take_answer(struct turn *t, const struct mst_extender_answer *answer
     for (uint32_t i = 0; i < answer->kept.n; i++) {
         const struct mst_str name = answer->kept.v[i].node;
         const mst_sym sym = mst_sym_find(c->syms, name);
-        const uint32_t row =
-            sym == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, sym);
+        const uint32_t row = sym == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(&c->nodes, sym);
         if (row == MST_ROW_NONE) {
             t->error = mst_arena_printf(t->x->arena, "nodeinfo not found for node name \"%.*s\"",
                                         MST_ARG(name));

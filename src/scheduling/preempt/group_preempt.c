@@ -27,8 +27,7 @@ static bool is_ongoing(const struct mst_view *view, const struct mst_preempting_
     const struct mst_ref preemptor = mst_group_ref(c, g->attempt->group);
     for (uint32_t i = 0; i < g->attempt->member_count; i++) {
         mst_sym name = c->pods.v[g->attempt->members[i].pod].status_nominated;
-        uint32_t row =
-            name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
+        uint32_t row = name == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
         if (row != MST_ROW_NONE && mst_victim_is_leaving(c, row, preemptor))
             return true;
         if (row != MST_ROW_NONE && view->behaviour.await_volume_detach &&
@@ -55,7 +54,7 @@ static void keep_seats(const struct mst_preempt *x, const struct mst_preempting_
         mst_sym name = c->pods.v[g->attempt->members[i].pod].status_nominated;
         seats[i] = (struct mst_nomination){
             .pod = g->attempt->members[i].pod,
-            .node = name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, name),
+            .node = name == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(&c->nodes, name),
         };
     }
     out->ongoing = true;

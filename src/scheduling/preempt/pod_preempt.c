@@ -64,7 +64,7 @@ bool mst_preempt_eligible(const struct mst_preempt *x, uint32_t pod, const struc
         return false;
     }
     uint32_t row = p->status_nominated == MST_SYM_NONE
-                       ? (uint32_t)MST_ROW_NONE
+                       ? MST_ROW_NONE
                        : mst_nodes_row(&c->nodes, p->status_nominated);
     if (row == MST_ROW_NONE)
         return true;
@@ -87,8 +87,7 @@ static bool awaits_victims(const struct mst_preempt *x, uint32_t pod, const stru
 {
     const struct mst_cluster *c = x->fw->view.cluster;
     const mst_sym node = c->pods.v[pod].status_nominated;
-    const uint32_t row =
-        node == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&c->nodes, node);
+    const uint32_t row = node == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(&c->nodes, node);
     return row != MST_ROW_NONE && (mst_victim_is_leaving(c, row, mst_pod_ref(pod)) ||
                                    volumes_are_leaving(x, pod, pick, row));
 }

@@ -141,7 +141,7 @@ static inline uint32_t mst_unit_breaks(const struct mst_preempt *x, const struct
 {
     return unit->rank == MST_UNIT_MEMBER && !unit->spare
                ? x->fw->view.cluster->pods.v[unit->pods[0]].group
-               : (uint32_t)MST_ROW_NONE;
+               : MST_ROW_NONE;
 }
 /* Some unit has a `minimum`. */
 bool mst_units_linked(const struct mst_units *units);

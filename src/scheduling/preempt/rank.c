@@ -54,7 +54,7 @@ static const struct mst_unit *next(struct walk *w)
 /* A member that its gang cannot spare may cost all the others. */
 static uint32_t pods_of(const struct mst_preempt *x, const struct mst_unit *u)
 {
-    const uint32_t broken = u->minimum ? (uint32_t)MST_ROW_NONE : mst_unit_breaks(x, u);
+    const uint32_t broken = u->minimum ? MST_ROW_NONE : mst_unit_breaks(x, u);
     if (broken != MST_ROW_NONE)
         return (uint32_t)MST_MAX(1, x->fw->view.cluster->groups.v[broken].min_count);
     return u->minimum && !u->spare && u->minimum->whole ? u->minimum->whole->n : u->n;

@@ -71,7 +71,7 @@ static void read_promise(const struct mst_preempt *x, const struct mst_second_se
     for (const struct mst_member *m = s->members; m < s->members + s->member_count; m++) {
         const struct mst_pod_row *p = &c->pods.v[m->pod];
         const uint32_t row = p->status_nominated == MST_SYM_NONE
-                                 ? (uint32_t)MST_ROW_NONE
+                                 ? MST_ROW_NONE
                                  : mst_nodes_row(&c->nodes, p->status_nominated);
         if (row == MST_ROW_NONE)
             continue;

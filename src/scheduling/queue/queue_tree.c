@@ -25,12 +25,12 @@ void mst_queue_tree_changed(struct mst_queue *queue, uint32_t group, uint32_t ol
 {
     const struct mst_cluster *cluster = queue->o.cluster;
     const struct mst_group_row *row = &cluster->groups.v[group];
-    const uint32_t root = row->live ? row->tree.root : (uint32_t)MST_ROW_NONE;
+    const uint32_t root = row->live ? row->tree.root : MST_ROW_NONE;
     mst_assert(queue->popped == MST_Q_NONE);
     mst_assert(root == MST_ROW_NONE || old_root == MST_ROW_NONE);
     mst_q_first_use(queue, now_ns);
     mst_q_cause(queue, "UnscheduledPodUpdate");
-    uint32_t pod = row->live ? mst_tree_first_pod(cluster, group) : (uint32_t)MST_ROW_NONE;
+    uint32_t pod = row->live ? mst_tree_first_pod(cluster, group) : MST_ROW_NONE;
     for (; pod != MST_ROW_NONE; pod = mst_tree_next_pod(cluster, group, pod)) {
         if (pod >= queue->pods.n || queue->pods.v[pod].group == MST_ROW_NONE)
             continue;

@@ -65,7 +65,7 @@ static inline int mst_turn_compare_in_team(const struct mst_turn *a, const struc
 
 static inline mst_sym mst_turn_user_name(const struct mst_turn *turn)
 {
-    return turn->user ? turn->user->name : (mst_sym)MST_SYM_NONE;
+    return turn->user ? turn->user->name : MST_SYM_NONE;
 }
 
 /* A job whose place a command or an Event gives. */

@@ -65,7 +65,7 @@ __attribute__((no_sanitize("address", "thread"))) static void scan(void *ctx, co
     /* Keys of maps pack ids without alignment. Marking MST_SYM_NONE saves a branch. */
     for (size_t at = 0; at + sizeof(mst_sym) <= bytes; at++) {
         const mst_sym id = *(const unaligned_sym *)((const char *)block + at);
-        m.marked[id < m.count ? id : (mst_sym)MST_SYM_NONE] = true;
+        m.marked[id < m.count ? id : MST_SYM_NONE] = true;
     }
     for (size_t i = 0; i < bytes / sizeof(raw_pointer); i++) {
         const uintptr_t offset = ((const raw_pointer *)block)[i] - m.low;

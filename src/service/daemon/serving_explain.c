@@ -13,7 +13,7 @@ static uint32_t find(const struct mst_cluster *cluster, mst_entity_kind kind, ms
     if (kind == MST_ENTITY_POD)
         return mst_cluster_pod(cluster, ns, name);
     const uint32_t row = mst_shown_group_named(cluster, kind == MST_ENTITY_COMPOSITE, ns, name);
-    return row != MST_ROW_NONE && cluster->groups.v[row].known ? row : (uint32_t)MST_ROW_NONE;
+    return row != MST_ROW_NONE && cluster->groups.v[row].known ? row : MST_ROW_NONE;
 }
 
 static int explain_row(struct mst_engine *engine, int64_t now_ns, struct mst_ref entity, bool json,

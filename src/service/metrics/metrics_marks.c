@@ -24,7 +24,7 @@ struct mst_mark_metrics {
     const uint32_t *index;
     const struct mst_config *config;
     struct watch watches[MST_PART_COUNT];
-    int64_t trees_since_ns[MST_ATTEMPT_DEPTH_MAX + 1]; /* the open MST_PART_TREE_PLACEMENT */
+    int64_t trees_since_ns[MST_TREE_DEPTH_MAX + 1]; /* the open MST_PART_TREE_PLACEMENT */
     uint32_t tree_depth;
     struct mst_series **points; /* [(profile * MST_PART_POINTS + part) * CODES + code], or NULL */
     struct mst_sample hint;     /* the last one */

@@ -6,6 +6,7 @@
  */
 #include "api/kinds.h"
 #include "base/time_text.h"
+#include "base/utf8.h"
 #include "codec/json.h"
 #include "writer/writer_internal.h"
 
@@ -172,10 +173,7 @@ static void print_note(struct mst_str note, struct mst_buf *out)
     mst_utf8_clean(note, out);
     if (out->n <= NOTE_BYTES_MAX)
         return;
-    size_t n = NOTE_BYTES_MAX - 4;
-    while (n && ((unsigned char)out->p[n] & 0xc0) == 0x80)
-        n--;
-    out->n = n;
+    out->n = mst_utf8_head(mst_buf_span(out), NOTE_BYTES_MAX - 4).n;
     mst_buf_text(out, " ...");
 }
 

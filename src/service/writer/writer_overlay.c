@@ -32,7 +32,7 @@ static void apply(const struct mst_effect *effect, struct mst_syms *syms, struct
                       &effect->condition, arena);
     if (effect->nominated_set)
         object->u.pod.status.nominated_node_name =
-            effect->nominated.n ? mst_sym_of(syms, effect->nominated) : (mst_sym)MST_SYM_NONE;
+            effect->nominated.n ? mst_sym_of(syms, effect->nominated) : MST_SYM_NONE;
 }
 
 /* A pod that has its node says more than any patch; what is being written of it is old. */

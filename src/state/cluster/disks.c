@@ -45,8 +45,7 @@ bool mst_pod_mounts(const struct mst_cluster *c, uint32_t pod, struct mst_str cl
 
 uint32_t mst_disk_user_on(const struct mst_cluster *c, uint32_t row, struct mst_str claim)
 {
-    uint32_t pod =
-        c->nodes.volume_pod_count[row] ? c->nodes.first_pod[row] : (uint32_t)MST_ROW_NONE;
+    uint32_t pod = c->nodes.volume_pod_count[row] ? c->nodes.first_pod[row] : MST_ROW_NONE;
     for (; pod != MST_ROW_NONE; pod = c->pods.v[pod].node_next)
         if ((c->pods.v[pod].assigned || c->pods.v[pod].assumed) && mst_pod_mounts(c, pod, claim))
             break;

@@ -46,16 +46,15 @@ bool mst_job_may_use(const struct mst_cluster *c, struct mst_ref job, uint32_t n
     const bool group = mst_ref_is_group(job);
     uint32_t pod = group ? mst_tree_first_pod(c, job.row) : job.row, last = UINT32_MAX;
     for (; pod != MST_ROW_NONE && node != MST_ROW_NONE;
-         pod = group ? mst_tree_next_pod(c, job.row, pod) : (uint32_t)MST_ROW_NONE) {
+         pod = group ? mst_tree_next_pod(c, job.row, pod) : MST_ROW_NONE) {
         if (c->pods.v[pod].assigned || c->pods.v[pod].class_id == last)
             continue;
         last = c->pods.v[pod].class_id;
         const struct mst_class *class = mst_cluster_class(c, last);
         bool in_pool = class->pool_key == MST_SYM_NONE;
         for (uint32_t i = 0; !in_pool && i < class->pools.n; i++)
-            in_pool =
-                class->pools.v[i] == MST_MAX(mst_nodes_label_of(&c->nodes, node, class->pool_key),
-                                             (mst_sym)MST_SYM_EMPTY);
+            in_pool = class->pools.v[i] ==
+                      MST_MAX(mst_nodes_label_of(&c->nodes, node, class->pool_key), MST_SYM_EMPTY);
         if (in_pool && mst_class_selects(class, &c->nodes, node) &&
             mst_class_tolerates(class, &c->nodes, node, true))
             return true;

@@ -76,5 +76,5 @@ bool mst_entity_runs_singly(const struct mst_cluster *cluster, struct mst_ref en
 uint32_t mst_pod_moves_with(const struct mst_cluster *cluster, uint32_t pod)
 {
     const uint32_t root = mst_pod_root(cluster, pod);
-    return any_group(cluster, root, ties_pods) ? root : (uint32_t)MST_ROW_NONE;
+    return any_group(cluster, root, ties_pods) ? root : MST_ROW_NONE;
 }

@@ -14,7 +14,7 @@
 #include "api/types.h"
 #include "base/map.h"
 
-enum { MST_ROW_NONE = UINT32_MAX };
+constexpr uint32_t MST_ROW_NONE = UINT32_MAX;
 
 /* Resource columns: the first three are fixed, scalars follow as they are first seen. */
 enum { MST_RES_CPU, MST_RES_MEMORY, MST_RES_EPHEMERAL, MST_RES_FIXED };

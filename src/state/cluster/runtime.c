@@ -80,8 +80,9 @@ int64_t mst_runtime_start(const struct mst_cluster *cluster, uint32_t pod, int64
     const struct mst_pod_row *p = &cluster->pods.v[pod];
     if (p->start_time.set)
         return mst_clamped_ns(p->start_time.unix_s, now_ns);
-    if (p->scheduled.last_transition.set && !p->scheduled.reason.n) /* only False has one */
-        return mst_clamped_ns(p->scheduled.last_transition.unix_s, now_ns);
+    const struct mst_time bound = mst_pod_binding_time(p);
+    if (bound.set)
+        return mst_clamped_ns(bound.unix_s, now_ns);
     return p->runtime.seen_ns ? p->runtime.seen_ns : now_ns;
 }
 

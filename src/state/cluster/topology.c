@@ -195,5 +195,5 @@ struct mst_domain_usage mst_domain_usage(const struct mst_nodes *nodes, struct m
 mst_sym mst_topology_preferred(struct mst_syms *syms, const struct mst_meta *meta)
 {
     const struct mst_str text = mst_meta_annotation(meta, MST_ANN_TOPOLOGY_PREFERRED);
-    return text.n ? mst_sym_of(syms, text) : (mst_sym)MST_SYM_NONE;
+    return text.n ? mst_sym_of(syms, text) : MST_SYM_NONE;
 }

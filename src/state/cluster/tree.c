@@ -193,9 +193,8 @@ static void inherit(const struct mst_cluster *cluster, uint32_t group, bool cycl
     n->cyclic = cyclic;
     n->depth = 1;
     n->top = group;
-    n->root = g->known && n->parent == MST_ROW_NONE ? group : (uint32_t)MST_ROW_NONE;
-    n->victim_unit =
-        g->disrupted_whole && !(cyclic && g->composite) ? group : (uint32_t)MST_ROW_NONE;
+    n->root = g->known && n->parent == MST_ROW_NONE ? group : MST_ROW_NONE;
+    n->victim_unit = g->disrupted_whole && !(cyclic && g->composite) ? group : MST_ROW_NONE;
     if (cyclic || n->parent == MST_ROW_NONE || !cluster->groups.v[n->parent].known)
         return;
     const struct mst_tree_node *p = node_of(cluster, n->parent);

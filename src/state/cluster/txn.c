@@ -18,8 +18,7 @@ static void add_wrapping(int64_t *sum, int64_t amount)
 void mst_cluster_nominee_changed(struct mst_cluster *cluster, uint32_t pod)
 {
     mst_sym name = cluster->pods.v[pod].nominated;
-    uint32_t row =
-        name == MST_SYM_NONE ? (uint32_t)MST_ROW_NONE : mst_nodes_row(&cluster->nodes, name);
+    uint32_t row = name == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(&cluster->nodes, name);
     if (row != MST_ROW_NONE)
         mst_nodes_restamp(&cluster->nodes, row);
 }

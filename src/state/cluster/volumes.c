@@ -328,7 +328,7 @@ mst_sym mst_volume_class(struct mst_syms *syms, const struct mst_meta *meta, mst
     const struct mst_str beta = mst_meta_annotation(meta, MST_ANN_BETA_CLASS);
     if (beta.p)
         return mst_sym_of(syms, beta);
-    return field == MST_SYM_NONE ? (mst_sym)MST_SYM_EMPTY : field;
+    return field == MST_SYM_NONE ? MST_SYM_EMPTY : field;
 }
 
 mst_sym mst_pvc_class(const struct mst_cluster *cluster, const struct mst_pvc *pvc)

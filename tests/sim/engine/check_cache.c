@@ -136,7 +136,7 @@ static void check_preview(struct sim *s)
     bool *seen = MST_NEW_N(&arena, bool, c->groups.n);
     for (int i = 0; i < SIM_PODS; i++) {
         const uint32_t root =
-            sim_waits(&s->world.pods[i]) ? mst_pod_root(c, row_of(s, i)) : (uint32_t)MST_ROW_NONE;
+            sim_waits(&s->world.pods[i]) ? mst_pod_root(c, row_of(s, i)) : MST_ROW_NONE;
         if (root == MST_ROW_NONE || seen[root])
             continue;
         seen[root] = true;
