@@ -2,7 +2,7 @@
 # tests/fuzz/fuzz_x.c or bench/micro/bench_x.c in place and build again.
 #
 #   cmake --preset debug && cmake --build --preset debug && ctest --preset debug
-#   cmake --build --preset debug --target test_json      one test
+#   make test ONLY=json      the tests with that word in their name
 
 cmake_minimum_required(VERSION 4.4)
 file(STRINGS VERSION version)
@@ -186,6 +186,7 @@ endif()
 # --- tests ----------------------------------------------------------------------------------------
 
 enable_testing()
+set(CMAKE_TEST_BUILD_DEPENDS ON) # The target test_prep/NAME builds what that test runs.
 set(test_environment MST_BUILD_DIR=${PROJECT_BINARY_DIR} TZ=) # The expected outputs are in UTC.
 if(CMAKE_CROSSCOMPILING_EMULATOR)
   # Scripts need a single file to run. qemu passes its name on, since the name can select a command.
@@ -296,12 +297,12 @@ register_test(sim_without_owners sim test_engine_sim --without owners --without 
 file(GLOB scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/golden/*.sh)
 foreach(script IN LISTS scripts)
   cmake_path(GET script STEM name)
-  register_test(golden_${name} golden sh ${script})
+  register_test(golden_${name} golden sh ${script} BUILD_DEPENDS muster)
 endforeach()
 file(GLOB scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/golden/*.py)
 foreach(script IN LISTS scripts)
   cmake_path(GET script STEM name)
-  register_test(golden_${name} golden python3 -B ${script})
+  register_test(golden_${name} golden python3 -B ${script} BUILD_DEPENDS muster muster-with-accounts)
   set_property(TEST golden_${name} APPEND PROPERTY
                ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support)
 endforeach()

@@ -6,6 +6,8 @@ JOBS   ?= $(shell nproc 2>/dev/null || echo 2)
 SEED   ?= 1
 SEEDS  ?= 20000
 FUZZ_SECONDS ?= 60
+# Only the command line can set ONLY, so that a variable of the environment hides no test.
+ONLY =
 export JOBS
 # The tests expect times in UTC.
 unexport TZ
@@ -28,12 +30,9 @@ release: deps-build
 faulty: release
 	@tools/build release $(BUILD)/release muster-faulty
 
-# One test more than cores, because some only wait for timeouts.
-test: ## build with every assertion on, run all tests
+test: ## build with every assertion on, run all tests (ONLY=WORD: those with that word in their name)
 	@tools/deps --install build tests
-	@tools/build debug $(BUILD)/debug
-	@ctest --test-dir $(BUILD)/debug --output-on-failure --parallel $$(($(JOBS) + 1)) --no-tests=error; \
-	status=$$?; tools/tally $(BUILD)/debug && exit $$status
+	@tools/test $(BUILD)/debug '$(ONLY)'
 
 .PHONY: docs
 docs: deps-tests ## build the manual as a site in build/site
