@@ -171,7 +171,7 @@ class History(unittest.TestCase):
             self.server.put(config_map(data))
             self.assertRegex(self.notes("--by", "team"), f"(?s){why}.*Objects lack")
         self.server.refusals["configmaps"] = 403
-        self.assertRegex(self.notes("--by", "team"), "(?s)the role muster-reader.*Objects lack")
+        self.assertRegex(self.notes("--by", "team"), "(?s)the role muster-reader or\\smuster-viewer.*Objects lack")
         self.server.refusals["configmaps"] = 500
         self.assertEqual(self.run_history("--by", "team").returncode, 1)
 

@@ -50,8 +50,8 @@ static const char *take(const struct fetching *f, struct mst_str ns, struct mst_
 {
     struct mst_err err;
     if (f->got.status == 403)
-        return "You may not read the scheduler's accounts, which needs the role muster-reader, so "
-               "this comes from the cluster's objects.";
+        return "You may not read the scheduler's accounts, which needs the role muster-reader or "
+               "muster-viewer, so this comes from the cluster's objects.";
     if (f->got.object && mst_accounts_read(f->got.object, 0, out, &err))
         return mst_arena_printf(f->arena,
                                 "Warning: the ConfigMap %.*s/" MST_ACCOUNTS_NAME

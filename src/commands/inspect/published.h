@@ -5,8 +5,8 @@
  * nothing else, and `explain` needs no forecast for a running job.
  *
  * The ConfigMaps are muster-answers-0 to 15, and a hash of the namespace selects one. Their notes
- * name other teams' jobs, so only muster-reader may read them, and only the forecast pod patch
- * them.
+ * name other teams' jobs, so only muster-reader and muster-viewer may read them, and only the
+ * forecast pod patch them.
  *
  *   version   1; for any other, a reader computes the answers itself
  *   time      when the cluster was read, by the API server's clock
