@@ -116,6 +116,14 @@ class Arguments(Case):
         self.assertEqual((cluster.hours_until("fit", "-f", STORED / "0.11.0-installation.yaml"), cluster.warnings),
                          (3, ""))
 
+    def test_the_settings_of_0_12_0_apply(self):
+        """Its chart wrote the file, with `reserveAfter: 6h`, a gate and a field of the configuration."""
+        cluster = passed_gang()
+        cluster.text = json.dumps({"apiVersion": "v1", "kind": "List", "items": json.loads(cluster.text)["items"][:-1]})
+        flags = "-f", STORED / "0.12.0-installation.yaml"
+        self.assertEqual((cluster.hours_until("big"), cluster.hours_until("big", *flags)), (3, 21))
+        self.assertIn("add --feature-gates AuditWaitingJobs=false", cluster.warnings)
+
 
 class OtherSchedulers(Case):
     def pilot(self, foreign=("run", "next"), teams=True, **data):

@@ -233,6 +233,10 @@ class Record(Case):
         """Release 0.11.0 wrote this file, for the same timeline. Never regenerate it."""
         self.check(Run(settled()[:-1], teams=TEAMS), STORED / "0.11.0-queue-usage.json", protects=False)
 
+    def test_the_record_of_0_12_0_opens(self):
+        """That release wrote this file, for the same timeline. Never regenerate it."""
+        self.check(Run(settled()[:-1], teams=TEAMS), STORED / "0.12.0-queue-usage.json", protects=True)
+
 
 if __name__ == "__main__":
     main()

@@ -20,7 +20,7 @@ MUSTER = os.environ["MUSTER"]
 PRESENT = NOW.replace(tzinfo=timezone.utc).timestamp()
 # These were published for busy(). Never regenerate them.
 FIXTURES = [Path(__file__).parent / "stored" / name for name in ("answers-1.json", "0.10.0-answers.json")]
-WITH_ROWS = Path(__file__).parent / "stored" / "answers-1-rows.json"
+WITH_ROWS = Path(__file__).parent / "stored" / "answers-1-rows.json"  # as 0.12.0 writes it
 DRA = "resource.k8s.io/v1"
 
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # stored.sh - files written by the releases ade1a56, ebe6682 (v3), ac255a2 (v4), 0fbdecaa (0.3.0), c5d3d8c5 (0.4.0),
-# 0d8e9b4f (0.5.0), a299657f (0.6.0), 97bda02e (0.7.0), 28653233 (0.8.0), a6f65d49 (0.9.0), 0b6ca9e2 (0.10.0)
-# and 9d5cc3e1 (0.11.0) still open.
+# 0d8e9b4f (0.5.0), a299657f (0.6.0), 97bda02e (0.7.0), 28653233 (0.8.0), a6f65d49 (0.9.0), 0b6ca9e2 (0.10.0),
+# 9d5cc3e1 (0.11.0) and eb375f66 (0.12.0) still open.
 # Never regenerate them. tests/e2e/dist runs muster in a root with only those files, so pass others on standard input.
 set -eu
 stored=$PWD/tests/golden/stored
@@ -147,4 +147,11 @@ expect 0 'waits for the limit of queue speech' jobs -A -f "$reclaim" --scheduler
 
 # Three jobs have had 16 GPUs, for 30, 9.5 and 19.5 minutes.
 expect 0 '3 jobs, 15.73 GPU hours' history -f "$stored/0.11.0-decisions.log" --until 2026-06-01T00:30:00Z
+
+# Here a reclaim has evicted job/extra, which waits to return. Its timeline's annotations are under past/.
+expect 3 'reserved n0, n1 for this job' explain -f "$stored/0.12.0-returning.yaml" -n a job/extra
+
+# Three jobs have had 16 GPUs, for 180, 149.5 and 60 minutes.
+expect 0 '3 jobs, 103.87 GPU hours' history -f "$stored/0.12.0-decisions.log"
+check "both runs are one job" grep -Eq 'job/extra +bob +a +16 .* 39.87 +1 +Completed' out
 finish
