@@ -362,6 +362,22 @@ class Tasks(Case):
         lost = [node(f"n{i}", delete=HOUR + 600) for i in range(2)]
         self.assertEqual(Run(lost, node("n2"), node("m", at=60), o, urgent(on="n2", run=20 * HOUR)).starts["j"], [0])
 
+    def test_a_job_without_a_running_task_evicts_nothing_that_ends_meanwhile(self):
+        top = make("PriorityClass", "top", "scheduling.k8s.io/v1", value=100)
+        others = pod("low", at=5, run=HOUR + 300), pod("urgent", at=HOUR, rank="top", on="n0", run=8 * HOUR)
+        for o in tasks(1, rank="high"), tasks(8, gpus=1, rank="high"), as_set(tasks(1, rank="high"), gang=False):
+            self.expect(Run(top, nodes(2), o, *others), {"j": [HOUR]}, low=[5], j=[0, HOUR + 1200])
+
+    def test_nor_does_it_keep_room_from_a_short_job(self):
+        others = urgent(on="n0", run=8 * HOUR), pod("short", at=HOUR + 60, run=600)
+        run = Run(nodes(1), node("m", at=60), tasks(1), *others)
+        self.expect(run, {"j": [HOUR]}, short=[HOUR + 60], j=[0, HOUR + 1200])
+
+    def test_it_keeps_its_room_through_an_hour_of_grace(self):
+        others = urgent(on="n0", run=8 * HOUR), pod("young", at=HOUR + 10, run=8 * HOUR)
+        run = Run(nodes(2), node("m", at=60), tasks(2, grace=HOUR), *others)
+        self.expect(run, {"j": [HOUR]}, j=[0, 2 * HOUR], young=[10 * HOUR])
+
     def test_with_hours_of_grace_it_neither_holds_room_nor_evicts_meanwhile(self):
         top = make("PriorityClass", "top", "scheduling.k8s.io/v1", value=100)
         others = pod("urgent", at=HOUR, rank="top", on="n0", run=9 * HOUR), pod("low", at=100, run=3 * HOUR)

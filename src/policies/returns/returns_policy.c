@@ -20,8 +20,11 @@ struct mst_returns {
     int64_t near_ns;          /* No pod ceases to be `distant` earlier. */
 };
 
-/* Room that is kept for a task idles, and may cost an eviction, so it is kept only this long. */
-constexpr int64_t NEAR_NS = 1800 * MST_NS_PER_S;
+/*
+ * Room that is kept for a task idles, and may cost an eviction, so it is kept only this long.
+ * That covers a grace period of an hour, with a minute for clocks that differ.
+ */
+constexpr int64_t NEAR_NS = 3660 * MST_NS_PER_S;
 
 static void review_distance(struct mst_engine *engine, uint32_t row)
 {

@@ -54,13 +54,16 @@ static inline bool mst_job_awaits(const struct mst_job_record *job, bool in_gang
            (in_gang || job->counts[MST_JOB_POD_PENDING] <= leaving);
 }
 
-/* The same for one pending pod, which PreEnqueue then holds; also if its own index is `distant`. */
+/*
+ * The same for one pending pod, which PreEnqueue then holds. A task awaits only its own index in
+ * this way, and also does so if that is `distant`.
+ */
 bool mst_awaits_predecessors(const struct mst_cluster *cluster, uint32_t pod);
-/* Returns whether only the latter holds, which must not stop the other members of its group. */
+/* Returns whether it awaits only its index, which must not stop the other members of its group. */
 bool mst_awaits_predecessor_alone(const struct mst_cluster *cluster, uint32_t pod);
 /*
- * Returns whether a pending task must wait for the evicted pod with its index. Unless that is
- * `distant`, only the binding waits, so the task keeps its turn and its room.
+ * Returns whether a pending task must wait for the evicted pod with its index. Unless PreEnqueue
+ * holds the task, only its binding waits, so it keeps its turn and its room.
  */
 bool mst_awaits_own_index(const struct mst_cluster *cluster, uint32_t pod);
 
