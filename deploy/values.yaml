@@ -33,9 +33,11 @@ dedicatedNodes: {}
 adoptNamespaces: false
 # In those namespaces, a new Job with several pods and fewer retries ignores drained pods, and
 # replaces them within ten minutes. Its pod on a dead node is then replaced only when that Node is
-# deleted; see docs/install.md. A Job stays unchanged if it has no completions, a podFailurePolicy,
+# deleted; see docs/install.md. A Job stays unchanged if it has a podFailurePolicy of its own,
 # backoffLimitPerIndex (even 0, with which one drain fails it), restartPolicy: OnFailure, an owner
-# other than a CronJob, or the label scheduling.muster/adopt: "false".
+# other than a CronJob, or the label scheduling.muster/adopt: "false". So does a Job without
+# completions, unless it has the annotation scheduling.muster/gang: "true". It then gets as many
+# completions as pods, and cannot grow.
 # muster's own evictions need no such setting: with few exceptions, they use no retry
 # (docs/preemption.md).
 surviveEvictions: false

@@ -14,9 +14,10 @@ matchConditions:
 # The rule keeps a pod on a dead node from being replaced, so only the Jobs that need it get it.
 - name: one-eviction-would-fail-it
   expression: object.spec.parallelism > 1 && object.spec.parallelism > object.spec.backoffLimit
-# Otherwise the Job would complete without a drained pod, and without a failure, once a peer has succeeded.
-- name: replaces-every-pod
-  expression: has(object.spec.completions)
+# Without completions, the Job would complete without a drained pod, and without a failure, once a peer has succeeded.
+# A gang needs all its pods, so it gets completions below. A work queue would then be unable to grow.
+- name: is-no-work-queue
+  expression: has(object.spec.completions) || object.metadata.?annotations[?"scheduling.muster/gang"].orValue("") == "true"
 # An operator reacts to the failure of its Job.
 - name: belongs-to-no-operator
   expression: object.metadata.?ownerReferences.orValue([]).all(o, o.kind == "CronJob")
@@ -26,6 +27,7 @@ mutations:
   jsonPatch:
     expression: >-
       [JSONPatch{op: "add", path: "/spec/podReplacementPolicy", value: "Failed"},
+      JSONPatch{op: "add", path: "/spec/completions", value: object.spec.?completions.orValue(object.spec.parallelism)},
       JSONPatch{op: "add", path: "/spec/podFailurePolicy", value: Object.spec.podFailurePolicy{rules: [
       Object.spec.podFailurePolicy.rules{action: "Ignore", onPodConditions: [
       Object.spec.podFailurePolicy.rules.onPodConditions{type: "DisruptionTarget", status: "True"}]}]}}]

@@ -53,6 +53,8 @@ def survival_rule(env) -> None:
             real = admitted(env, one)
             assert real == simulated(env, one, snapshot), (name, real)
             assert (real != policy(one)) == (name in CHANGED), (name, real)
+        for one, completions in (job(), 8), (CHANGED["an array"], 20), (UNCHANGED["a work queue"], None):
+            assert env.api.create(f"{jobs(env)}?dryRun=All", one)["spec"].get("completions") == completions
         for name, one, twice in ("plain", job(), "unchanged"), ("stated", STATED, "podReplacementPolicy"):
             file = Path(env.plane.path("applied.json"))
             file.write_text(json.dumps(one | {"metadata": {"name": name}, "spec": one["spec"] | {"suspend": True}}))

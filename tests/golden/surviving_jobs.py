@@ -78,6 +78,12 @@ class Rule(unittest.TestCase):
             with self.subTest(name):
                 self.assertEqual(policy([*ON, one]), one["spec"].get("podFailurePolicy"))
 
+    def test_a_gang_without_completions_gets_them(self) -> None:
+        grown = job(at(arrive_at="1m"), parallelism=16)
+        for versions, completions in ([job()], 8), ([job(completions=16)], 16), ([job(), grown], 8):
+            [spec] = [item["spec"] for item in end([*ON, *versions, *EIGHT]) if item["kind"] == "Job"]
+            self.assertEqual(spec["completions"], completions)
+
     def test_it_needs_the_value_and_the_label(self) -> None:
         self.assertIsNone(policy([*OFF, job()]))
         self.assertIsNone(policy([ON[1], job()]))

@@ -8,8 +8,7 @@ def job(metadata: dict | None = None, restart: str = "Never", **spec: object) ->
     metadata = {"name": "train", **(metadata or {})}
     metadata["annotations"] = {"scheduling.muster/gang": "true", **metadata.get("annotations", {})}
     return {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": {
-        "parallelism": 8, "completions": 8, **spec,
-        "template": {"spec": {"restartPolicy": restart, "containers": [container]}}}}
+        "parallelism": 8, **spec, "template": {"spec": {"restartPolicy": restart, "containers": [container]}}}}
 
 
 def owned_by(api_version: str, kind: str) -> dict:
@@ -17,7 +16,9 @@ def owned_by(api_version: str, kind: str) -> dict:
 
 
 PER_INDEX = {"completionMode": "Indexed", "completions": 8, "backoffLimitPerIndex": 1}
+NO_GANG = {"annotations": {"scheduling.muster/gang": "false"}}
 CHANGED = {
+    "an array": job(NO_GANG, completions=20),
     "one pod more than the default retries": job(parallelism=7),
     "two pods without retries": job(parallelism=2, backoffLimit=0),
     "a run of a CronJob": job(owned_by("batch/v1", "CronJob")),
@@ -27,7 +28,7 @@ CHANGED = {
 UNCHANGED = {
     "as many retries as pods": job(parallelism=6),
     "a single pod": job(parallelism=1, backoffLimit=0),
-    "no completions": job(completions=None),
+    "a work queue": job(NO_GANG),
     "retries per index": job(**PER_INDEX),
     "restarts in place": job(restart="OnFailure"),
     "an operator's Job": job(owned_by("example.com/v1", "Pipeline")),

@@ -557,12 +557,15 @@ static void shield(struct mst_scenario *scenario, struct mst_workload_doc *w,
     const struct mst_workload_kind *kind = w->plan.kind;
     const bool is_job = kind == mst_workload_kind_of(MST_STR("batch/v1"), MST_STR("Job"));
     const bool is_cron_job = kind == mst_workload_kind_of(MST_STR("batch/v1"), MST_STR("CronJob"));
-    if (is_job && previous && previous->delete_ns > w->arrive_ns)
+    const bool is_update = is_job && previous && previous->delete_ns > w->arrive_ns;
+    if (is_update)
         w->shielded = previous->shielded && !mst_value_at(w->plan.source, "spec.podFailurePolicy");
     else if (is_cron_job || (is_job && w->origin == MST_DOC_WRITTEN))
         w->shielded = mst_admission_shields(&scenario->admission, w->plan.source);
     if (w->shielded)
-        w->plan.source = mst_admission_shield(w->plan.source, &scenario->arena);
+        w->plan.source =
+            mst_admission_shield(w->plan.source, (is_update ? previous : w)->plan.source,
+                                 &scenario->arena);
 }
 
 static void plan_all(struct mst_scenario *scenario, struct mst_plan_options *options,

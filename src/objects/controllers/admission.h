@@ -39,8 +39,9 @@ bool mst_admission_mutate(struct mst_admission *admission, struct mst_api *api,
                           struct mst_object *pod);
 /* Returns whether surviveEvictions changes this new Job, or the Jobs of this CronJob. */
 bool mst_admission_shields(const struct mst_admission *admission, const struct mst_value *workload);
-/* Returns the Job or CronJob with that change. */
+/* Returns the Job or CronJob with that change. An update keeps the completions of `created`. */
 const struct mst_value *mst_admission_shield(const struct mst_value *workload,
+                                             const struct mst_value *created,
                                              struct mst_arena *arena);
 
 #endif
