@@ -135,6 +135,15 @@ class NodeGroups(unittest.TestCase):
             self.assertEqual("".join(name[0] for name in nodes_of(self.VALUES, site)), expected)
             self.assertEqual(findings("queue-ignored", self.VALUES, site), [])
 
+    def test_a_parents_limit_binds_no_child_as_in_volcano(self) -> None:
+        parent = make("Queue", "lab", "scheduling.volcano.sh/v1beta1")
+        parent["metadata"]["annotations"] = {self.LIMITS: '{"h": {"nvidia.com/gpu": 0}, "t": {"nvidia.com/gpu": 0}}'}
+        site = [*self.site('{"h": {"nvidia.com/gpu": 8}}'), parent]
+        site[len(self.NODES)]["spec"] = {"parent": "lab"}
+        self.assertEqual("".join(name[0] for name in nodes_of(self.VALUES, site)), "htt")
+        self.assertEqual([one["message"] for one in findings("queue-ignored", self.VALUES, site)],
+                         [f"ignored: annotation {self.LIMITS} (the queue has children)"])
+
     def test_a_limit_that_cannot_be_read_holds_the_jobs(self) -> None:
         for limits in "{h: 8", "[]", '{"h": 8}', '{"h": {"cpu": "many"}}', '{"h": {"cpu": -1}}':
             self.assertEqual(nodes_of(self.VALUES, self.site(limits)), [], limits)

@@ -125,6 +125,19 @@ static void link_children(const struct builder *b)
     }
 }
 
+/* Volcano's children do not inherit these limits, so jobs that ran there would wait here. */
+static void drop_group_limits(struct mst_team_drafts *drafts, struct mst_team_draft *parent)
+{
+    uint32_t kept = 0;
+    MST_EACH_ITEM (entry, parent->entries)
+        if (!entry->of_node_group)
+            parent->entries.v[kept++] = *entry;
+    if (kept < parent->entries.n)
+        mst_team_ignore(drafts, parent,
+                        MST_STR("annotation " MST_ANN_GROUP_LIMITS " (the queue has children)"));
+    parent->entries.n = kept;
+}
+
 static void add_team(const struct builder *b, uint32_t draft, uint32_t parent)
 {
     struct mst_team_tree *tree = b->tree;
@@ -404,6 +417,9 @@ struct mst_team_tree *mst_team_tree_build(struct mst_team_drafts *drafts)
     for (uint32_t i = 0; i < n; i++)
         find_depth(&b, i, path);
     link_children(&b);
+    for (uint32_t i = 0; i < n; i++)
+        if (b.nodes[i].first_child != MST_TEAM_NONE)
+            drop_group_limits(drafts, &drafts->list.v[i]);
     add_teams(&b);
     add_resources(&b);
     for (uint32_t team = tree->teams.n; team-- > 0;)

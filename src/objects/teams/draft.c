@@ -222,7 +222,7 @@ static void read_amount(struct mst_team_input in, struct mst_str resource, mst_t
         return;
     const int64_t amount = (int64_t)MST_MIN(q.nano / unit, (mst_nano)MST_TEAM_AMOUNT_MAX);
     mst_vec_push(&in.draft->entries, (struct mst_team_entry){ mst_sym_of(in.drafts->syms, resource),
-                                                              field, amount, in.value });
+                                                              field, amount, in.value, false });
 }
 
 void mst_team_read_amounts(struct mst_team_input in, mst_team_field field)

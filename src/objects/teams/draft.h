@@ -14,6 +14,7 @@ struct mst_team_entry {
     mst_team_field field;
     int64_t value; /* of two for one field, the larger counts */
     const struct mst_value *at;
+    bool of_node_group; /* Volcano applies such a limit only to a queue without children. */
 };
 
 struct mst_team_draft {
