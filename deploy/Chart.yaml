@@ -3,7 +3,7 @@ apiVersion: v2
 name: muster
 description: A Kubernetes scheduler for gangs, topology, preemption and devices
 type: application
-version: 0.12.0
-appVersion: 0.12.0
+version: 0.13.0
+appVersion: 0.13.0
 kubeVersion: ">=1.29.0-0"
 keywords: [scheduler, gang-scheduling, gpu]

@@ -13,4 +13,4 @@ resources:
 - pdb.yaml
 images:
 - name: muster
-  newTag: 0.12.0
+  newTag: 0.13.0

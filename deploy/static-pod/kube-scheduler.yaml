@@ -14,7 +14,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
   - name: kube-scheduler
-    image: muster:0.12.0
+    image: muster:0.13.0
     imagePullPolicy: IfNotPresent
     terminationMessagePolicy: FallbackToLogsOnError
     command: [muster, scheduler]
