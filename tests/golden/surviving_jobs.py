@@ -94,7 +94,9 @@ class Rule(unittest.TestCase):
     def test_the_next_run_of_a_stored_cron_job_gets_the_rule(self) -> None:
         def cron_job(labels: dict) -> dict:
             return {"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "c", **STORED}, "spec": {
-                "schedule": "@daily", "jobTemplate": {"metadata": {"labels": labels}, "spec": job()["spec"]}}}
+                "schedule": "@daily", "jobTemplate": {
+                    "metadata": {"labels": labels, "annotations": job()["metadata"]["annotations"]},
+                    "spec": job()["spec"]}}}
         self.assertEqual(policy([*ON, cron_job({})]), RULES)
         self.assertIsNone(policy([*ON, cron_job({ADOPT: "false"})]))
 
