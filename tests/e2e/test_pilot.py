@@ -4,6 +4,7 @@ import json
 import os
 import re
 import subprocess
+import tempfile
 import time
 from pathlib import Path
 
@@ -24,7 +25,7 @@ class Reader:
 
     def __init__(self, env):
         self.env, self.pod, self.starts = env, None, 0
-        self.folder = Path(env.plane.path("pilot"))
+        self.folder = Path(tempfile.mkdtemp(prefix="pilot-", dir=env.plane.directory))
         (self.folder / "bin").mkdir(parents=True)
         (self.folder / "deploy").symlink_to(Path(env.root) / "deploy")
         (self.folder / "bin/muster").symlink_to(env.command[0])
