@@ -373,6 +373,14 @@ class Tasks(Case):
         run = Run(nodes(1), node("m", at=60), tasks(1), *others)
         self.expect(run, {"j": [HOUR]}, short=[HOUR + 60], j=[0, HOUR + 1200])
 
+    def test_it_keeps_its_room_when_its_last_sibling_goes_also_under_a_new_leader(self):
+        others = urgent(on="n0", run=8 * HOUR), urgent(HOUR + 100, on="n1", run=8 * HOUR)
+        run = Run(nodes(2), node("m", at=60), tasks(2), *others, pod("young", at=HOUR + 10, run=8 * HOUR))
+        self.assertEqual(run.starts["j"][:2], [0, HOUR + 1200])
+        objects = whole_dump(run, HOUR + 300)
+        for listed in objects, objects[::-1]:
+            self.assertEqual(resumed(listed), [1200])
+
     def test_it_keeps_its_room_through_an_hour_of_grace(self):
         others = urgent(on="n0", run=8 * HOUR), pod("young", at=HOUR + 10, run=8 * HOUR)
         run = Run(nodes(2), node("m", at=60), tasks(2, grace=HOUR), *others)

@@ -106,7 +106,7 @@ void mst_job_records_success(struct mst_cluster *cluster, mst_sym ns, uint64_t j
 void mst_job_records_pod_finished(struct mst_cluster *cluster, const struct mst_pod *pod);
 /* The pod's `evictions`, `overdue` or `abandoned` has changed. */
 void mst_job_records_recount(struct mst_cluster *cluster, uint32_t row);
-/* The pending pod has entered the queue anew, which forgets what it waits for. */
+/* The pending pod has changed, or has entered the queue anew, which forgets what it waits for. */
 void mst_job_records_requeued(struct mst_cluster *cluster, uint32_t row);
 void mst_job_records_set_distant(struct mst_cluster *cluster, uint32_t row, bool distant);
 /* Asserts the invariants. O(pods). */

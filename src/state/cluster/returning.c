@@ -87,6 +87,16 @@ static bool awaits_all(const struct mst_cluster *c, uint32_t pod)
            mst_rule_acts(c->rules, MST_RULE_predecessors_awaited, pod);
 }
 
+/*
+ * A Job that has lost all its pods would evict jobs that end before it can start. A task that got
+ * its room while a sibling ran keeps it, also under a new leader.
+ */
+static bool may_keep_room(const struct mst_cluster *c, uint32_t pod)
+{
+    return !mst_job_awaits(mst_job_pod_of(c, pod)->job, false) ||
+           c->pods.v[pod].status_nominated != MST_SYM_NONE;
+}
+
 static bool awaits_index(const struct mst_cluster *c, uint32_t pod, bool without_room)
 {
     const struct mst_job_pod *p = mst_job_pod_of(c, pod);
@@ -94,8 +104,7 @@ static bool awaits_index(const struct mst_cluster *c, uint32_t pod, bool without
         !p->job->counts[MST_JOB_POD_LEAVING])
         return false;
     const struct mst_job_pod *pods = c->job_records->pods.v;
-    /* A Job that has lost all its pods would evict jobs that end before it can start. */
-    const bool only_distant = without_room && !mst_job_awaits(p->job, false);
+    const bool only_distant = without_room && may_keep_room(c, pod);
     for (uint32_t at = mst_job_first_of_index(p); at != MST_ROW_NONE; at = pods[at].same_index)
         if (pods[at].role == MST_JOB_POD_LEAVING && (pods[at].distant || !only_distant))
             return mst_rule_acts(c->rules, MST_RULE_own_index_awaited, pod);
