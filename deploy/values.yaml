@@ -37,7 +37,7 @@ adoptNamespaces: false
 # backoffLimitPerIndex (even 0, with which one drain fails it), restartPolicy: OnFailure, an owner
 # other than a CronJob, or the label scheduling.muster/adopt: "false". So does a Job without
 # completions, unless it has the annotation scheduling.muster/gang: "true". It then gets as many
-# completions as pods, and cannot grow.
+# completions as pods, so it should not be resized.
 # muster's own evictions need no such setting: with few exceptions, they use no retry
 # (docs/preemption.md).
 surviveEvictions: false

@@ -9,7 +9,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "CONTRIBUTING.md").read_text()
 TEST = re.search(r"```python\n(.*?)```", PAGE, re.DOTALL)[1]
-SOURCE, OLD, NEW = re.search(r"`(src/\S+)`:\n\n```diff\n- *(.*)\n\+ *(.*)\n```", PAGE).groups()
+SOURCE, OLD, NEW = re.search(r"`(src/\S+)`.*:\n\n```diff\n- *(.*)\n\+ *(.*)\n```", PAGE).groups()
 
 
 def run(text):
