@@ -57,7 +57,8 @@ def survival_rule(env) -> None:
             assert env.api.create(f"{jobs(env)}?dryRun=All", one)["spec"].get("completions") == completions
         for name, one, twice in ("plain", job(), "unchanged"), ("stated", STATED, "podReplacementPolicy"):
             file = Path(env.plane.path("applied.json"))
-            file.write_text(json.dumps(one | {"metadata": {"name": name}, "spec": one["spec"] | {"suspend": True}}))
+            file.write_text(json.dumps(one | {"metadata": one["metadata"] | {"name": name},
+                                              "spec": one["spec"] | {"suspend": True}}))
             env.plane.kubectl("apply", "-n", env.ns, "-f", str(file))
             assert env.api.get(f"{jobs(env)}/{name}")["spec"]["podReplacementPolicy"] == "Failed"
             assert twice in env.plane.kubectl("apply", "-n", env.ns, "-f", str(file), check=False)
