@@ -288,6 +288,7 @@ register_test(sim_placeholders_lose_rights sim test_engine_sim ${with_holds} --w
 register_test(sim_passed_starts_tie sim test_engine_sim ${with_holds} --from 1530632 --seeds 1)
 register_test(sim_twin_stops_no_holder sim test_engine_sim ${with_holds} --from 1760603 --seeds 1)
 register_test(sim_hold_hears_of_refusal sim test_engine_sim ${with_holds} --from 1760297 --seeds 1)
+register_test(sim_patience_ends_in_pass sim test_engine_sim ${with_holds} --from 16920030 --seeds 1)
 register_test(sim_exempt_holder_makes_way sim test_engine_sim --with queues --from 20270238 --seeds 1)
 register_test(sim_stopped_behind_two_holders sim test_engine_sim --with queues --from 1860153 --seeds 1)
 register_test(sim_rest_after_new_queues sim test_engine_sim --with queues --from 1860255 --seeds 1)
