@@ -221,8 +221,10 @@ class Cluster(Env):
 
     def muster(self, *arguments: str) -> dict:
         """The JSON of a command on the live cluster."""
-        return json.loads(procs.run([self.command[0], *arguments, "-n", self.ns, "-o", "json",
-                                     "--kubeconfig", self.plane.kubeconfig], check=False))
+        printed = procs.run([self.command[0], *arguments, "-n", self.ns, "-o", "json",
+                             "--kubeconfig", self.plane.kubeconfig], check=False)
+        assert printed.startswith("{"), printed
+        return json.loads(printed)
 
     def diagnosed(self, check: str, *words: str) -> dict:
         """The finding of that check with all these words, which doctor must give within a minute."""
