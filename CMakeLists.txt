@@ -259,6 +259,7 @@ foreach(function clock_gettime pthread_create pthread_join eventfd eventfd_read 
   target_link_options(test_daemon_sim PRIVATE -Wl,--wrap=${function})
 endforeach()
 register_test(test_daemon_sim sim test_daemon_sim)
+register_test(sim_nominee_awaits_own_claim sim test_daemon_sim --from 16931477 --seeds 1)
 
 # The end-to-end tests of crash loops need a scheduler that certain jobs crash.
 add_executable(muster-faulty EXCLUDE_FROM_ALL src/commands/cli/main.c tests/e2e/planted_faults.c)

@@ -287,6 +287,26 @@ static struct mst_str being_released(struct mst_devices *d, mst_unplaced_pods po
     return first;
 }
 
+/*
+ * A nominee's own claim is released after a failed binding. If that wait cost it the nomination,
+ * another job could take its node, and its gang would stay partly bound.
+ */
+static struct mst_str own_release(struct mst_devices *d, mst_unplaced_pods pods,
+                                  struct mst_arena *arena)
+{
+    for (uint32_t i = 0; i < pods.n; i++) {
+        const struct mst_pod_row *p = &d->cluster->pods.v[pods.v[i].pod];
+        const struct mst_class *klass = mst_cluster_class(d->cluster, p->class_id);
+        if (p->status_nominated == MST_SYM_NONE || !mst_devices_needed(d, klass))
+            continue;
+        const struct mst_device_query *q = mst_device_query(d, klass, arena);
+        for (uint32_t k = 0; k < q->need_count; k++)
+            if (q->needs[k].claim && q->needs[k].claim->releasing)
+                return q->needs[k].claim->key;
+    }
+    return MST_STR_NONE;
+}
+
 static int by_key(const void *a, const void *b, void *ctx)
 {
     const struct mst_claim *const *x = a, *const *y = b;
@@ -326,5 +346,7 @@ struct mst_str mst_devices_awaited(struct mst_devices *d, mst_unplaced_pods pods
                 deallocate(claim, out);
         }
     }
-    return awaited.p ? awaited : being_released(d, pods, out->arena);
+    if (!awaited.p)
+        awaited = being_released(d, pods, out->arena);
+    return awaited.p ? awaited : own_release(d, pods, out->arena);
 }
