@@ -294,6 +294,7 @@ register_test(sim_exempt_holder_makes_way sim test_engine_sim --with queues --fr
 register_test(sim_stopped_behind_two_holders sim test_engine_sim --with queues --from 1860153 --seeds 1)
 register_test(sim_rest_after_new_queues sim test_engine_sim --with queues --from 1860255 --seeds 1)
 register_test(sim_units_read_amid_update sim test_engine_sim --with queues --from 16900610 --seeds 1)
+register_test(sim_later_victim_is_no_choice sim test_engine_sim --with queues --from 16901435 --seeds 1)
 register_test(sim_without_queues sim test_engine_sim --without queues --seeds 10)
 register_test(sim_without_owners sim test_engine_sim --without owners --without devices --seeds 10)
 

@@ -29,8 +29,11 @@ static bool is_protected(const struct mst_preempt *x, const struct mst_pod_row *
 
 static bool leaves_later(const struct mst_preempt *x, const struct mst_pod_row *p)
 {
-    return x->awaited_s && !p->deleting && slow_grace_s(p) &&
-           x->now_ns / MST_NS_PER_S + slow_grace_s(p) > x->awaited_s;
+    if (!x->awaited_s || !slow_grace_s(p))
+        return false;
+    if (p->deleting) /* Moving there gains nothing, and displaces the job that has evicted it. */
+        return mst_pod_preempted(p) && p->runtime.deleted_s > x->awaited_s;
+    return x->now_ns / MST_NS_PER_S + slow_grace_s(p) > x->awaited_s;
 }
 
 bool mst_unit_is_passed_over(const struct mst_preempt *x, const struct mst_unit *unit)
@@ -54,7 +57,7 @@ static bool any_victim(const struct mst_preempt *x, const struct mst_victims *vi
 static bool is_slow(const struct mst_preempt *x, const struct mst_pod_row *p)
 {
     (void)x;
-    return !p->deleting && slow_grace_s(p);
+    return (!p->deleting || mst_pod_preempted(p)) && slow_grace_s(p);
 }
 
 /* What a job is nominated for. */
