@@ -32,6 +32,12 @@ class Evidence(unittest.TestCase):
                 self.assertEqual("PRIVATE" in snapshot, whole)
         return out
 
+    def test_a_kubelets_routine_warning_gets_no_note(self):
+        items = [node(), pod(), event("Node/n1", "InvalidDiskCapacity", "invalid capacity 0 on image filesystem")]
+        self.assertEqual(muster("status", "-A", "-o", "json", items=items).stderr, "")
+        with cluster(items) as live:
+            self.assertEqual(muster("status", "-A", "-o", "json", live).stderr, "")
+
     def test_image_pull(self):
         items = [node(), bound(waits("ImagePullBackOff", "no tag v9"), owner=("Job", "fit"))]
         cause = f"pod p has the node n1 and holds 2 {GPU}, but has not started: container c is in ImagePullBackOff"
