@@ -311,6 +311,10 @@ foreach(script IN LISTS scripts)
                ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support)
 endforeach()
 
+# In this dump, the trial of one gated gang starts a member that the next trial must not see.
+register_test(golden_agreement_of_gated_gangs golden python3 -B tests/golden/agreement.py
+              --first 453 --count 1 BUILD_DEPENDS muster)
+
 # The longest tests start first, and take minutes under sanitizers.
 set_tests_properties(test_engine_sim golden_oracle PROPERTIES COST 100 TIMEOUT 1500)
 if(CMAKE_CROSSCOMPILING) # Its thousands of runs take half an hour of CPU time under emulation.

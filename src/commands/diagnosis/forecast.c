@@ -276,6 +276,14 @@ static bool has_bound_pods(const struct mst_hold *hold, const struct mst_apiserv
     return false;
 }
 
+static uint32_t bound_count(const struct mst_apiserver *server)
+{
+    uint32_t count = 0;
+    MST_EACH_ITEM (served, server->served)
+        count += served->live && served->bound_ns != MST_NEVER;
+    return count;
+}
+
 static void try_released(struct mst_diagnosis *d, struct mst_hold *hold)
 {
     struct mst_what_if *w = d->what_if;
@@ -283,6 +291,7 @@ static void try_released(struct mst_diagnosis *d, struct mst_hold *hold)
     struct mst_victim_log evictions = { 0 };
     struct subject s = { .run = &w->run, .evictions = &evictions };
     const struct mst_plan *plan = NULL;
+    const uint32_t bound_before = bound_count(server);
     struct mst_str cause;
     w->spoilt = has_bound_pods(hold, server);
     if (hold->workload != MST_WORKLOAD_NONE && (hold->uncreated || !hold->pods.n))
@@ -302,7 +311,8 @@ static void try_released(struct mst_diagnosis *d, struct mst_hold *hold)
         mst_reconciler_workload(server->reconciler, hold->workload, NULL, false);
     for (uint32_t i = 0; i < s.pods.n; i++)
         mst_apiserver_withdraw(server, s.pods.v[i]);
-    w->spoilt |= evictions.list.n > 0;
+    /* The other members of a gang start with those that are released, and would stay. */
+    w->spoilt |= evictions.list.n > 0 || bound_count(server) != bound_before;
     mst_vec_done(&s.pods);
     mst_victim_log_done(&evictions);
 }
