@@ -198,7 +198,7 @@ static bool take_event(struct mst_scenario *scenario, const struct mst_other_doc
         return true;
     struct mst_failure_event *event =
         mst_evidence_add_event(&scenario->evidence, scenario->syms, doc->source);
-    if (!event) /* An Event that is left out on purpose, such as a kubelet's notice, needs no note. */
+    if (!event) /* What is left out on purpose, such as a kubelet's notice, needs no note. */
         return mst_value_at(doc->source, "involvedObject") ||
                mst_value_at(doc->source, "regarding");
     const struct mst_value *annotations = mst_value_at(doc->source, "metadata.annotations");
