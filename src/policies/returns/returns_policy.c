@@ -53,7 +53,7 @@ static void pod_set(struct mst_engine *engine, uint32_t row, const struct mst_ob
     mst_job_records_pod_set(&engine->cluster, row, &pod->u.pod);
     review_distance(engine, row);
     const struct mst_pod_row *p = &engine->cluster.pods.v[row];
-    if (!p->assigned) /* Its nomination decides whether it waits with its room. */
+    if (!p->assigned) /* A task's nomination decides whether it keeps its room while it waits. */
         mst_job_records_requeued(&engine->cluster, row);
     if (p->deleting && p->node != MST_ROW_NONE && engine->cluster.nodes.unready[p->node])
         engine->returns->due_ns = 0;
