@@ -6,6 +6,11 @@
 
 #include "base/base.h"
 
+static inline bool mst_utf8_continues(char byte)
+{
+    return (byte & 0xC0) == 0x80;
+}
+
 /* Length of the UTF-8 sequence at p, 1 to 4; 0 if it is invalid or goes past `end`. p < end. */
 static inline uint32_t mst_utf8_len(const char *p, const char *end)
 {
@@ -14,24 +19,20 @@ static inline uint32_t mst_utf8_len(const char *p, const char *end)
     if (u[0] < 0x80)
         return 1;
     if (left >= 2 && u[0] >= 0xC2 && u[0] <= 0xDF)
-        return (u[1] & 0xC0) == 0x80 ? 2 : 0;
+        return mst_utf8_continues(p[1]) ? 2 : 0;
     if (left >= 3 && (u[0] & 0xF0) == 0xE0) {
         unsigned char low = u[0] == 0xE0 ? 0xA0 : 0x80;  /* no overlong forms */
         unsigned char high = u[0] == 0xED ? 0x9F : 0xBF; /* no surrogates */
-        return u[1] >= low && u[1] <= high && (u[2] & 0xC0) == 0x80 ? 3 : 0;
+        return u[1] >= low && u[1] <= high && mst_utf8_continues(p[2]) ? 3 : 0;
     }
     if (left >= 4 && u[0] >= 0xF0 && u[0] <= 0xF4) {
         unsigned char low = u[0] == 0xF0 ? 0x90 : 0x80;
         unsigned char high = u[0] == 0xF4 ? 0x8F : 0xBF; /* not above U+10FFFF */
-        return u[1] >= low && u[1] <= high && (u[2] & 0xC0) == 0x80 && (u[3] & 0xC0) == 0x80 ? 4
-                                                                                             : 0;
+        return u[1] >= low && u[1] <= high && mst_utf8_continues(p[2]) && mst_utf8_continues(p[3])
+                   ? 4
+                   : 0;
     }
     return 0;
-}
-
-static inline bool mst_utf8_continues(char byte)
-{
-    return (byte & 0xC0) == 0x80;
 }
 
 /* Returns the longest start of `text` that has at most `max` bytes, and cuts no character. */

@@ -13,6 +13,7 @@
 #include "codec/yaml.h"
 
 #include "base/map.h"
+#include "base/utf8.h"
 #include "codec/encoding.h"
 #include "codec/yaml_internal.h"
 
@@ -109,7 +110,7 @@ static void move_to(struct loader *l, size_t chars)
     const char *end = l->text.p + l->text.n;
     while (l->at_chars < chars && l->at < end) {
         step_byte(l);
-        while (l->at < end && ((unsigned char)*l->at & 0xC0) == 0x80)
+        while (l->at < end && mst_utf8_continues(*l->at))
             l->at++;
         l->at_chars++;
     }

@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "base/utf8.h"
 #include "codec/json.h"
 
 struct mst_cel_program {
@@ -38,7 +39,7 @@ static void locate(struct mst_str text, uint32_t at, struct mst_cel_result *out)
         if (text.p[i] == '\n') {
             out->line++;
             out->column = 1;
-        } else if ((text.p[i] & 0xc0) != 0x80) {
+        } else if (!mst_utf8_continues(text.p[i])) {
             out->column++;
         }
     }
