@@ -23,6 +23,7 @@ void check_paused(uint32_t instance, int64_t until_ns);
 void check_lease_lost(uint32_t instance);
 /* Since when one process has held the Lease, renewed it, and not been paused. Otherwise now. */
 int64_t check_leader_since(void);
+bool check_is_leader(uint32_t instance);
 
 /* ---- check_cluster.c: capacity, devices and gangs ---- */
 

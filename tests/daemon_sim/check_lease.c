@@ -124,6 +124,11 @@ int64_t check_leader_since(void)
     return MST_MAX(election.acquired_ns, election.candidates[election.holder].paused_ns);
 }
 
+bool check_is_leader(uint32_t instance)
+{
+    return election.holder == instance;
+}
+
 static void check_takeover(void *ctx)
 {
     const int64_t limit_ns =

@@ -37,6 +37,7 @@ struct eviction {
 
 static struct eviction *newest;
 static int64_t calm_since_ns; /* since when there has been a leader, and no fault */
+static int64_t listed_ns;     /* when the leader last asked for a list of pods amid faults */
 
 static struct history *history_of(const struct object *pod)
 {
@@ -202,8 +203,17 @@ static void count_request(const struct object *pod)
         sim_fail("over %d requests in a minute for the finalizer of %s", REQUESTS_MAX, pod->name);
 }
 
+/* A leader whose lists of pods fail backs off, and cannot know of an untracked pod meanwhile. */
+static void note_list(const struct exchange *x)
+{
+    const bool lists_pods = strstr(x->path, "/api/v1/pods?") && !strstr(x->path, "watch=1");
+    if (lists_pods && sim.faulty && check_is_leader(x->instance))
+        listed_ns = sim.now_ns;
+}
+
 void check_tracking_departure(const struct exchange *x)
 {
+    note_list(x);
     const eviction_step step = step_of(x);
     if (step == NO_STEP)
         return;
@@ -404,6 +414,7 @@ void check_between_steps(uint32_t instance, sim_count count)
 static void check_untracked(void *ctx)
 {
     calm_since_ns = sim.faulty ? sim.now_ns : MST_MAX(calm_since_ns, check_leader_since());
+    const int64_t able_since_ns = MST_MAX(listed_ns, check_leader_since());
     EACH_POD (pod) {
         struct history *h = history_of(pod);
         if (!is_untracked(pod))
@@ -412,7 +423,7 @@ static void check_untracked(void *ctx)
         h->needed_ns = sim.now_ns;
         if (sim.now_ns < job->refused_until_ns[RESTORATION] || refusals_keep_pod_status(job))
             h->waits_ns = sim.now_ns;
-        if (sim.now_ns - MST_MAX(h->waits_ns, check_leader_since()) > UNTRACKED_MAX_NS)
+        if (sim.now_ns - MST_MAX(h->waits_ns, able_since_ns) > UNTRACKED_MAX_NS)
             sim_fail("%s stays untracked for a minute in which a leader can write", pod->name);
     }
     loop_after(SECOND / 2, check_untracked, ctx);
@@ -421,6 +432,7 @@ static void check_untracked(void *ctx)
 void check_tracking_init(void)
 {
     newest = NULL;
+    listed_ns = 0;
     if (sim.has_jobs)
         check_untracked(NULL);
 }
