@@ -9,6 +9,11 @@ from test_walk import follow, path_with
 
 PAGE = Path(__file__).resolve().parents[2] / "docs/set-up-a-site.md"
 
+# The page's reader takes some seconds between the steps, in which the API server loads the chart's policies.
+AWAIT_POLICIES = """\
+until kubectl -n vision run probe --image=none --dry-run=server -o yaml --as alice@example.com --as-group vision |
+  grep -z 'alice_at_example.com.*schedulerName: muster'; do sleep 0.2; done >/dev/null
+"""
 # The page's reader opens a browser.
 SHOW_VIEW = """\
 ```sh
@@ -45,6 +50,7 @@ def rehearsal() -> str:
     text = PAGE.read_text().replace("REGISTRY", "example.com")
     text = edited(text, r"```yaml\n(# values.yaml\n.*?)```", r"```sh\ncat >values.yaml <<'END'\n\1END\n```")
     text = edited(text, r"`(muster forecast [^`]*)`[^\n]*\n", r"\n```sh\n\1\n```\n")
+    text = edited(text, r"(?=kubectl -n vision run probe)", AWAIT_POLICIES)
     port = procs.free_port()
     view = SHOW_VIEW.format(command=rf"command \1 {port}", port=port, path="state")
     text = edited(text, r"`(muster ui [^`]*) 8080`[^\n]*\n", "\n" + view)
