@@ -157,6 +157,7 @@ SITES = {
         Kind("small job", "job", 80, (1, 2, 4), 3),
         Kind("whole node", "job", 50, (8,), 8),
         Kind("gang", "gang", 20, (8,), 12, (2,)),
+        Kind("indexed sweep that saves", "array", 20, (1, 2), 6, (4,), grace=600, no_retries=True, indexed=True),
     )),
     "analytics": Site("Spark, sweeps and services of one team, without GPUs, on nodes that reboot", "a" * 5, (
         Kind("endless service", "deployment", 3, (8, 16), pods=(2, 3)),
@@ -225,7 +226,6 @@ SITES = {
         Kind("sweep without retries", "array", 40, (4,), 6, (2, 4), no_retries=True),
         Kind("job that saves", "job", 40, (4,), 6, grace=600, no_retries=True),
         Kind("urgent job", "job", 30, (4,), 1, rank="high"),
-        Kind("indexed sweep that saves", "array", 10, (2,), 6, (4,), grace=600, no_retries=True, indexed=True),
         Kind("no completions", "workers", 20, (2,), 6, (6,)),
     ), failures=6, surge=3 * HOUR),
     "endpoints": Site("services that exceed their guarantee, beside trainings, on nodes that reboot", "a" * 6, (
