@@ -3,6 +3,8 @@
  */
 #include "cel/cel_internal.h"
 
+#include <math.h>
+
 static struct cel_value arithmetic(struct cel_run *run, const struct cel_value *args, int symbol)
 {
     if (args[0].kind == CEL_DOUBLE) {
@@ -74,8 +76,15 @@ static struct cel_value equal(struct cel_run *run, const struct cel_value *args,
 
 enum { LESS = 1, SAME = 2, GREATER = 4 };
 
+static bool is_nan(struct cel_value a)
+{
+    return a.kind == CEL_DOUBLE && isnan(a.d);
+}
+
 static struct cel_value relation(struct cel_run *run, const struct cel_value *args, int accepted)
 {
+    if (is_nan(args[0]) || is_nan(args[1]))
+        return cel_bool(false);
     struct cel_value order = mst_cel_compare(run, args[0], args[1]);
     return order.kind == CEL_ERROR ? order : cel_bool(accepted & (1 << (order.i + 1)));
 }
