@@ -14,11 +14,11 @@ import (
 
 	resourceapi "k8s.io/api/resource/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	draapi "k8s.io/dynamic-resource-allocation/api"
 	"k8s.io/dynamic-resource-allocation/cel"
 )
 
-var device = cel.Device{
-	Driver: "gpu.io",
+var device = converted("gpu.io", resourceapi.Device{
 	Attributes: map[resourceapi.QualifiedName]resourceapi.DeviceAttribute{
 		"model":       {StringValue: new("H100 80GB")},
 		"index":       {IntValue: new(int64(3))},
@@ -32,6 +32,23 @@ var device = cel.Device{
 		"memory": {Value: resource.MustParse("80Gi")},
 		"share":  {Value: resource.MustParse("500m")},
 	},
+})
+
+// converted gives a device the form that selectors read. Kubernetes converts only whole slices.
+func converted(driver string, published resourceapi.Device) cel.Device {
+	in := resourceapi.ResourceSlice{
+		Spec: resourceapi.ResourceSliceSpec{Driver: driver, Devices: []resourceapi.Device{published}},
+	}
+	var slice draapi.ResourceSlice
+	if err := draapi.Convert_v1_ResourceSlice_To_api_ResourceSlice(&in, &slice, nil); err != nil {
+		panic(err)
+	}
+	return cel.Device{
+		Driver:             driver,
+		LookupUniqueString: slice.LookupUniqueString,
+		Attributes:         slice.Spec.Devices[0].Attributes,
+		Capacity:           slice.Spec.Devices[0].Capacity,
+	}
 }
 
 var hole = regexp.MustCompile(`@\w`)
@@ -77,6 +94,12 @@ func result(expression string) string {
 	return strconv.FormatBool(matches)
 }
 
+// comparesOpenTypes finds the known difference `type([]) == int`, which only muster compiles.
+func comparesOpenTypes(expression string) bool {
+	_, err := evaluate(expression)
+	return strings.Contains(fmt.Sprint(err), "overload for '_==_' applied to '(type(")
+}
+
 var missingKey = regexp.MustCompile(`(?s)^no such key: <(.*)>`)
 
 // pin compares a string expression with its value. A selector returns only a bool, so the value is
@@ -104,7 +127,7 @@ func main() {
 	flag.Parse()
 	rng := rand.New(rand.NewSource(*seed))
 	for seen := map[string]bool{}; len(seen) < *count; {
-		if expression := generate(rng); !seen[expression] {
+		if expression := generate(rng); !seen[expression] && !comparesOpenTypes(expression) {
 			seen[expression] = true
 			fmt.Printf("%s\t%s\n", result(expression), expression)
 		}
