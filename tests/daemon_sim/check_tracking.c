@@ -203,7 +203,7 @@ static void count_request(const struct object *pod)
         sim_fail("over %d requests in a minute for the finalizer of %s", REQUESTS_MAX, pod->name);
 }
 
-/* A leader whose lists of pods fail backs off, and cannot know of an untracked pod meanwhile. */
+/* Amid faults, any list of pods may fail. The leader then backs off, and sees no untracked pod. */
 static void note_list(const struct exchange *x)
 {
     const bool lists_pods = strstr(x->path, "/api/v1/pods?") && !strstr(x->path, "watch=1");

@@ -94,10 +94,12 @@ func result(expression string) string {
 	return strconv.FormatBool(matches)
 }
 
+var openTypes = regexp.MustCompile(`'_==_' applied to '\(type\(.*dyn\)\), type\(`)
+
 // comparesOpenTypes finds the known difference `type([]) == int`, which only muster compiles.
 func comparesOpenTypes(expression string) bool {
 	_, err := evaluate(expression)
-	return strings.Contains(fmt.Sprint(err), "overload for '_==_' applied to '(type(")
+	return openTypes.MatchString(fmt.Sprint(err))
 }
 
 var missingKey = regexp.MustCompile(`(?s)^no such key: <(.*)>`)
