@@ -86,21 +86,15 @@ func evaluate(expression string) (matches bool, err error) {
 	return matches, err
 }
 
-func result(expression string) string {
-	matches, err := evaluate(expression)
+func result(matches bool, err error) string {
 	if err != nil {
 		return "error"
 	}
 	return strconv.FormatBool(matches)
 }
 
+// openTypes finds the error of the known difference `type([]) == int`, which only muster compiles.
 var openTypes = regexp.MustCompile(`'_==_' applied to '\(type\(.*dyn\)\), type\(`)
-
-// comparesOpenTypes finds the known difference `type([]) == int`, which only muster compiles.
-func comparesOpenTypes(expression string) bool {
-	_, err := evaluate(expression)
-	return openTypes.MatchString(fmt.Sprint(err))
-}
 
 var missingKey = regexp.MustCompile(`(?s)^no such key: <(.*)>`)
 
@@ -129,9 +123,13 @@ func main() {
 	flag.Parse()
 	rng := rand.New(rand.NewSource(*seed))
 	for seen := map[string]bool{}; len(seen) < *count; {
-		if expression := generate(rng); !seen[expression] && !comparesOpenTypes(expression) {
+		expression := generate(rng)
+		if seen[expression] {
+			continue
+		}
+		if matches, err := evaluate(expression); !openTypes.MatchString(fmt.Sprint(err)) {
 			seen[expression] = true
-			fmt.Printf("%s\t%s\n", result(expression), expression)
+			fmt.Printf("%s\t%s\n", result(matches, err), expression)
 		}
 	}
 }
