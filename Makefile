@@ -247,7 +247,8 @@ image-test: deps-image ## build the Dockerfile with buildah on a bare Debian roo
 arm64-test: release deps-tests ## cross-build for arm64; under qemu-user, replay this machine's recordings and run the golden tests
 	@tools/deps --install arm64
 	@tools/deps --unpack arm64 $(BUILD)/arm64/sysroot
-	@tools/build arm64 $(BUILD)/arm64 muster test_collector test_go_log $(basename $(notdir $(wildcard tests/golden/test_*.c)))
+	@tools/build arm64 $(BUILD)/arm64 muster muster-with-accounts test_collector test_go_log \
+	    $(basename $(notdir $(wildcard tests/golden/test_*.c)))
 	@tests/arm64 $(BUILD)/release/muster $(BUILD)/arm64
 	@ctest --test-dir $(BUILD)/arm64 --output-on-failure --no-tests=error -R '^test_(collector|go_log)$$'
 	@ctest --test-dir $(BUILD)/arm64 --output-on-failure --no-tests=error --parallel $(JOBS) -L golden
