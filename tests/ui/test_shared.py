@@ -255,8 +255,11 @@ class Explanations(Served):
                          + [(202, "This explanation is slow, and waits for others.\n")] * 2)
         asked = [self.ask(name) for name in "abcde"]
         self.assertEqual(len(self.processes()), 3)
-        for pid in self.processes():
-            self.assertNotEqual(resource.prlimit(int(pid), resource.RLIMIT_AS)[0], resource.RLIM_INFINITY)
+        with self.subTest("each has a limit on its memory"):
+            if os.environ.get("MST_EMULATOR"):
+                self.skipTest("qemu-user accepts RLIMIT_AS, but does not set it")
+            for pid in self.processes():
+                self.assertNotEqual(resource.prlimit(int(pid), resource.RLIMIT_AS)[0], resource.RLIM_INFINITY)
         self.extender.released.set()
         self.assertEqual([each.result()["data"]["name"] for each in asked], list("abcde"))
 
