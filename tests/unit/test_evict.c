@@ -258,6 +258,29 @@ static void test_lower_nominations_of_a_group(struct mst_test *t)
     }
 }
 
+/* kube-scheduler clears them whenever it evicts, also if the group has its nodes already. */
+static void test_lower_nominations_beside_a_nominated_group(struct mst_test *t)
+{
+    static const char *const gates[] = { "SchedulerAsyncPreemption=true",
+                                         "SchedulerAsyncPreemption=false" };
+    static const char *const nominated = "nominatedNodeName: n1";
+    for (size_t i = 0; i < 2 * MST_COUNT(gates); i++) {
+        const bool upstream = i % 2;
+        struct host *h = host_with(upstream, NULL, gates[i / 2]);
+        host_node(h, "n1", "cpu: 1", NULL);
+        host_add(h, (struct host_pod_spec){ .name = "v0", .more = "nodeName: n1" });
+        host_add(h, (struct host_pod_spec){
+                        .name = "low", .cpu = "0", .priority = 3, .status = nominated });
+        host_gang(h, "g", 1, "priorityClassName: p9");
+        host_add(h, (struct host_pod_spec){
+                        .name = "a", .group = "g", .priority = 9, .status = nominated });
+        host_step(h);
+        t_ok(t, host_saw(h, "evict default/v0" MARK "podgroup"));
+        t_bool(t, host_saw(h, "pod default/low nominated []"), upstream);
+        host_free(h);
+    }
+}
+
 /* Nothing is patched that is there already, but the pod is deleted. */
 static void test_the_same_condition_is_not_sent_again(struct mst_test *t)
 {
@@ -742,6 +765,7 @@ MST_TEST_MAIN(T(test_the_last_victim_goes_last), T(test_one_victim_is_the_last),
               T(test_the_last_one_fails), T(test_the_last_victim_is_gone),
               T(test_gone_by_the_answer), T(test_a_recreated_victim_stays),
               T(test_lower_nominations_are_cleared), T(test_lower_nominations_of_a_group),
+              T(test_lower_nominations_beside_a_nominated_group),
               T(test_the_same_condition_is_not_sent_again), T(test_leaving_victims_are_left_alone),
               T(test_the_preemptor_goes), T(test_the_last_victim_may_live), T(test_related),
               T(test_sync_evicts_within_the_attempt), T(test_sync_holds_nobody),
