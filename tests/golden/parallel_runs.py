@@ -114,6 +114,7 @@ class Runs(unittest.TestCase):
             os.kill(first, number)
             out, error, code = self.result_of(child)
             self.assertEqual((out, code), ("", 1))
+            error = error.removeprefix("qemu: uncaught target signal 6 (Aborted) - core dumped\n")  # arm64-test
             self.assertRegex(error, rf"\Amuster simulate: run [12] of 8 \(baseline\): .*{words}.*\n\Z")
 
     def test_one_line_shows_the_first_unfinished_run(self):
