@@ -1,4 +1,4 @@
-# The chart rejects unknown or mistyped values. Only `muster config check values.yaml` checks all
+# The chart rejects unknown or mistyped values. `muster doctor -A --config values.yaml` checks
 # their combinations. A changed configuration restarts the pods. Object names are fixed, so a cluster
 # can have one release, and not both a release and an overlay.
 

@@ -3,8 +3,8 @@
 _muster() {
     local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD-1]}
     local command= words i
-    local names=' jobs explain top history ui simulate forecast preflight config doctor status snapshot scheduler version completion help '
-    local before_value=' = --namespace -n --team --user -u --state --node --selector -l --interval --output -o --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --profile --feature-gates --seed --verbosity -v --log-format --by --sort-by -s --since -S --until -E --trace --user-label --trace-column --trace-format --port --refresh --max-attempts --deletions --record --replay --size-for --compare --reruns --movable --move-cost --checkpoint-interval --secure-port --bind-address --to --scheduler-name --identity --write-config-to --master --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --logging-format --kube-api-content-type --vmodule --log-flush-frequency --http2-max-streams-per-connection --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version '
+    local names=' jobs explain history top ui doctor simulate preflight scheduler config forecast status snapshot version completion help '
+    local before_value=' = --namespace -n --team --user -u --state --node --selector -l --interval --output -o --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --profile --feature-gates --seed --verbosity -v --log-format -s --since -S --until -E --by --trace --user-label --trace-column --trace-format --sort-by --port --refresh --max-attempts --deletions --record --replay --size-for --compare --reruns --movable --move-cost --checkpoint-interval --to --scheduler-name --identity --write-config-to --master --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --logging-format --kube-api-content-type --vmodule --log-flush-frequency --http2-max-streams-per-connection --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version '
     local before_file=' --filename -f --kubeconfig --queues --config --trace --record --replay --write-config-to --cert-dir --tls-cert-file --tls-private-key-file --client-ca-file --authentication-kubeconfig --authorization-kubeconfig --requestheader-client-ca-file '
     for ((i = 1; i < COMP_CWORD; i++)); do
         [[ $before_value == *" ${COMP_WORDS[i-1]} "* ]] && continue
@@ -51,7 +51,7 @@ _muster() {
         return
         ;;
     jobs:--output | jobs:-o)
-        COMPREPLY=($(compgen -W "table wide json name" -- "$cur"))
+        COMPREPLY=($(compgen -W "table wide json yaml name" -- "$cur"))
         return
         ;;
     jobs:--filename | jobs:-f)
@@ -171,7 +171,71 @@ _muster() {
         return
         ;;
     explain:--output | explain:-o)
-        COMPREPLY=($(compgen -W "text table wide json" -- "$cur"))
+        COMPREPLY=($(compgen -W "table wide json yaml text" -- "$cur"))
+        return
+        ;;
+    history:--namespace | history:-n)
+        COMPREPLY=()
+        return
+        ;;
+    history:--user | history:-u)
+        COMPREPLY=()
+        return
+        ;;
+    history:--team)
+        COMPREPLY=()
+        return
+        ;;
+    history:--state | history:-s)
+        COMPREPLY=($(compgen -P "${cur%"${cur##*,}"}" -W "completed failed cancelled timeout outofmemory nodelost evicted requeued unfinished running preempted out_of_memory node_fail" -- "${cur##*,}"))
+        return
+        ;;
+    history:--since | history:-S)
+        COMPREPLY=()
+        return
+        ;;
+    history:--until | history:-E)
+        COMPREPLY=()
+        return
+        ;;
+    history:--by)
+        COMPREPLY=($(compgen -P "${cur%"${cur##*,}"}" -W "user team month model" -- "${cur##*,}"))
+        return
+        ;;
+    history:--output | history:-o)
+        COMPREPLY=($(compgen -W "table wide json yaml csv name html" -- "$cur"))
+        return
+        ;;
+    history:--trace | history:-f)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    history:--queues)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    history:--user-label)
+        COMPREPLY=()
+        return
+        ;;
+    history:--scheduler-namespace)
+        COMPREPLY=()
+        return
+        ;;
+    history:--trace-column)
+        COMPREPLY=()
+        return
+        ;;
+    history:--trace-format)
+        COMPREPLY=($(compgen -W "day-first month-first decimal-point decimal-comma" -- "$cur"))
+        return
+        ;;
+    history:--kubeconfig)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    history:--context)
+        COMPREPLY=()
         return
         ;;
     top:--by)
@@ -224,70 +288,6 @@ _muster() {
         ;;
     top:--output | top:-o)
         COMPREPLY=($(compgen -W "table wide json yaml" -- "$cur"))
-        return
-        ;;
-    history:--namespace | history:-n)
-        COMPREPLY=()
-        return
-        ;;
-    history:--user | history:-u)
-        COMPREPLY=()
-        return
-        ;;
-    history:--team)
-        COMPREPLY=()
-        return
-        ;;
-    history:--state | history:-s)
-        COMPREPLY=($(compgen -P "${cur%"${cur##*,}"}" -W "completed failed cancelled timeout outofmemory nodelost evicted requeued unfinished running preempted out_of_memory node_fail" -- "${cur##*,}"))
-        return
-        ;;
-    history:--since | history:-S)
-        COMPREPLY=()
-        return
-        ;;
-    history:--until | history:-E)
-        COMPREPLY=()
-        return
-        ;;
-    history:--by)
-        COMPREPLY=($(compgen -P "${cur%"${cur##*,}"}" -W "user team month model" -- "${cur##*,}"))
-        return
-        ;;
-    history:--output | history:-o)
-        COMPREPLY=($(compgen -W "table wide json csv name html" -- "$cur"))
-        return
-        ;;
-    history:--trace | history:-f)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    history:--queues)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    history:--user-label)
-        COMPREPLY=()
-        return
-        ;;
-    history:--scheduler-namespace)
-        COMPREPLY=()
-        return
-        ;;
-    history:--trace-column)
-        COMPREPLY=()
-        return
-        ;;
-    history:--trace-format)
-        COMPREPLY=($(compgen -W "day-first month-first decimal-point decimal-comma" -- "$cur"))
-        return
-        ;;
-    history:--kubeconfig)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    history:--context)
-        COMPREPLY=()
         return
         ;;
     ui:--filename | ui:-f)
@@ -352,6 +352,70 @@ _muster() {
         ;;
     ui:--refresh)
         COMPREPLY=()
+        return
+        ;;
+    doctor:--filename | doctor:-f)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    doctor:--nodes)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--kubeconfig)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    doctor:--context)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--queues)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    doctor:--scheduler-namespace)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--pool-label)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--reclaim)
+        COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
+        return
+        ;;
+    doctor:--config)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    doctor:--profile)
+        COMPREPLY=($(compgen -W "muster upstream" -- "$cur"))
+        return
+        ;;
+    doctor:--feature-gates)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--seed)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--verbosity | doctor:-v)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--log-format)
+        COMPREPLY=($(compgen -W "text json" -- "$cur"))
+        return
+        ;;
+    doctor:--namespace | doctor:-n)
+        COMPREPLY=()
+        return
+        ;;
+    doctor:--output | doctor:-o)
+        COMPREPLY=($(compgen -W "table wide json yaml" -- "$cur"))
         return
         ;;
     simulate:--filename | simulate:-f)
@@ -470,86 +534,6 @@ _muster() {
         COMPREPLY=($(compgen -W "day-first month-first decimal-point decimal-comma" -- "$cur"))
         return
         ;;
-    forecast:--filename | forecast:-f)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    forecast:--nodes)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--kubeconfig)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    forecast:--context)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--queues)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    forecast:--scheduler-namespace)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--pool-label)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--reclaim)
-        COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
-        return
-        ;;
-    forecast:--config)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    forecast:--profile)
-        COMPREPLY=($(compgen -W "muster upstream" -- "$cur"))
-        return
-        ;;
-    forecast:--feature-gates)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--seed)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--verbosity | forecast:-v)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--log-format)
-        COMPREPLY=($(compgen -W "text json" -- "$cur"))
-        return
-        ;;
-    forecast:--namespace | forecast:-n)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--until)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--interval)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--secure-port)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--bind-address)
-        COMPREPLY=()
-        return
-        ;;
-    forecast:--output | forecast:-o)
-        COMPREPLY=($(compgen -W "table wide json" -- "$cur"))
-        return
-        ;;
     preflight:--to)
         COMPREPLY=()
         return
@@ -579,151 +563,7 @@ _muster() {
         return
         ;;
     preflight:--output | preflight:-o)
-        COMPREPLY=($(compgen -W "table json" -- "$cur"))
-        return
-        ;;
-    config:--config)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    config:--profile)
-        COMPREPLY=($(compgen -W "muster upstream" -- "$cur"))
-        return
-        ;;
-    config:--feature-gates)
-        COMPREPLY=()
-        return
-        ;;
-    config:--output | config:-o)
-        COMPREPLY=($(compgen -W "text json yaml table" -- "$cur"))
-        return
-        ;;
-    config:check)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    doctor:--filename | doctor:-f)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    doctor:--nodes)
-        COMPREPLY=()
-        return
-        ;;
-    doctor:--kubeconfig)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    doctor:--context)
-        COMPREPLY=()
-        return
-        ;;
-    doctor:--queues)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    doctor:--scheduler-namespace)
-        COMPREPLY=()
-        return
-        ;;
-    doctor:--pool-label)
-        COMPREPLY=()
-        return
-        ;;
-    doctor:--reclaim)
-        COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
-        return
-        ;;
-    doctor:--config)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    doctor:--profile)
-        COMPREPLY=($(compgen -W "muster upstream" -- "$cur"))
-        return
-        ;;
-    doctor:--feature-gates)
-        COMPREPLY=()
-        return
-        ;;
-    doctor:--seed)
-        COMPREPLY=()
-        return
-        ;;
-    doctor:--verbosity | doctor:-v)
-        COMPREPLY=()
-        return
-        ;;
-    doctor:--log-format)
-        COMPREPLY=($(compgen -W "text json" -- "$cur"))
-        return
-        ;;
-    doctor:--namespace | doctor:-n)
-        COMPREPLY=()
-        return
-        ;;
-    doctor:--output | doctor:-o)
-        COMPREPLY=($(compgen -W "table wide json" -- "$cur"))
-        return
-        ;;
-    status:--namespace | status:-n)
-        COMPREPLY=()
-        return
-        ;;
-    status:--filename | status:-f)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    status:--nodes)
-        COMPREPLY=()
-        return
-        ;;
-    status:--kubeconfig)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    status:--context)
-        COMPREPLY=()
-        return
-        ;;
-    status:--queues)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    status:--scheduler-namespace)
-        COMPREPLY=()
-        return
-        ;;
-    status:--pool-label)
-        COMPREPLY=()
-        return
-        ;;
-    status:--reclaim)
-        COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
-        return
-        ;;
-    status:--config)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    status:--interval)
-        COMPREPLY=()
-        return
-        ;;
-    status:--output | status:-o)
         COMPREPLY=($(compgen -W "table wide json yaml" -- "$cur"))
-        return
-        ;;
-    snapshot:--kubeconfig)
-        COMPREPLY=($(compgen -f -- "$cur"))
-        return
-        ;;
-    snapshot:--context)
-        COMPREPLY=()
-        return
-        ;;
-    snapshot:--output | snapshot:-o)
-        COMPREPLY=($(compgen -W "yaml json" -- "$cur"))
         return
         ;;
     scheduler:--config)
@@ -926,24 +766,184 @@ _muster() {
         COMPREPLY=()
         return
         ;;
+    config:--config)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    config:--profile)
+        COMPREPLY=($(compgen -W "muster upstream" -- "$cur"))
+        return
+        ;;
+    config:--feature-gates)
+        COMPREPLY=()
+        return
+        ;;
+    config:--output | config:-o)
+        COMPREPLY=($(compgen -W "table wide json yaml text" -- "$cur"))
+        return
+        ;;
+    config:check)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    forecast:--filename | forecast:-f)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    forecast:--nodes)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--kubeconfig)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    forecast:--context)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--queues)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    forecast:--scheduler-namespace)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--pool-label)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--reclaim)
+        COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
+        return
+        ;;
+    forecast:--config)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    forecast:--profile)
+        COMPREPLY=($(compgen -W "muster upstream" -- "$cur"))
+        return
+        ;;
+    forecast:--feature-gates)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--seed)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--verbosity | forecast:-v)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--log-format)
+        COMPREPLY=($(compgen -W "text json" -- "$cur"))
+        return
+        ;;
+    forecast:--namespace | forecast:-n)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--until)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--interval)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--secure-port)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--bind-address)
+        COMPREPLY=()
+        return
+        ;;
+    forecast:--output | forecast:-o)
+        COMPREPLY=($(compgen -W "table wide json yaml" -- "$cur"))
+        return
+        ;;
+    status:--namespace | status:-n)
+        COMPREPLY=()
+        return
+        ;;
+    status:--filename | status:-f)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    status:--nodes)
+        COMPREPLY=()
+        return
+        ;;
+    status:--kubeconfig)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    status:--context)
+        COMPREPLY=()
+        return
+        ;;
+    status:--queues)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    status:--scheduler-namespace)
+        COMPREPLY=()
+        return
+        ;;
+    status:--pool-label)
+        COMPREPLY=()
+        return
+        ;;
+    status:--reclaim)
+        COMPREPLY=($(compgen -W "Never Guarantee Share" -- "$cur"))
+        return
+        ;;
+    status:--config)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    status:--interval)
+        COMPREPLY=()
+        return
+        ;;
+    status:--output | status:-o)
+        COMPREPLY=($(compgen -W "table wide json yaml" -- "$cur"))
+        return
+        ;;
+    snapshot:--kubeconfig)
+        COMPREPLY=($(compgen -f -- "$cur"))
+        return
+        ;;
+    snapshot:--context)
+        COMPREPLY=()
+        return
+        ;;
+    snapshot:--output | snapshot:-o)
+        COMPREPLY=($(compgen -W "yaml json" -- "$cur"))
+        return
+        ;;
     esac
     case $command in
-    jobs) words="--namespace -n --all-namespaces -A --team --user -u --state --node --selector -l --fresh --watch -w --interval --output -o --no-headers --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --help" ;;
-    explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --all-remedies --fresh --output -o --help" ;;
-    top) words="--unavailable --by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o --no-headers nodes users groups namespaces queues jobs --help" ;;
+    jobs) words="--namespace -n --all-namespaces -A --team --user -u --state --node --selector -l --fresh --watch -w --interval --output -o --no-headers --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --config --profile --feature-gates --seed --verbosity -v --log-format --help" ;;
+    explain) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --scores --all-plugins --preemption --all-remedies --fresh --output -o --help" ;;
     history) words="--namespace -n --all-namespaces -A --user -u --team --state -s --since -S --until -E --by --output -o --no-headers --trace -f --queues --user-label --scheduler-namespace --trace-column --trace-format --kubeconfig --context --help" ;;
-    ui) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --shared --help" ;;
-    simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --timing --record --replay --trace --size-for --compare --reruns --all-jobs --movable --move-cost --checkpoint-interval --trace-column --trace-format --help" ;;
-    forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --publish --watch -w --interval --secure-port --bind-address --output -o --help" ;;
+    top) words="--unavailable --by --sort-by --namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --output -o --no-headers nodes users groups namespaces queues --help" ;;
+    ui) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --config --profile --feature-gates --seed --verbosity -v --log-format --port --refresh --shared --help" ;;
+    doctor) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --all-remedies --output -o --help" ;;
+    simulate) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --config --profile --feature-gates --seed --verbosity -v --log-format --until --max-attempts --deletions --output -o --explain --timing --record --replay --trace --size-for --compare --reruns --all-jobs --movable --move-cost --checkpoint-interval --trace-column --trace-format --help" ;;
     preflight) words="--to --scheduler-name --identity --config --filename -f --kubeconfig --context --output -o --help" ;;
+    scheduler) words="--config --write-config-to --kubeconfig --master --profile --dry-run --extenders --record --seed --feature-gates --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-skip-lookup --authentication-tolerate-lookup-failure --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --v -v --logging-format --kube-api-content-type --profiling --contention-profiling --vmodule --log-flush-frequency --http2-max-streams-per-connection --disable-http2-serving --permit-port-sharing --permit-address-sharing --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version --help" ;;
     config) words="--config --profile --feature-gates --output -o check show --help" ;;
-    doctor) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --no-extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --all-remedies --output -o --help" ;;
+    forecast) words="--filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --no-expand --extenders --config --profile --feature-gates --seed --verbosity -v --log-format --namespace -n --all-namespaces -A --until --publish --watch -w --interval --secure-port --bind-address --output -o --help" ;;
     status) words="--namespace -n --all-namespaces -A --filename -f --nodes --kubeconfig --context --queues --scheduler-namespace --pool-label --reclaim --config --watch -w --interval --output -o --help" ;;
     snapshot) words="--kubeconfig --context --output -o --redact --no-messages --help" ;;
-    scheduler) words="--config --write-config-to --kubeconfig --master --profile --dry-run --extenders --record --seed --feature-gates --bind-address --secure-port --cert-dir --tls-cert-file --tls-private-key-file --tls-cipher-suites --tls-min-version --client-ca-file --authentication-kubeconfig --authentication-skip-lookup --authentication-tolerate-lookup-failure --authentication-token-webhook-cache-ttl --authorization-kubeconfig --authorization-always-allow-paths --authorization-webhook-cache-authorized-ttl --authorization-webhook-cache-unauthorized-ttl --requestheader-client-ca-file --requestheader-allowed-names --requestheader-username-headers --requestheader-uid-headers --requestheader-group-headers --requestheader-extra-headers-prefix --leader-elect --leader-elect-lease-duration --leader-elect-renew-deadline --leader-elect-retry-period --leader-elect-resource-lock --leader-elect-resource-name --leader-elect-resource-namespace --kube-api-qps --kube-api-burst --pod-max-in-unschedulable-pods-duration --v -v --logging-format --kube-api-content-type --profiling --contention-profiling --vmodule --log-flush-frequency --http2-max-streams-per-connection --disable-http2-serving --permit-port-sharing --permit-address-sharing --tls-sni-cert-key --show-hidden-metrics-for-version --allow-metric-labels --allow-metric-labels-manifest --disabled-metrics --emulated-version --min-compatibility-version --help" ;;
     version) words="--help" ;;
     completion) words="bash zsh --help" ;;
-    help) words="jobs explain top history ui simulate forecast preflight config doctor status snapshot scheduler version completion help --help" ;;
+    help) words="jobs explain history top ui doctor simulate preflight scheduler config forecast status snapshot version completion help --help" ;;
     esac
     COMPREPLY=($(compgen -W "$words" -- "$cur"))
 }

@@ -21,7 +21,7 @@ from test_queues import LONG_LEASE
 
 Object = dict[str, Any]
 COMMANDS = ("jobs -A -o json", "explain -A", "explain -n pytorch job/torch-elastic", "forecast -A", "history -A",
-            "doctor -A", "status -A -o wide", "top", "top groups -A", "top jobs -A", "top namespaces",
+            "doctor -A", "status -A -o wide", "top", "top groups -A", "top users -A", "top namespaces",
             "snapshot", "snapshot --redact", "preflight")
 WITHOUT_CLUSTER = {"simulate", "config", "version", "completion", "help"}
 # Eight of these hold all the examples, with room for more.

@@ -25,11 +25,9 @@ expect() {
 fits=examples/gang-fits
 
 expect 2 'usage: muster COMMAND'
-expect 0 'commands:' help
-expect 0 'commands:' --help
-expect 0 'everyday commands:' --help
-expect 0 'Start with ' --help
-expect 0 'less common flags:' jobs --help
+expect 0 'every day:' help
+expect 0 'for administrators:' --help
+expect 0 'less common flags:' help jobs
 expect 2 'unknown command "queues"; did you mean muster top queues?' queues
 expect 2 'unknown command "nodes"; did you mean muster top nodes?' nodes -o json
 expect 2 'unknown command "node"; did you mean muster top nodes?' help node

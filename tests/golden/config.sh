@@ -174,8 +174,8 @@ expect 2 'No such file or directory' config check "$work/absent.yaml"
 expect 2 'missing subcommand' config
 expect 2 'invalid argument "chek"; allowed: check, show; did you mean check?' config chek x
 expect 2 'nothing to check' config check
-expect 2 'flag --output: check takes text or json, not yaml' config check - -o yaml
-expect 2 'flag --output: show takes yaml, json or table, not text' config show -o text
+expect 2 'path: parallelism' config check - -o yaml
+expect 0 'PLUGIN' config show -o wide
 expect 2 'flag --config: check takes the file as an argument' config check - --config x
 expect 2 'show takes the file with --config x' config show x
 expect 2 'unexpected argument "b"' config check a b

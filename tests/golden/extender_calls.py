@@ -60,7 +60,7 @@ class Commands(ExtenderCase):
         Path("jobs.csv").write_text("name,submit,duration,gpus\na,0,60,1\n")
         replay = ["simulate", "--trace", "jobs.csv", "--compare", "smallJobsFirst=1h"]
         for words in (["jobs", "-A"], ["explain", "-A"], ["doctor", "-A"], ["forecast", "-A"], ["simulate"], replay,
-                      ["simulate", "--no-extenders"], ["explain", "-A", "--queues", "Volcano"]):
+                      ["explain", "-A", "--queues", "Volcano"]):
             with self.subTest(words):
                 done = run(*words, "-f", "dump", "--config", "config")
                 self.assertIn(done.returncode, (0, 3), done.stderr)
@@ -89,9 +89,8 @@ class Commands(ExtenderCase):
             self.assertEqual("add --config FILE --extenders" in run("explain", "-A", "-f", "dump").stderr, warns)
 
     def test_flags_that_contradict_each_other(self) -> None:
-        for words in ["-f", "dump", "--no-extenders"], ["--replay", "absent"]:
-            done = run("simulate", "--extenders", *words)
-            self.assertEqual((done.returncode, "flag --extenders: " in done.stderr), (2, True), done.stderr)
+        done = run("simulate", "--extenders", "--replay", "absent")
+        self.assertEqual((done.returncode, "flag --extenders: " in done.stderr), (2, True), done.stderr)
 
     def test_a_recording_without_calls_replays(self) -> None:
         """No node has the resource that the extender manages, so `p` starts only if the filters ignore it."""

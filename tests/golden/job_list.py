@@ -238,7 +238,6 @@ class Habits(unittest.TestCase):
             assert all("next" in text and "job/other" not in text for text in answers), answers
         assert list(rows(c, "pod/next-bbbbb")) == ["next"]
         assert "job/notebook" in c.run("status", "notebook") and c.code == 0
-        assert c.run("top", "jobs", "-n", "a") == c.run("jobs", "-n", "a")
 
     def test_wrong_names_get_a_remedy(self):
         for command in "jobs", "status", "forecast", "explain":

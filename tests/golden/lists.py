@@ -275,7 +275,7 @@ def check_kinds(source: dict[str, str]) -> None:
     if len(kinds) != rows_in_table:
         faults.append(f"workload kinds: read {len(kinds)} of the table's {rows_in_table} rows")
 
-    text = subprocess.run([MUSTER, "explain", "--help"], capture_output=True, text=True, check=True).stdout
+    text = subprocess.run([MUSTER, "help", "explain"], capture_output=True, text=True, check=True).stdout
     words = re.findall(r"(?:^|,)\s+(\w+)", text.partition("A workload stands for its pods:")[2].partition(".")[0])
     compare("kinds in the help", {by_short_name.get(word, word) for word in words}, kinds)
 

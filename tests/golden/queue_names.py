@@ -81,7 +81,7 @@ class Namespaces(Case):
             inputs(given)
             done = subprocess.run([MUSTER, "config", "check", "values.yaml"],
                                   capture_output=True, text=True, check=True)
-            self.assertEqual((done.stdout, "muster preflight --config values.yaml" in done.stderr),
+            self.assertEqual((done.stdout, "muster doctor -A --config values.yaml" in done.stderr),
                              ("values.yaml: valid\n", hints))
 
 

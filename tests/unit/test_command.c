@@ -30,7 +30,7 @@ static void test_commands_are_complete(struct mst_test *t)
     }
     t_ok(t, mst_command_find("simulat") == NULL);
     MST_AUTO(mst_buf) overview = { 0 };
-    mst_help_print(NULL, &overview);
+    mst_help_overview(&overview);
     mst_buf_char(&overview, 0);
     for (uint32_t i = 0; i < count; i++)
         t_ok(t, strstr(overview.p, commands[i]->name) != NULL);

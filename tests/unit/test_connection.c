@@ -372,7 +372,7 @@ static void test_connection_in_cluster(struct mst_test *t)
     world_begin(&w);
     const struct mst_connection_options options = { .service_account_dir = w.dir };
     unsetenv("KUBERNETES_SERVICE_HOST");
-    t_int(t, mst_connection_load(&options, &c, &err), MST_EINVAL);
+    t_int(t, mst_connection_load(&options, &c, &err), MST_ENOTFOUND);
     t_ok(t, strstr(err.text, "give --kubeconfig"));
     setenv("KUBERNETES_SERVICE_HOST", "10.0.0.1", 1);
     setenv("KUBERNETES_SERVICE_PORT", "443", 1);

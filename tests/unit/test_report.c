@@ -68,8 +68,6 @@ static void test_report_objects_in_document_order(struct mst_test *t)
 {
     struct reported r;
     MST_AUTO(mst_buf) json = { 0 };
-    MST_AUTO(mst_buf) yaml = { 0 };
-    struct mst_err err;
     report_init(&r, POD("z-first", "", "", "1")
                         POD("dead", "simulate.muster/delete-at: 1s", "", "1") NODE("a-last", "1"));
     mst_report_objects_json(&r.run, &json);
@@ -78,9 +76,6 @@ static void test_report_objects_in_document_order(struct mst_test *t)
     t_ok(t, first && last && first < last);
     t_ok(t, strstr(json.p, "\"dead\"") == NULL);
     t_ok(t, strstr(json.p, "\"nodeName\": \"a-last\"") != NULL);
-    t_int(t, mst_report_objects_yaml(&r.run, &yaml, &err), MST_OK);
-    mst_buf_char(&yaml, 0);
-    t_ok(t, strstr(yaml.p, "nodeName: a-last") != NULL);
     report_done(&r);
 }
 

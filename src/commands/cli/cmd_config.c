@@ -115,18 +115,12 @@ static void diags_json(const struct job *job, struct mst_buf *out)
     mst_buf_char(out, '\n');
 }
 
-static bool names_parts_of_a_cluster(struct job *job)
-{
-    const struct mst_value *values = mst_chart_values(mst_buf_span(&job->text), &job->arena);
-    const struct mst_value *list = mst_value_at(values, "queues.list");
-    return list && list->n;
-}
-
-static int check(struct job *job, const char *output)
+static int check(struct job *job)
 {
     read_all(job);
     const uint32_t errors = job->diags.error_count;
-    if (strcmp(output, "json") == 0) {
+    const bool json = mst_wants_json(job->args);
+    if (json) {
         diags_json(job, &job->out);
     } else {
         mst_diags_show(&job->diags);
@@ -135,10 +129,12 @@ static int check(struct job *job, const char *output)
         else
             mst_buf_printf(&job->out, "%s: valid\n", job->path);
     }
-    const int code = mst_print(&job->out);
-    if (!errors && strcmp(output, "json") != 0 && names_parts_of_a_cluster(job))
-        mst_print_error("To compare the queues' namespaces and pools with your cluster, run: "
-                        "muster preflight --config %s\n",
+    const int code = mst_print_answer(job->args, &job->out, nullptr);
+    const struct mst_value *values = mst_chart_values(mst_buf_span(&job->text), &job->arena);
+    const bool schedules = mst_value_at(values, "queues") || mst_value_at(values, "scheduling");
+    if (!errors && !json && schedules)
+        mst_print_error("To see what these settings would do to your cluster's jobs, run: "
+                        "muster doctor -A --config %s\n",
                         job->path);
     return code ? code : errors ? MST_EXIT_BAD_INPUT : MST_EXIT_OK;
 }
@@ -225,15 +221,16 @@ static void show_table(struct job *job)
     }
 }
 
-static int show(struct job *job, const char *output)
+static int show(struct job *job)
 {
+    const char *output = mst_args_text(job->args, "output", "yaml");
     struct mst_err err;
     read_all(job);
     const uint32_t errors = job->diags.error_count;
     mst_diags_show(&job->diags);
     if (errors)
         return MST_EXIT_BAD_INPUT;
-    if (strcmp(output, "table") == 0) {
+    if (mst_is_alternative("table|wide|text", output)) {
         show_table(job);
     } else if (strcmp(output, "json") == 0) {
         show_json(job);
@@ -250,14 +247,8 @@ static int run(const struct mst_args *args)
 {
     const char *file = args->words.n > 1 ? args->words.v[1] : NULL;
     const bool checks = args->words.n && strcmp(args->words.v[0], "check") == 0;
-    const char *allowed = checks ? "text|json" : "yaml|json|table";
-    const char *output = mst_args_text(args, "output", checks ? "text" : "yaml");
     if (!args->words.n)
         return mst_usage_error(args->command, "missing subcommand; allowed: check, show");
-    if (!mst_is_alternative(allowed, output))
-        return mst_usage_error(args->command, "flag --output: %s takes %s, not %s",
-                               args->words.v[0], checks ? "text or json" : "yaml, json or table",
-                               output);
     if (checks && mst_args_has(args, "config"))
         return mst_usage_error(args->command, "flag --config: check takes the file as an argument");
     if (checks && !file)
@@ -270,7 +261,7 @@ static int run(const struct mst_args *args)
         .checks = checks,
         .path = checks ? file : mst_args_text(args, "config", NULL),
     };
-    const int code = checks ? check(&job, output) : show(&job, output);
+    const int code = checks ? check(&job) : show(&job);
     job_done(&job);
     return code;
 }
@@ -279,7 +270,7 @@ static const struct mst_flag flags[] = {
     { .name = "config",
       .arg = "FILE",
       .file = true,
-      .help = "show: the KubeSchedulerConfiguration, - for standard input\n"
+      .help = "the file to show, or - for standard input\n"
               "(default: the built-in configuration)" },
     { .name = "profile",
       .arg = "NAME",
@@ -292,21 +283,22 @@ static const struct mst_flag flags[] = {
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
-      .values = "text|json|yaml|table",
-      .help = "check: text (default) or json, a list of errors and warnings;\n"
-              "show: yaml (default), json, or table, a row per plugin" },
+      .values = MST_FORMATS "|text",
+      .help = "check: table (default), or as json or yaml a list of errors and warnings;\n"
+              "show: yaml (default), json, or table, a row per plugin; wide and text mean table" },
 };
 
 const struct mst_command mst_command_config = {
     .name = "config",
-    .summary = "validate a KubeSchedulerConfiguration, or print it with defaults",
+    .summary = "validate or print a configuration file, without a cluster",
     .usage = "check FILE|- [flags]\n       muster config show [--config FILE|-] [flags]",
     .about =
         "check validates a KubeSchedulerConfiguration and the feature gates. It reports all\n"
         "errors at once, with file, line, column and kube-scheduler's message.\n"
         "It also checks the scheduling settings in the chart's values.yaml, and team queues:\n"
         "a queues.yaml, or manifests with the ConfigMap muster-queues\n"
-        "or with the Queues of Volcano or KAI.\n"
+        "or with the Queues of Volcano or KAI. It needs no cluster, so it suits CI. Before you\n"
+        "change a cluster's settings, run muster doctor -A --config FILE, which includes it.\n"
         "\n"
         "show prints the effective configuration: the defaults, the plugins of each extension\n"
         "point, and their args. The output is an equivalent configuration under the same\n"
@@ -319,10 +311,11 @@ const struct mst_command mst_command_config = {
     .positional_max = 2,
     .words = "check|show",
     .file_after = "check",
-    .examples = "  muster config check scheduler.yaml\n"
+    .examples = "  muster config check values.yaml             # the chart's values\n"
+                "  muster config check scheduler.yaml          # a KubeSchedulerConfiguration\n"
+                "  muster config show --config scheduler.yaml  # with all defaults\n"
+                "  muster config show -o table                 # the default plugins\n"
                 "  muster config check scheduler.yaml --profile upstream -o json\n"
-                "  muster config check examples/queues/queues.yaml\n"
-                "  muster config show --config scheduler.yaml\n"
-                "  muster config show -o table\n",
+                "  muster config check examples/queues/queues.yaml\n",
     .run = run,
 };

@@ -51,7 +51,7 @@ static int examine(struct mst_setup *setup, struct mst_run *run, const struct ms
     options.lists_all = strcmp(mst_args_text(args, "output", "table"), "table") != 0;
     if (args->words.n && !read_name(args, &findings.arena, &options))
         return MST_EXIT_BAD_INPUT;
-    const bool json = strcmp(mst_args_text(args, "output", "table"), "json") == 0;
+    const bool json = mst_wants_json(args);
     options.on_unschedulable = json ? NULL : print_blockers;
     options.all_remedies = mst_args_has(args, "all-remedies");
     options.configured = setup->configured;
@@ -84,7 +84,7 @@ static int examine(struct mst_setup *setup, struct mst_run *run, const struct ms
         mst_findings_json(&findings, &out);
     else
         mst_findings_print(&findings, mst_colours_wanted(), &out);
-    const int code = ferror(stdout) ? MST_EXIT_FAILED : mst_print(&out);
+    const int code = ferror(stdout) ? MST_EXIT_FAILED : mst_print_answer(args, &out, nullptr);
     return code ? code : findings.count[MST_FINDING_BLOCKER] ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
 
@@ -127,14 +127,14 @@ static const struct mst_flag flags[] = {
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
-      .values = "table|wide|json",
-      .help = "output format (default table); wide and json list each waiting job,\n"
+      .values = MST_FORMATS,
+      .help = "output format (default table); the others list each waiting job,\n"
               "each group and each of equal pods" },
 };
 
 const struct mst_command mst_command_doctor = {
     .name = "doctor",
-    .summary = "find mistakes in the groups and pods of a cluster or of manifests",
+    .summary = "find mistakes in a cluster, in manifests or in new settings",
     .usage = "[NAME|job/NAME] [-n NAMESPACE|-A] [-f FILE|DIR|- ...] [flags]",
     .about =
         "Lists problems, worst first and each with a remedy: missing or misspelt groups, mixed\n"
@@ -144,16 +144,22 @@ const struct mst_command mst_command_doctor = {
         "labels without effect. NAME selects one group, pod or workload. Manifests need no\n"
         "nodes, so the command can lint them in CI. Nothing is written to the cluster.\n"
         "\n"
+        "With -A --config it is the check before a change of settings: it validates the file,\n"
+        "and reports names that the cluster lacks, guarantees that exceed it, and the jobs that\n"
+        "the settings would stop or evict. Read the warnings too, which leave the exit code 0.\n"
+        "\n"
         "Exit code 0: no blocker. 3: at least one. 2: invalid input. 1: the cluster is\n"
         "unreachable or denies access.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .local_times = true,
-    .everyday = "namespace|all-namespaces|filename|output|context",
+    .everyday = "namespace|all-namespaces|config|filename|nodes|output|context",
     .positional_max = 1,
     .names_job = true,
-    .examples = "  muster doctor -A\n"
-                "  muster doctor train -n team-a\n"
+    .examples = "  muster doctor -A                       # the whole cluster\n"
+                "  muster doctor train -n team-a          # one job\n"
+                "  muster doctor -f job.yaml              # manifests, which need no nodes\n"
+                "  muster doctor -A --config values.yaml  # new settings, before you apply them\n"
                 "  muster doctor -f manifests/ -o json\n",
     .plugin = true,
     .run = run_doctor,

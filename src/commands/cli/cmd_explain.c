@@ -145,8 +145,7 @@ static int run(const struct mst_args *args)
     struct mst_explaining x = { .args = args,
                                 .colours = mst_colours_wanted(),
                                 .wide = strcmp(mst_args_text(args, "output", "text"), "wide") == 0,
-                                .json =
-                                    strcmp(mst_args_text(args, "output", "text"), "json") == 0 };
+                                .json = mst_wants_json(args) };
     x.how = (struct mst_job_printing){
         .scenario = &x.setup.scenario, .colours = x.colours, .wide = x.wide, .brief = !x.wide
     };
@@ -177,8 +176,8 @@ static const struct mst_flag flags[] = {
     { .name = "all-plugins",
       .help = "with --scores: every plugin that rejects a node, not only the first" },
     { .name = "preemption",
-      .help = "the victims that each pending pod or group would need, without scheduling\n"
-              "anything first" },
+      .help = "list the victims that each pending pod or group would need;\n"
+              "nothing is scheduled first" },
     { .name = "all-remedies",
       .help = "search for the remedies of every pending job, however long that takes" },
     { .name = "fresh",
@@ -187,14 +186,14 @@ static const struct mst_flag flags[] = {
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
-      .values = "text|table|wide|json",
-      .help = "output format (default text, also called table); wide has every detail\n"
-              "and every pod, and json is one line per object" },
+      .values = MST_FORMATS "|text",
+      .help = "output format (default table, also called text); wide has every detail and\n"
+              "every pod; json is one line per object, and yaml one document" },
 };
 
 const struct mst_command mst_command_explain = {
     .name = "explain",
-    .summary = "why a job waits and what would help, or what can evict it",
+    .summary = "say why a job waits and what would help, or what can evict it",
     .usage = "[-f FILE|DIR|- ...] [NAME|job/NAME|pod/NAME|podgroup/NAME|cpg/NAME] [flags]",
     .about =
         "Prints the cause, the expected start (see muster forecast) and up to three remedies,\n"
@@ -222,15 +221,16 @@ const struct mst_command mst_command_explain = {
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .local_times = true,
-    .everyday = "namespace|all-namespaces|output|filename|context",
+    .everyday = "namespace|all-namespaces|output|preemption|filename|nodes|context",
     .positional_max = 1,
     .names_job = true,
-    .examples = "  muster explain podgroup/train -n team-a\n"
-                "  muster explain job/train\n"
+    .examples = "  muster explain train                                   # one job\n"
+                "  muster explain -A                                      # all that wait\n"
+                "  muster explain train --preemption                      # whom it would evict\n"
+                "  muster explain -f job.yaml --nodes 4:nvidia.com/gpu=8  # as if just submitted\n"
+                "  muster explain podgroup/train -n team-a\n"
                 "  muster explain podgroup.scheduling.volcano.sh/train\n"
-                "  muster explain -A\n"
                 "  muster explain --context prod -f more-nodes.yaml podgroup/train\n"
-                "  muster explain -f examples/gang-too-big\n"
                 "  muster explain -f snapshot.yaml podgroup/train\n"
                 "  muster explain -f snapshot.yaml pod/team-a/web-0 --scores\n"
                 "  muster explain -f examples/preemption --preemption\n",

@@ -5,16 +5,12 @@
 
 /* ---- the overview ---- */
 
-#define EXIT_CODES                                                                                 \
-    "exit codes: 0 success; 1 runtime error; 2 bad input; 3 pods stay unschedulable\n"
-
-typedef enum { EVERY_DAY, BEFORE_A_CHANGE, WHEN_BROKEN, OTHER } command_group;
+typedef enum { EVERY_DAY, BEFORE_A_CHANGE, ADMINISTRATION, OTHER } command_group;
 
 static const char *const HEADINGS[] = {
-    [EVERY_DAY] = "everyday commands",
+    [EVERY_DAY] = "every day",
     [BEFORE_A_CHANGE] = "before a change",
-    [WHEN_BROKEN] = "when something is wrong",
-    [OTHER] = "other commands",
+    [ADMINISTRATION] = "for administrators",
 };
 
 static const struct {
@@ -28,45 +24,61 @@ static const struct {
 
 static void print_groups(bool for_plugin, struct mst_buf *out)
 {
-    for (command_group group = EVERY_DAY; group <= OTHER; group++) {
-        mst_buf_printf(out, "\n%s:\n", HEADINGS[group]);
+    for (command_group group = EVERY_DAY; group < OTHER; group++) {
+        mst_buf_printf(out, "%s:\n", HEADINGS[group]);
         for (size_t i = 0; i < MST_COUNT(ENTRIES); i++) {
             const struct mst_command *command = ENTRIES[i].command;
             if (ENTRIES[i].group == group && (command->plugin || !for_plugin))
-                mst_buf_printf(out, "  %-12s %s\n", command->name, command->summary);
+                mst_buf_printf(out, "  %-11s %s\n", command->name, command->summary);
         }
     }
+    const char *separator = "also:";
+    for (size_t i = 0; i < MST_COUNT(ENTRIES); i++) {
+        if (ENTRIES[i].group != OTHER || (for_plugin && !ENTRIES[i].command->plugin))
+            continue;
+        mst_buf_printf(out, "%s %s", separator, ENTRIES[i].command->name);
+        separator = ",";
+    }
+    mst_buf_text(out, " COMMAND (all flags)\n");
 }
+
+#define EXIT_CODES                                                                                 \
+    "Exit codes: 0 success, 1 failure, 2 bad input, 3 a job cannot start or a check has a "        \
+    "blocker.\n"
 
 void mst_help_plugin(struct mst_buf *out)
 {
     mst_buf_text(out, "muster shows a cluster's jobs, and explains why they wait.\n"
                       "\n"
-                      "usage: kubectl muster COMMAND [FLAG...]\n"
+                      "usage: kubectl muster COMMAND [flags]\n"
                       "\n"
-                      "Start with `kubectl muster jobs`, then ask `kubectl muster explain JOB`.\n");
+                      "  kubectl muster jobs            # What runs, and what waits?\n"
+                      "  kubectl muster explain train   # Why does this job wait?\n"
+                      "\n");
     print_groups(true, out);
-    mst_buf_text(
-        out,
-        "\n"
-        "`kubectl muster COMMAND --help` describes one of them. They read the cluster of the\n"
-        "kubeconfig; -f FILE adds manifests for a what-if analysis. `muster` has more commands.\n"
-        "\n" EXIT_CODES);
+    mst_buf_text(out, "\n"
+                      "-f FILE adds manifests to the cluster, as if just submitted. `muster` has "
+                      "more commands.\n" EXIT_CODES);
 }
 
-static void print_overview(struct mst_buf *out)
+void mst_help_overview(struct mst_buf *out)
 {
-    mst_buf_text(out, "muster is a gang scheduler for Kubernetes.\n"
-                      "\n"
-                      "usage: muster COMMAND [FLAG...]\n"
-                      "\n"
-                      "Start with `muster jobs`, then ask `muster explain JOB`.\n"
-                      "Without a cluster, start with `muster simulate --help`.\n");
+    mst_buf_text(
+        out,
+        "muster is a gang scheduler for Kubernetes.\n"
+        "\n"
+        "usage: muster COMMAND [flags]\n"
+        "\n"
+        "  muster jobs                                             # What runs, and what waits?\n"
+        "  muster explain train                                    # Why does this job wait?\n"
+        "  muster simulate -f job.yaml --nodes 4:nvidia.com/gpu=8  # Would it fit? (no cluster)\n"
+        "  muster doctor -A --config values.yaml                   # What would these settings "
+        "do?\n"
+        "\n");
     print_groups(false, out);
     mst_buf_text(out, "\n"
-                      "`muster help COMMAND` or `muster COMMAND --help` describes one of them.\n"
-                      "Times are in UTC unless TZ is set, as in `TZ=Asia/Tokyo muster forecast`.\n"
-                      "\n" EXIT_CODES);
+                      "-f FILE reads files instead of the cluster, as if just submitted. Only "
+                      "simulate lets time pass.\n" EXIT_CODES);
 }
 
 /* Returns what answers the question of another program's command, or NULL. */
@@ -110,6 +122,9 @@ int mst_unknown_command(const char *name)
 
 /* ---- one command ---- */
 
+constexpr int COLUMN = 34; /* where the descriptions of flags begin */
+constexpr int BRIEF_EXAMPLES_MAX = 4;
+
 /* Text with its further lines indented as far as the first. */
 static void print_indented(struct mst_buf *out, const char *text, uint32_t column)
 {
@@ -121,34 +136,60 @@ static void print_indented(struct mst_buf *out, const char *text, uint32_t colum
     mst_buf_char(out, '\n');
 }
 
-static void print_flag(struct mst_buf *out, const struct mst_flag *flag)
+/* Prints a flag's names and the name of its value, and returns their width. */
+static int print_names(struct mst_buf *out, const struct mst_flag *flag, const char *value)
 {
-    enum { COLUMN = 34 };
-    size_t begin = out->n;
+    const size_t begin = out->n;
     if (flag->letter)
         mst_buf_printf(out, "  -%c, --%s", flag->letter, flag->name);
     else
         mst_buf_printf(out, "      --%s", flag->name);
-    if (flag->arg)
-        mst_buf_printf(out, " %s", flag->values && !flag->list ? flag->values : flag->arg);
+    if (value)
+        mst_buf_printf(out, " %s", value);
     else if (flag->boolean)
         mst_buf_text(out, "[=true|false]");
-    if (out->n - begin + 2 > COLUMN)
+    return (int)(out->n - begin);
+}
+
+static void print_flag(struct mst_buf *out, const struct mst_flag *flag)
+{
+    const int width =
+        print_names(out, flag, flag->values && !flag->list ? flag->values : flag->arg);
+    if (width + 2 > COLUMN)
         mst_buf_printf(out, "\n%*s", COLUMN, "");
     else
-        mst_buf_printf(out, "%*s", (int)(COLUMN - (out->n - begin)), "");
+        mst_buf_printf(out, "%*s", COLUMN - width, "");
     print_indented(out, flag->help, COLUMN);
+}
+
+static void print_flag_briefly(struct mst_buf *out, const struct mst_flag *flag)
+{
+    const int width = print_names(out, flag, flag->arg);
+    mst_buf_printf(out, "%*s", MST_MAX(COLUMN - width, 2), "");
+    if (flag->values && !flag->list)
+        mst_buf_printf(out, "%s\n", flag->values);
+    else
+        mst_buf_printf(out, "%.*s\n", (int)strcspn(flag->help, ";\n"), flag->help);
+}
+
+static void print_everyday_flags(const struct mst_command *command,
+                                 void (*print)(struct mst_buf *, const struct mst_flag *),
+                                 struct mst_buf *out)
+{
+    struct mst_str name;
+    for (const char *at = command->everyday; mst_next_alternative(&at, &name);)
+        for (uint32_t i = 0; i < command->flag_count; i++)
+            if (mst_str_is(name, command->flags[i].name))
+                print(out, &command->flags[i]);
 }
 
 static void print_flags(const struct mst_command *command, struct mst_buf *out)
 {
-    static const struct mst_flag help = { .name = "help", .letter = 'h', .help = "show this help" };
-    struct mst_str name;
+    static const struct mst_flag help = { .name = "help",
+                                          .letter = 'h',
+                                          .help = "show a short help" };
     mst_buf_text(out, "\nflags:\n");
-    for (const char *at = command->everyday; mst_next_alternative(&at, &name);)
-        for (uint32_t i = 0; i < command->flag_count; i++)
-            if (mst_str_is(name, command->flags[i].name))
-                print_flag(out, &command->flags[i]);
+    print_everyday_flags(command, print_flag, out);
     if (command->everyday)
         mst_buf_text(out, "\nless common flags:\n");
     for (uint32_t i = 0; i < command->flag_count; i++)
@@ -157,31 +198,50 @@ static void print_flags(const struct mst_command *command, struct mst_buf *out)
     print_flag(out, &help);
 }
 
+static void print_usage(const struct mst_command *command, struct mst_buf *out)
+{
+    mst_buf_printf(out, "muster %s - %s\n\nusage: muster %s%s%s\n", command->name, command->summary,
+                   command->name, *command->usage ? " " : "", command->usage);
+}
+
+void mst_help_brief(const struct mst_command *command, struct mst_buf *out)
+{
+    const char *end = command->examples;
+    for (int i = 0; i < BRIEF_EXAMPLES_MAX && *end; i++)
+        end = strchr(end, '\n') + 1;
+    print_usage(command, out);
+    mst_buf_printf(out, "\n%.*s", (int)(end - command->examples), command->examples);
+    if (!command->flag_count)
+        return;
+    mst_buf_char(out, '\n');
+    print_everyday_flags(command, print_flag_briefly, out);
+    if (!command->everyday)
+        for (uint32_t i = 0; i < command->flag_count; i++)
+            print_flag_briefly(out, &command->flags[i]);
+    mst_buf_printf(out, "\n`muster help %s` has the details, the exit codes and all flags.\n",
+                   command->name);
+}
+
 void mst_help_print(const struct mst_command *command, struct mst_buf *out)
 {
-    if (!command) {
-        print_overview(out);
-        return;
-    }
-    mst_buf_printf(out, "muster %s - %s\n\nusage: muster %s %s\n", command->name, command->summary,
-                   command->name, command->usage);
+    print_usage(command, out);
     if (command->about)
         mst_buf_printf(out, "\n%s\n", command->about);
     print_flags(command, out);
-    if (command->examples)
-        mst_buf_printf(out, "\nexamples:\n%s", command->examples);
+    mst_buf_printf(out, "\nexamples:\n%s", command->examples);
 }
 
 static int run(const struct mst_args *args)
 {
     MST_AUTO(mst_buf) out = { 0 };
-    const struct mst_command *command = NULL;
-    if (args->words.n) {
-        command = mst_command_find(args->words.v[0]);
-        if (!command)
-            return mst_unknown_command(args->words.v[0]);
-    }
-    mst_help_print(command, &out);
+    const struct mst_command *command =
+        args->words.n ? mst_command_find(args->words.v[0]) : nullptr;
+    if (command)
+        mst_help_print(command, &out);
+    else if (args->words.n)
+        return mst_unknown_command(args->words.v[0]);
+    else
+        mst_help_overview(&out);
     return mst_print(&out);
 }
 

@@ -196,12 +196,12 @@ static int answer(const struct request *r, const struct mst_accounting *accounti
         return mst_print(&out);
     }
     mst_sheet_format format = MST_SHEET_TABLE;
-    if (strcmp(output, "json") == 0)
+    if (mst_wants_json(args))
         format = MST_SHEET_JSON;
     else if (strcmp(output, "csv") == 0)
         format = MST_SHEET_CSV;
     mst_accounting_print(accounting, format, strcmp(output, "wide") == 0, &out, &notes);
-    return mst_print_table(args, &out, &notes);
+    return mst_print_answer(args, &out, &notes);
 }
 
 static int answer_from_history(const struct request *r, struct mst_accounting_query query,
@@ -319,12 +319,12 @@ static const struct mst_flag flags[] = {
       .values = "completed|failed|cancelled|timeout|outofmemory|nodelost|evicted|requeued|"
                 "unfinished|running|preempted|out_of_memory|node_fail",
       .list = true,
-      .help = "only the jobs with these results, as in failed,timeout,outofmemory" },
+      .help = "only the jobs with these results, as in failed,timeout" },
     { .name = "since",
       .letter = 'S',
       .arg = "TIME",
-      .help = "only what ran from this time on: 2026-03, 2026-03-04, 2026-03-04T09:30,\n"
-              "in the zone that the table shows, or an age such as 30d" },
+      .help = "only what ran from this time on, such as 2026-03 or 30d; also 2026-03-04\n"
+              "or 2026-03-04T09:30, in the zone that the table shows" },
     { .name = "until",
       .letter = 'E',
       .arg = "TIME",
@@ -334,11 +334,12 @@ static const struct mst_flag flags[] = {
       .values = "user|team|month|model",
       .list = true,
       .repeats = true,
-      .help = "print totals instead of jobs, as in month,team; may be given more than once" },
+      .help = "print totals by user, team, month or model, as in month,team; may be given more "
+              "than once" },
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
-      .values = "table|wide|json|csv|name|html",
+      .values = MST_FORMATS "|csv|name|html",
       .help = "output format (default table); wide adds the submission, the end and a task's pod,\n"
               "or to totals the unfinished and lost GPU hours; html is the monthly report" },
     MST_NO_HEADERS_FLAG,
@@ -370,7 +371,7 @@ static const struct mst_flag flags[] = {
 
 const struct mst_command mst_command_history = {
     .name = "history",
-    .summary = "list past and running jobs, and add up GPU hours by user, team or month",
+    .summary = "list past jobs, and add up GPU hours",
     .usage = "[JOB] [-n NAMESPACE|-A] [flags]",
     .about =
         "Prints one row for each job that has run, like Slurm's sacct, or with --by totals, like\n"
@@ -393,11 +394,11 @@ const struct mst_command mst_command_history = {
     .everyday = "namespace|all-namespaces|user|team|state|since|until|by|output|context",
     .positional_max = 1,
     .names_job = true,
-    .examples = "  muster history --since 7d\n"
-                "  muster history --state failed,timeout -o name\n"
-                "  muster history --by user --since 2026-03 --until 2026-04\n"
+    .examples = "  muster history --since 7d                                 # last week's jobs\n"
+                "  muster history --state failed,timeout -o name             # those that failed\n"
+                "  muster history --by user --since 2026-03 --until 2026-04  # GPU hours in March\n"
+                "  muster history --since 2026-01 -o html >report.html       # a report\n"
                 "  muster history -f logs/*.log --by month --by team -o csv\n"
-                "  muster history --since 2026-01 --until 2026-04 -o html >report.html\n"
                 "  muster history --trace examples/trace/sacct.txt\n",
     .plugin = true,
     .run = run,

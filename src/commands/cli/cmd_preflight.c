@@ -13,6 +13,7 @@ struct reading {
     struct mst_preflight *p;
     struct mst_file_reader input;
     struct mst_diags diags;
+    bool has_input; /* as in mst_scenario */
 };
 
 static bool read_more(void *ctx, struct mst_buf *out)
@@ -23,7 +24,8 @@ static bool read_more(void *ctx, struct mst_buf *out)
 
 static bool on_document(void *ctx, const struct mst_document *document)
 {
-    const struct reading *r = ctx;
+    struct reading *r = ctx;
+    r->has_input = true;
     mst_preflight_inspect(r->p, document);
     return true;
 }
@@ -38,14 +40,21 @@ static int read_files(struct mst_preflight *p, const struct mst_args *args)
     for (uint32_t i = 0; i < files.list.n; i++) {
         const struct mst_file *file = &files.list.v[i];
         const struct mst_documents_options options = {
-            .read = read_more, .each = on_document, .ctx = &r, .json = file->json
+            .read = read_more,
+            .each = on_document,
+            .ctx = &r,
+            .json = file->json,
+            .ret_empty_list = &r.has_input,
         };
+        r.has_input |= mst_str_is(file->path, "/dev/null");
         p->file = r.diags.file = file->path;
         if (mst_file_reader_init(&r.input, file, &r.diags))
             mst_documents_read(&options, &r.diags);
         mst_file_reader_done(&r.input);
     }
     p->file = MST_STR_NONE;
+    if (files.list.n && !r.has_input && !r.diags.error_count)
+        mst_diag_add_at(&r.diags, MST_DIAG_ERROR, 0, 0, MST_EMPTY_INPUT);
     const int code = r.diags.error_count ? MST_EXIT_BAD_INPUT : MST_EXIT_OK;
     mst_diags_show(&r.diags);
     mst_diags_done(&r.diags);
@@ -123,11 +132,11 @@ static int report(struct mst_preflight *p, const struct mst_args *args)
 {
     MST_AUTO(mst_buf) out = { 0 };
     mst_preflight_conclude(p);
-    if (strcmp(mst_args_text(args, "output", "table"), "json") == 0)
+    if (mst_wants_json(args))
         mst_findings_json(&p->findings, &out);
     else
         mst_findings_print(&p->findings, mst_colours_wanted(), &out);
-    const int code = mst_print(&out);
+    const int code = mst_print_answer(args, &out, nullptr);
     return code ? code : p->findings.count[MST_FINDING_BLOCKER] ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
 
@@ -179,19 +188,19 @@ static const struct mst_flag flags[] = {
     { .name = "config",
       .arg = "FILE",
       .file = true,
-      .help = "the chart's values, to check their queues before you apply them" },
+      .help = "the chart's values that you are about to install" },
     MST_FILENAME_FLAG,
     MST_LIVE_FLAGS,
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
-      .values = "table|json",
-      .help = "output format (default table)" },
+      .values = MST_FORMATS,
+      .help = "output format (default table); wide is the same" },
 };
 
 const struct mst_command mst_command_preflight = {
     .name = "preflight",
-    .summary = "check a cluster before installing muster or upgrading Kubernetes",
+    .summary = "check a cluster before you install muster or upgrade Kubernetes",
     .usage = "[--to 1.N] [flags]",
     .about = "Checks the server version, the usable forms of gang, muster's RBAC permissions,\n"
              "other schedulers with the same name or nodes, obsolete group objects, removed\n"
@@ -213,8 +222,9 @@ const struct mst_command mst_command_preflight = {
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .everyday = "to|config|output|context",
-    .examples = "  muster preflight\n"
-                "  muster preflight --scheduler-name volcano\n"
+    .examples = "  muster preflight --config values.yaml      # before an installation\n"
+                "  muster preflight --to 1.38                 # before an upgrade of Kubernetes\n"
+                "  muster preflight --scheduler-name volcano  # before a switch from Volcano\n"
                 "  muster preflight --to 1.38 -f /etc/kubernetes/manifests -o json\n",
     .plugin = true,
     .run = run,

@@ -8,26 +8,17 @@
 #include "inspect/status.h"
 #include "inspect/workload_notes.h"
 #include "restart/stored.h"
-#include "view/output.h"
+#include "view/table.h"
 
 static int print(struct mst_status_list *list, const struct mst_args *args, int64_t now_s)
 {
     const char *format = mst_args_text(args, "output", "table");
     MST_AUTO(mst_buf) out = { 0 };
-    MST_AUTO(mst_buf) json = { 0 };
-    struct mst_err err;
-    if (strcmp(format, "json") == 0) {
+    if (mst_wants_json(args))
         mst_status_json(list, now_s, &out);
-    } else if (strcmp(format, "yaml") == 0) {
-        mst_status_json(list, now_s, &json);
-        if (mst_output_yaml(mst_buf_span(&json), &out, &err)) {
-            mst_print_error("muster status: %s\n", err.text);
-            return MST_EXIT_FAILED;
-        }
-    } else {
+    else
         mst_status_print(list, now_s, strcmp(format, "wide") == 0, mst_colours_wanted(), &out);
-    }
-    const int code = mst_print(&out);
+    const int code = mst_print_answer(args, &out, nullptr);
     return code ? code : list->pending ? MST_EXIT_PENDING : MST_EXIT_OK;
 }
 
@@ -107,8 +98,7 @@ static int show_job(struct mst_job_view *view)
 {
     struct mst_status_list list = { .run = &view->run };
     mst_status_collect_facts(&list, &view->diagnosis, &view->scope);
-    if (list.groups.n || list.pending || list.blocked.n ||
-        mst_is_alternative("json|yaml", mst_args_text(view->args, "output", "table")))
+    if (list.groups.n || list.pending || list.blocked.n || mst_wants_json(view->args))
         return show(&list, view->setup, view->args);
     /* No table of status has the running pods without a group. */
     mst_status_done(&list);
@@ -145,14 +135,14 @@ static const struct mst_flag flags[] = {
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
-      .values = "table|wide|json|yaml",
+      .values = MST_FORMATS,
       .help = "output format (default table); wide adds the expected start, priority, workload,\n"
               "nodes, and the topology domains and GPU models that each group spans" },
 };
 
 const struct mst_command mst_command_status = {
     .name = "status",
-    .summary = "show the state of gangs and pending pods",
+    .summary = "show pod groups and their trees",
     .usage = "[JOB] [-n NAMESPACE|-A] [flags]",
     .about =
         "Prints one line per gang or other group of pods, with its member counts and state,\n"
@@ -190,13 +180,13 @@ const struct mst_command mst_command_status = {
     .flags = flags,
     .flag_count = MST_COUNT(flags),
     .local_times = true,
-    .everyday = "namespace|all-namespaces|output|watch|context",
+    .everyday = "namespace|all-namespaces|output|watch|filename|context",
     .positional_max = 1,
     .names_job = true,
-    .examples = "  muster status\n"
-                "  muster status job/train -w\n"
-                "  muster status -A -o wide\n"
-                "  muster status -f snapshot.yaml -o json\n",
+    .examples = "  muster status                           # the groups of your namespace\n"
+                "  muster status job/train -w              # follow one job's groups\n"
+                "  muster status -A -o wide                # with their nodes, racks and models\n"
+                "  muster status -f snapshot.yaml -o json  # from a file\n",
     .plugin = true,
     .run = run,
 };

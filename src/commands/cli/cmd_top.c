@@ -17,33 +17,13 @@
 #include "inspect/workload_notes.h"
 #include "sim/run.h"
 #include "view/held_print.h"
-#include "view/output.h"
 #include "view/queue_print.h"
 #include "view/table.h"
-
-static bool wants_table(const struct mst_args *args)
-{
-    return mst_is_alternative("table|wide", mst_args_text(args, "output", "table"));
-}
-
-/* Prints a table or JSON as it is, or converts the JSON for -o yaml. */
-static int print(const struct mst_buf *answer, const struct mst_args *args)
-{
-    MST_AUTO(mst_buf) yaml = { 0 };
-    struct mst_err err;
-    if (strcmp(mst_args_text(args, "output", "table"), "yaml") != 0)
-        return mst_print_table(args, answer, NULL);
-    if (mst_output_yaml(mst_buf_span(answer), &yaml, &err)) {
-        mst_print_error("muster top: %s\n", err.text);
-        return MST_EXIT_FAILED;
-    }
-    return mst_print(&yaml);
-}
 
 static int print_rows(struct mst_top *top, const struct mst_args *args)
 {
     MST_AUTO(mst_buf) out = { 0 };
-    if (wants_table(args)) {
+    if (!mst_wants_json(args)) {
         top->only_rows = mst_args_has(args, "no-headers");
         mst_top_print(top, mst_colours_wanted(), &out);
         if (!top->only_rows)
@@ -51,14 +31,14 @@ static int print_rows(struct mst_top *top, const struct mst_args *args)
     } else {
         mst_top_json(top, &out);
     }
-    return print(&out, args);
+    return mst_print_answer(args, &out, nullptr);
 }
 
 static int print_queues(const struct mst_queues_view *view, const struct mst_args *args)
 {
     const bool wide = strcmp(mst_args_text(args, "output", "table"), "wide") == 0;
     MST_AUTO(mst_buf) out = { 0 };
-    if (wants_table(args)) {
+    if (!mst_wants_json(args)) {
         const struct mst_queues_printing how = { mst_colours_wanted(), wide,
                                                  .only_rows = mst_args_has(args, "no-headers") };
         mst_queues_print(view, how, &out);
@@ -66,7 +46,7 @@ static int print_queues(const struct mst_queues_view *view, const struct mst_arg
         mst_queues_json(view, &(struct mst_json_writer){ .out = &out, .indent = 2 });
         mst_buf_char(&out, '\n');
     }
-    return print(&out, args);
+    return mst_print_answer(args, &out, nullptr);
 }
 
 static mst_strs teams_in(struct mst_engine *engine, struct mst_str ns, struct mst_arena *arena)
@@ -217,34 +197,14 @@ static int show(struct mst_setup *setup, struct mst_run *run, const struct mst_a
     return code;
 }
 
-/* Hands the flags to `muster jobs`, which refuses those that it lacks. */
-static int show_jobs(const struct mst_args *args)
-{
-    MST_AUTO(mst_arena) arena = { 0 };
-    MST_AUTO(mst_buf) errors = { 0 };
-    struct mst_args passed = { .plugin = args->plugin };
-    char **words = MST_NEW_N(&arena, char *, args->given.n + 1);
-    for (uint32_t i = 0; i < args->given.n; i++) {
-        const char *name = args->given.v[i].flag->name, *value = args->given.v[i].value;
-        words[i] =
-            (char *)mst_arena_printf(&arena, "--%s%s%s", name, value ? "=" : "", value ? value : "")
-                .p;
-    }
-    const int code = mst_args_parse(&mst_command_jobs, (int)args->given.n, words, &passed, &errors)
-                         ? mst_command_jobs.run(&passed)
-                         : mst_usage_errors(&mst_command_jobs, mst_buf_span(&errors));
-    mst_args_done(&passed);
-    return code;
-}
-
 static int print_users(struct mst_job_view *view)
 {
     MST_AUTO(mst_buf) out = { 0 };
     MST_AUTO(mst_buf) footer = { 0 };
     mst_job_list_filter(&view->list, &(struct mst_job_filter){ .scope = view->scope });
-    if (!wants_table(view->args)) {
+    if (mst_wants_json(view->args)) {
         mst_top_users_json(&view->list, &out);
-        return print(&out, view->args);
+        return mst_print_answer(view->args, &out, nullptr);
     }
     mst_top_users_print(&view->list, mst_args_has(view->args, "no-headers"), mst_colours_wanted(),
                         &out);
@@ -252,7 +212,7 @@ static int print_users(struct mst_job_view *view)
     if (view->list.rows.n && !view->scope.all)
         mst_buf_printf(&footer, "\nOnly the jobs of namespace %.*s count.\n",
                        MST_ARG(view->scope.ns));
-    return mst_print_table(view->args, &out, &footer);
+    return mst_print_answer(view->args, &out, &footer);
 }
 
 static int show_users(struct mst_setup *setup, const struct mst_args *args)
@@ -320,8 +280,6 @@ static int check_flags(const struct mst_args *args)
     if (mst_args_has(args, "unavailable") && (!shows(args, "nodes") || mst_args_has(args, "by")))
         return mst_usage_error(args->command,
                                "flag --unavailable: only for top nodes, without --by");
-    if (!queues && strcmp(mst_args_text(args, "output", ""), "wide") == 0)
-        return mst_usage_error(args->command, "flag --output: wide is only for top queues");
     if (shows(args, "nodes") && scoped)
         return mst_usage_error(args->command, "nodes have no namespace; did you mean top groups?");
     const char *key = mst_args_text(args, "by", NULL);
@@ -334,11 +292,7 @@ static int check_flags(const struct mst_args *args)
 
 static int run(const struct mst_args *args)
 {
-    if (check_names(args))
-        return MST_EXIT_BAD_INPUT;
-    if (shows(args, "jobs"))
-        return show_jobs(args);
-    if (check_flags(args))
+    if (check_names(args) || check_flags(args))
         return MST_EXIT_BAD_INPUT;
     struct mst_setup setup;
     const struct mst_setup_words words = { .level = -1,
@@ -352,15 +306,15 @@ static int run(const struct mst_args *args)
 
 static const struct mst_flag flags[] = {
     { .name = "unavailable",
-      .help = "only the nodes that are out, and why: cordoned, faulty, in or near\n"
+      .help = "only the nodes that are out, and why; cordoned, faulty, in or near\n"
               "maintenance, or short of a device" },
     { .name = "by",
       .arg = "KEY",
-      .help = "a node label: sum the nodes of each topology domain, or count the domains\n"
+      .help = "sum the nodes by the values of this label; for groups, count the domains\n"
               "that each group spans" },
     { .name = "sort-by",
       .arg = "NAME|RESOURCE",
-      .help = "name (default), pods, cpu, memory, or any resource that has a column;\n"
+      .help = "name (default), pods, cpu, memory, or another resource's column;\n"
               "the fullest nodes or largest groups come first" },
     MST_NAMESPACE_FLAGS,
     MST_FILENAME_FLAG,
@@ -371,7 +325,7 @@ static const struct mst_flag flags[] = {
     { .name = "output",
       .letter = 'o',
       .arg = "FORMAT",
-      .values = "table|wide|json|yaml",
+      .values = MST_FORMATS,
       .help = "output format (default table); for queues, wide adds demand, unlent amount,\n"
               "weight, priority and time limits" },
     MST_NO_HEADERS_FLAG,
@@ -379,8 +333,8 @@ static const struct mst_flag flags[] = {
 
 const struct mst_command mst_command_top = {
     .name = "top",
-    .summary = "show who has the GPUs and other resources: by node, user, team, namespace or gang",
-    .usage = "[nodes [NAME...]|users|groups|namespaces|queues|jobs] [flags]",
+    .summary = "show who has the GPUs and other resources",
+    .usage = "[nodes [NAME...]|users|groups|namespaces|queues] [flags]",
     .about =
         "Shows resource requests, which the scheduler counts, rather than actual usage.\n"
         "\n"
@@ -397,7 +351,6 @@ const struct mst_command mst_command_top = {
         "  queues           each team queue's usage, guarantee, present share and limit, what\n"
         "                   it borrows, and its running and pending jobs; with -n, or if you\n"
         "                   may read only your namespace, the queues of that namespace\n"
-        "  jobs             the same as muster jobs\n"
         "\n"
         "Placeholders, nominations and reservations follow nodes, groups and namespaces, each\n"
         "with its holder.\n"
@@ -408,16 +361,16 @@ const struct mst_command mst_command_top = {
     .local_times = true,
     .everyday = "namespace|all-namespaces|unavailable|by|sort-by|output|context",
     .positional_max = UINT32_MAX,
-    .words = "nodes|users|groups|namespaces|queues|jobs",
-    .examples = "  muster top\n"
-                "  muster top users -A\n"
+    .words = "nodes|users|groups|namespaces|queues",
+    .examples = "  muster top                      # each node\n"
+                "  muster top users -A             # each user\n"
+                "  muster top queues               # each team, against its guarantee\n"
+                "  muster top nodes --unavailable  # the nodes that are out, and why\n"
                 "  muster top nodes gpu-07 gpu-08\n"
-                "  muster top nodes --unavailable\n"
                 "  muster top nodes --sort-by nvidia.com/gpu\n"
                 "  muster top --by topology.kubernetes.io/zone\n"
                 "  muster top groups -A --sort-by cpu\n"
                 "  muster top namespaces -A\n"
-                "  muster top queues\n"
                 "  muster top queues --queues new-queues.yaml\n"
                 "  muster top -f snapshot.yaml -o json\n",
     .plugin = true,

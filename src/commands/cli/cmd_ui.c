@@ -204,7 +204,7 @@ static const struct mst_flag flags[] = {
 
 const struct mst_command mst_command_ui = {
     .name = "ui",
-    .summary = "show nodes, gangs and explanations in a browser",
+    .summary = "show jobs and nodes in a browser",
     .usage = "[-f FILE|DIR|- ...] [flags]",
     .about = "Serves a read-only page on 127.0.0.1 and prints its address, which contains an\n"
              "access token. The page shows nodes by topology and GPU use, the jobs of all\n"
@@ -219,10 +219,12 @@ const struct mst_command mst_command_ui = {
              "2: bad input.",
     .flags = flags,
     .flag_count = MST_COUNT(flags),
-    .everyday = "port|filename|context",
-    .examples = "  muster ui\n"
-                "  muster ui --context prod --port 8080 --refresh 1m\n"
-                "  muster ui -f examples/rack-gang\n",
+    .everyday = "port|filename|nodes|context",
+    .examples =
+        "  muster ui                                         # the cluster\n"
+        "  muster ui -f job.yaml --nodes 4:nvidia.com/gpu=8  # files, reloaded on a change\n"
+        "  muster ui --context prod --port 8080 --refresh 1m\n"
+        "  muster ui -f examples/rack-gang\n",
     .plugin = true,
     .run = run,
 };

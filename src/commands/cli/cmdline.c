@@ -136,7 +136,16 @@ static int take_flag(struct mst_args *args, int argc, char *const *argv, int at,
     const struct mst_flag *flag =
         is_long ? by_name(args->command, name) : by_letter(args->command, word[1]);
     if (!flag) {
-        if (is_long)
+        const bool names_file = mst_str_is(name, is_long ? "filename" : "f");
+        if (names_file && args->command->file_after)
+            mst_buf_printf(errors,
+                           "unknown flag %s; the file is an argument, as in: muster %s %s %s\n",
+                           is_long ? "--filename" : "-f", args->command->name,
+                           args->command->file_after,
+                           equals          ? equals + 1
+                           : at + 1 < argc ? argv[at + 1]
+                                           : "FILE");
+        else if (is_long)
             unknown_flag(args->command, name, errors);
         else
             mst_buf_printf(errors, "unknown flag -%c\n", word[1]);

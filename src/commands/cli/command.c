@@ -10,6 +10,7 @@
 #include "base/utf8.h"
 #include "codec/encoding.h"
 #include "view/local_time.h"
+#include "view/output.h"
 #include "view/status_line.h"
 #include "view/table.h"
 
@@ -187,18 +188,34 @@ int mst_print(const struct mst_buf *buf)
     return write_out(&local);
 }
 
-int mst_print_table(const struct mst_args *args, const struct mst_buf *table,
-                    const struct mst_buf *footer)
+bool mst_wants_json(const struct mst_args *args)
+{
+    return mst_is_alternative("json|yaml", mst_args_text(args, "output", ""));
+}
+
+static int print_as_yaml(const struct mst_args *args, const struct mst_buf *json)
+{
+    MST_AUTO(mst_buf) yaml = {};
+    struct mst_err err;
+    if (mst_output_yaml(mst_buf_span(json), &yaml, &err) == MST_OK)
+        return mst_print(&yaml);
+    mst_print_error("muster %s: %s\n", args->command->name, err.text);
+    return MST_EXIT_FAILED;
+}
+
+int mst_print_answer(const struct mst_args *args, const struct mst_buf *answer,
+                     const struct mst_buf *footer)
 {
     const bool headless =
         mst_flag_of_word(args->command, "--no-headers") && mst_args_has(args, "no-headers");
-    const char *end = headless && table->n ? memchr(table->p, '\n', table->n) : NULL;
-    struct mst_buf rows = *table;
+    const char *end = headless && answer->n ? memchr(answer->p, '\n', answer->n) : NULL;
+    struct mst_buf rows = *answer;
     if (end) {
-        rows.n -= (size_t)(end + 1 - table->p);
-        rows.p += end + 1 - table->p;
+        rows.n -= (size_t)(end + 1 - answer->p);
+        rows.p += end + 1 - answer->p;
     }
-    const int code = mst_print(&rows);
+    const bool yaml = strcmp(mst_args_text(args, "output", ""), "yaml") == 0;
+    const int code = yaml ? print_as_yaml(args, answer) : mst_print(&rows);
     if (footer && footer->n)
         mst_print_error("%.*s", MST_ARG(*footer));
     return code;

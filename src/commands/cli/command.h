@@ -14,7 +14,7 @@ enum {
     MST_EXIT_OK = 0,
     MST_EXIT_FAILED = 1,    /* the world: a file cannot be written, a replay differs */
     MST_EXIT_BAD_INPUT = 2, /* the command line or the manifests */
-    MST_EXIT_PENDING = 3,   /* simulate, explain, status: something stays unschedulable */
+    MST_EXIT_PENDING = 3,   /* a job cannot start, or a check has a blocker */
 };
 
 struct mst_flag {
@@ -22,7 +22,7 @@ struct mst_flag {
     char letter;        /* 0: none */
     const char *arg;    /* what help calls the value; NULL: a switch */
     const char *values; /* "table|wide|json": the only ones allowed; NULL: any */
-    const char *help;   /* one line, may hold newlines for more */
+    const char *help;   /* lines; --help shows what comes before the first ";" or newline */
     bool repeats;       /* may be given more than once */
     bool list;          /* The value has several of `values`, with commas and in any case. */
     bool file;          /* the value is a path, for completion */
@@ -39,12 +39,12 @@ struct mst_command {
     const char *about;   /* paragraphs */
     const struct mst_flag *flags;
     uint32_t flag_count;
-    const char *everyday;    /* "namespace|output": the flags that help lists first; NULL: all */
+    const char *everyday;    /* "namespace|output": the flags that --help lists; NULL: all */
     uint32_t positional_max; /* words that are no flags */
     bool names_job;          /* Its one word may be typed as two: "job train" is "job/train". */
     const char *words;       /* "bash|zsh": what the first word may be; NULL: anything */
     const char *file_after;  /* the one of them that a path follows, for completion; NULL: none */
-    const char *examples;    /* lines */
+    const char *examples;    /* lines, of which --help shows the first four */
     bool plugin;             /* of use to kubectl's users: shown in the help of kubectl-muster */
     bool local_times;        /* Tables and texts follow TZ. Other values of --output never do. */
     int (*run)(const struct mst_args *args);
@@ -119,8 +119,11 @@ int mst_usage_error(const struct mst_command *command, const char *format, ...) 
 int mst_unknown_command(const char *name);
 /* As mst_usage_error, for lines that mst_args_parse wrote. */
 int mst_usage_errors(const struct mst_command *command, struct mst_str lines);
-/* The help of one command, or the overview (NULL). */
+/* The one screen of --help: the usage, the first examples and the everyday flags. */
+void mst_help_brief(const struct mst_command *command, struct mst_buf *out);
+/* The whole text of `muster help COMMAND`. */
 void mst_help_print(const struct mst_command *command, struct mst_buf *out);
+void mst_help_overview(struct mst_buf *out);
 /* The overview for kubectl's users. */
 void mst_help_plugin(struct mst_buf *out);
 /*
@@ -141,12 +144,17 @@ void mst_print_error(const char *format, ...) MST_PRINTF(1, 2);
  * as mst_local_times shows them. MST_EXIT_FAILED with a message when it cannot be written.
  */
 int mst_print(const struct mst_buf *buf);
+/* The values of --output that every command with an answer takes. */
+#define MST_FORMATS "table|wide|json|yaml"
+/* Whether the answer is to be written as JSON: for -o json, and for -o yaml. */
+bool mst_wants_json(const struct mst_args *args);
 /*
- * As mst_print, without the first line if the command has the flag --no-headers and it was given.
- * The footer may be NULL. It goes to standard error, so that a pipe gets only the table.
+ * As mst_print. For -o yaml the answer is one JSON text, which is converted. A table loses its
+ * first line if the command has the flag --no-headers and it was given. The footer may be NULL. It
+ * goes to standard error, so that a pipe gets only the table.
  */
-int mst_print_table(const struct mst_args *args, const struct mst_buf *table,
-                    const struct mst_buf *footer);
+int mst_print_answer(const struct mst_args *args, const struct mst_buf *answer,
+                     const struct mst_buf *footer);
 
 #define MST_NO_HEADERS_FLAG                                                                        \
     {                                                                                              \

@@ -1,14 +1,32 @@
 /*
  * explain_output.c - writes the entries of muster explain, and folds those that repeat another.
  */
+#include <stdio.h>
+
 #include "cli/explain_internal.h"
 #include "view/explain_print.h"
 #include "view/table.h"
 
+/* Each line of JSON becomes a document. */
+static int print_documents(const struct mst_explaining *x)
+{
+    int code = MST_EXIT_OK;
+    for (size_t at = 0; at < x->out.n && !code;) {
+        const char *end = memchr(x->out.p + at, '\n', x->out.n - at);
+        mst_assert(end);
+        const struct mst_buf line = { .p = x->out.p + at, .n = (size_t)(end - x->out.p) - at };
+        fputs("---\n", stdout);
+        code = mst_print_answer(x->args, &line, nullptr);
+        at += line.n + 1;
+    }
+    return code;
+}
+
 static void flush(struct mst_explaining *x)
 {
+    const bool yaml = strcmp(mst_args_text(x->args, "output", ""), "yaml") == 0;
     if (!x->write_code)
-        x->write_code = mst_print(&x->out);
+        x->write_code = yaml ? print_documents(x) : mst_print(&x->out);
     x->out.n = 0;
 }
 

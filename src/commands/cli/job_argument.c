@@ -6,6 +6,7 @@
 #include "adapters/adapters.h"
 #include "api/kinds.h"
 #include "manifest/job_names.h"
+#include "remedy/nearest.h"
 
 bool mst_job_argument_names(const struct mst_explain_target *t, struct mst_str job)
 {
@@ -106,7 +107,13 @@ const char *mst_job_argument_hint(const struct mst_explain_target *target,
         if (!mst_str_eq(row->ns, target->ns) &&
             (mst_job_argument_names(target, row->job) || names_part(target, list, row)))
             return mst_arena_printf(&list->arena, "; did you mean -n %s?", row->ns.p).p;
-    return "";
+    struct mst_nearest nearest = { .given = target->name };
+    const char *job = nullptr;
+    MST_EACH_ITEM (row, list->rows)
+        if (mst_scope_has(scope, row->ns) && !mst_job_argument_names(target, row->job) &&
+            mst_nearest_consider(&nearest, mst_job_own_name(row->job)))
+            job = row->job.p;
+    return job ? mst_arena_printf(&list->arena, "; did you mean %s?", job).p : "";
 }
 
 /* ---- the selection ---- */

@@ -76,15 +76,15 @@ int mst_job_view_print(const struct mst_job_view *view)
     const char *format = mst_args_text(view->args, "output", "table");
     MST_AUTO(mst_buf) out = { 0 };
     MST_AUTO(mst_buf) footer = { 0 };
-    if (strcmp(format, "json") == 0) {
+    if (mst_wants_json(view->args)) {
         mst_job_list_json(&view->list, &(struct mst_json_writer){ .out = &out, .indent = 2 });
         mst_buf_char(&out, '\n');
-        return mst_print(&out);
+        return mst_print_answer(view->args, &out, nullptr);
     }
     if (strcmp(format, "name") == 0)
         mst_job_list_print_names(&view->list, &out);
     else
         mst_job_list_print(&view->list, strcmp(format, "wide") == 0, mst_colours_wanted(), &out);
     mst_job_list_print_footer(&view->list, strcmp(format, "table") == 0, &footer);
-    return mst_print_table(view->args, &out, &footer);
+    return mst_print_answer(view->args, &out, &footer);
 }

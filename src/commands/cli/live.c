@@ -117,7 +117,15 @@ int mst_live_connect(struct mst_live *live, const struct mst_args *args, const s
                         connection.context);
         return MST_EXIT_BAD_INPUT;
     }
-    if (mst_connection_load(&connection, &live->connection, &err)) {
+    const mst_rc rc = mst_connection_load(&connection, &live->connection, &err);
+    if (rc == MST_ENOTFOUND && !connection.kubeconfig_list && !has_file) {
+        const bool reads_files = mst_flag_of_word(args->command, "-f") && !args->plugin;
+        return mst_usage_error(args->command,
+                               "there is no cluster to read: $KUBECONFIG is not set, and "
+                               "~/.kube/config does not exist; give --kubeconfig FILE%s",
+                               reads_files ? ", or read files with -f FILE" : "");
+    }
+    if (rc) {
         mst_print_error("muster %s: %s\n", args->command->name, err.text);
         return MST_EXIT_BAD_INPUT;
     }

@@ -30,9 +30,9 @@
     { .name = "namespace",                                                                         \
       .letter = 'n',                                                                               \
       .arg = "NAMESPACE",                                                                          \
-      .help = "namespace to show (default: the context's; all when only files are read)" },        \
+      .help = "show this namespace; default: the context's, or all when only files are read" },    \
     {                                                                                              \
-        .name = "all-namespaces", .letter = 'A', .help = "all namespaces"                          \
+        .name = "all-namespaces", .letter = 'A', .help = "show all namespaces"                     \
     }
 
 /* Zero-initialised is valid: nothing was read. */

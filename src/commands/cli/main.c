@@ -22,7 +22,7 @@ static int run(const struct mst_command *command, int argc, char *const *argv, b
     int code;
     bool ok = mst_args_parse(command, argc, argv, &args, &errors);
     if (args.help) {
-        mst_help_print(command, &help);
+        mst_help_brief(command, &help);
         code = mst_print(&help);
     } else if (!ok) {
         code = mst_usage_errors(command, mst_buf_span(&errors));
@@ -71,7 +71,7 @@ int main(int argc, char **argv)
         return mst_print(&help);
     }
     if (argc < 2) {
-        mst_help_print(NULL, &help);
+        mst_help_overview(&help);
         fwrite(help.p, 1, help.n, stderr);
         return MST_EXIT_BAD_INPUT;
     }

@@ -12,7 +12,7 @@ const struct mst_flag mst_scheduler_flags[] = {
       .arg = "FILE",
       .repeats = true,
       .file = true,
-      .help = "KubeSchedulerConfiguration, or with --dry-run the chart's values.yaml;\n"
+      .help = "a KubeSchedulerConfiguration; with --dry-run also the chart's values.yaml;\n"
               "without it, the default profile" },
     { .name = "write-config-to",
       .arg = "FILE",

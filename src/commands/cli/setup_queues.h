@@ -13,7 +13,7 @@
     { .name = "queues",                                                                            \
       .arg = "FILE|SOURCE",                                                                        \
       .file = true,                                                                                \
-      .help = "apply team queues: those of a queues.yaml or the chart's values.yaml, or the\n"     \
+      .help = "apply these team queues; a queues.yaml or the chart's values.yaml, or the\n"        \
               "input's from the source ConfigMap, Volcano or KAI; none turns them off\n"           \
               "(default: as configured, or else as the input shows)" },                            \
         { .name = "scheduler-namespace",                                                           \

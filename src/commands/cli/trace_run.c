@@ -14,7 +14,6 @@
 #include "cluster/movable.h"
 #include "config/gang_options.h"
 #include "trace/values.h"
-#include "view/output.h"
 
 enum { SIZES_AROUND = 2, NODES_MAX = 5000, RERUNS = 3, RERUNS_MAX = 100 };
 
@@ -333,8 +332,6 @@ static int print_report(struct replay *r)
                                        .goal = r->sizes ? &r->goal : NULL,
                                        .wide = strcmp(format, "table") != 0 };
     MST_AUTO(mst_buf) out = { 0 };
-    MST_AUTO(mst_buf) json = { 0 };
-    struct mst_err err;
     const int fewest = (int)r->goal.fewest;
     for (int count = MST_MAX(fewest - SIZES_AROUND, 1); fewest && count <= fewest + SIZES_AROUND;
          count++) {
@@ -343,15 +340,11 @@ static int print_report(struct replay *r)
     }
     if (strcmp(format, "html") == 0)
         mst_trace_page(&report, &out);
-    else if (strcmp(format, "json") == 0 || strcmp(format, "yaml") == 0)
-        mst_trace_json(&report, format[0] == 'j' ? &out : &json);
+    else if (mst_wants_json(r->args))
+        mst_trace_json(&report, &out);
     else
         mst_trace_print(&report, mst_colours_wanted(), &out);
-    if (json.n && mst_output_yaml(mst_buf_span(&json), &out, &err)) {
-        mst_print_error("muster simulate: %s\n", err.text);
-        return MST_EXIT_FAILED;
-    }
-    int code = mst_print(&out);
+    int code = mst_print_answer(r->args, &out, nullptr);
     for (uint32_t i = 0; i < r->count && !code; i++)
         if (r->outcomes[i].never_fit || r->outcomes[i].waiting || (r->sizes && !fewest))
             code = MST_EXIT_PENDING;
@@ -384,7 +377,7 @@ int mst_trace_run(const struct mst_args *args)
     int code = check_flags(args);
     if (!code && !mst_args_duration(args, "until", &r.until_ns))
         code = MST_EXIT_BAD_INPUT;
-    if (!mst_is_alternative("json|yaml", mst_args_text(args, "output", "table")))
+    if (!mst_wants_json(args))
         r.reruns = RERUNS; /* Scripts read the figures, and would only be slowed. */
     if (!code && !mst_args_number(args, "reruns", 0, RERUNS_MAX, &r.reruns))
         code = MST_EXIT_BAD_INPUT;

@@ -11,7 +11,7 @@
       .arg = "FILE|-|cluster",                                                                     \
       .file = true,                                                                                \
       .help =                                                                                      \
-          "replay a history of jobs and summarise their waits: a CSV file with columns\n"          \
+          "replay a history of jobs and summarise their waits; a CSV file with columns\n"          \
           "such as submit,duration,pods,gpus, the output of Slurm's sacct -P or sacct --json,\n"   \
           "Slurm's job table, the Standard Workload Format (SWF), finished Pods, Jobs,\n"          \
           "JobSets and Kueue Workloads, Prometheus' series of kube-state-metrics, or the\n"        \
@@ -24,7 +24,7 @@
           .arg = "KEY=VALUE,...",                                                                  \
           .repeats = true,                                                                         \
           .help =                                                                                  \
-              "replay the trace again with other settings, side by side: nodes=N, nodes=+N,\n"     \
+              "replay the trace again with other settings, side by side; nodes=N, nodes=+N,\n"     \
               "nodes=[+]COUNT:ITEM,..., config=FILE, profile=NAME, feature-gates=A=true,\n"        \
               "filename=FILE, queues=FILE, reclaim=MODE, movable=GPUS|all, move-cost=DURATION,\n"  \
               "checkpoint-interval=DURATION, seed=N, or a plugin's argument, as in\n"              \

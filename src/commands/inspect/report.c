@@ -14,7 +14,6 @@
 #include "manifest/show.h"
 #include "view/job_print.h"
 #include "view/job_words.h"
-#include "view/output.h"
 
 /* ---- shared ---- */
 
@@ -293,11 +292,4 @@ void mst_report_objects_json(struct mst_run *run, struct mst_buf *out)
 {
     print_list(run, 2, out);
     mst_buf_char(out, '\n');
-}
-
-mst_rc mst_report_objects_yaml(struct mst_run *run, struct mst_buf *out, struct mst_err *err)
-{
-    MST_AUTO(mst_buf) json = { 0 };
-    print_list(run, 0, &json);
-    return mst_output_yaml(mst_buf_span(&json), out, err);
 }

@@ -22,8 +22,6 @@ void mst_report_print(struct mst_run *run, const struct mst_report_options *opti
 const int64_t *mst_report_waits(struct mst_run *run, struct mst_arena *arena);
 /* A v1.List of the living objects as the API server would show them, in document order. */
 void mst_report_objects_json(struct mst_run *run, struct mst_buf *out);
-mst_rc mst_report_objects_yaml(struct mst_run *run, struct mst_buf *out, struct mst_err *err)
-    MST_WARN_UNUSED;
 
 /*
  * Pods that found no place although they want one now: all that live, have no node, have not ended,

@@ -35,7 +35,7 @@ static mst_rc load_in_cluster(const struct mst_connection_options *options,
     const char *dir =
         options->service_account_dir ? options->service_account_dir : SERVICE_ACCOUNT_DIR;
     if (!host || !*host || !port || !*port)
-        return mst_fail(err, MST_EINVAL,
+        return mst_fail(err, MST_ENOTFOUND,
                         "no kubeconfig, and this is no pod: KUBERNETES_SERVICE_HOST and "
                         "KUBERNETES_SERVICE_PORT are not set; give --kubeconfig");
     out->token_file = mst_arena_printf(&out->arena, "%s/token", dir);
