@@ -153,7 +153,8 @@ podAnnotations: {}
 commonLabels: {}
 podLabels: {}
 # Added to the pods of the scheduler, the forecast and the view, as in a pod's spec.
-# The role muster-viewer can read the view's pod, so take any password from a Secret.
+# The role muster-viewer can read the view's pod, so that pod gets the values of extraEnv through a Secret.
+# Its annotations and volumes stay readable.
 extraEnv: []
   # - {name: NO_PROXY, value: .svc}
 extraVolumes: []

@@ -21,13 +21,65 @@ resources:
   limits: {memory: 512Mi}
 {{- end }}
 
-{{/* Takes the root and the scheduler's Deployment. Prints the view's pod template in JSON. */}}
+{{/*
+Takes a text of a container, that container's name, and a dict to which it adds the text's literal parts. Prints the text
+with a reference in place of each part. The kubelet does not expand what a Secret holds, so the text's own references stay.
+*/}}
+{{- define "muster.referToParts" -}}
+{{- $parts := index . 2 }}
+{{- $name := "" }}
+{{- range regexFindAll `\$\$|\$\([^)]*\)|[^$]+|\$` (index . 0) -1 }}
+  {{- if regexMatch `^\$\([-.\w]+\)$` . }}
+    {{- $name = "" }}
+    {{- . }}
+  {{- else }}
+    {{- if not $name }}
+      {{- $name = printf "MUSTER_VALUE_%s_%d" (index $ 1) (len $parts) }}
+      {{- printf "$(%s)" $name }}
+    {{- end }}
+    {{- $_ := set $parts $name (print (get $parts $name) (eq . "$$" | ternary "$" .)) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a container, the names of its lists of words, and a Secret. Moves those words and its literal variables there. */}}
+{{- define "muster.hideValues" -}}
+{{- $container := index . 0 }}
+{{- $secret := index . 2 }}
+{{- $parts := dict }}
+{{- $env := deepCopy ($container.env | default list) }}
+{{- range $env }}
+  {{- if .value }}
+    {{- $_ := set . "value" (include "muster.referToParts" (list .value $container.name $parts)) }}
+  {{- end }}
+{{- end }}
+{{- range $field := index . 1 }}
+  {{- $words := list }}
+  {{- range get $container $field | default list }}
+    {{- $words = append $words (include "muster.referToParts" (list . $container.name $parts)) }}
+    {{- $_ := set $container $field $words }}
+  {{- end }}
+{{- end }}
+{{- /* A variable can refer only to earlier ones. */}}
+{{- range $name, $part := $parts }}
+  {{- $_ := set $secret.data $name (b64enc $part) }}
+  {{- $env = prepend $env (dict "name" $name "valueFrom" (dict "secretKeyRef" (dict "name" $secret.metadata.name "key" $name))) }}
+  {{- $_ = set $container "env" $env }}
+{{- end }}
+{{- end }}
+
+{{/*
+Takes the root, the scheduler's Deployment and an empty Secret. Prints the view's pod template in JSON.
+The role muster-viewer reads that pod, so the values that may hold a password go into the Secret.
+*/}}
 {{- define "muster.viewPod" -}}
 {{- $root := index . 0 }}
 {{- $values := $root.Values.view }}
 {{- $pod := include "muster.companion" (list $root (index . 1) "view" $values) | fromJson }}
-{{- /* The kubelet cannot probe a port on the pod's loopback. */}}
-{{- $container := omit (first $pod.spec.containers) "ports" "livenessProbe" }}
+{{- $secret := index . 2 }}
+{{- /* The kubelet cannot probe a port on the pod's loopback. After a failure, it would copy the log into the pod's status. */}}
+{{- $container := omit (first $pod.spec.containers) "ports" "livenessProbe" "terminationMessagePolicy" }}
+{{- include "muster.hideValues" (list $container list $secret) }}
 {{- $args := list "--shared" "--port=8080" }}
 {{- range $container.args }}
   {{- if regexMatch "^--(config|profile|feature-gates)=" . }}
@@ -47,8 +99,12 @@ resources:
   {{- range $key, $value := omit . "port" }}
     {{- $_ := set $proxy $key $value }}
   {{- end }}
+  {{- include "muster.hideValues" (list $proxy (list "command" "args") $secret) }}
   {{- $containers = append $containers $proxy }}
 {{- end }}
+{{- /* A change must replace the pod. A plain hash would let a viewer test guesses at a password quickly, so this is scrypt. */}}
+{{- $settings := toJson (list (get $pod.metadata.annotations "checksum/config") $secret.data) }}
+{{- $_ = set $pod.metadata.annotations "checksum/config" (derivePassword 1 "basic" $settings $root.Release.Namespace "muster-view") }}
 {{- $_ = set $pod.spec "containers" $containers }}
 {{- toJson $pod }}
 {{- end }}
@@ -115,7 +171,12 @@ resources:
 {{- if eq (toString $proxy.port) "8080" }}
   {{- fail "view.proxy.port: muster itself uses 8080 in this pod" }}
 {{- end }}
-{{- range include "muster.viewObjects" (list $root (include "muster.viewPod" . | fromJson)) | fromYamlArray }}
+{{- $secret := dict "apiVersion" "v1" "kind" "Secret" "metadata" (dict "name" "muster-view-values") "data" dict }}
+{{- $pod := include "muster.viewPod" (append . $secret) | fromJson }}
+{{- if $secret.data }}
+  {{- include "muster.object" (list $root $secret $root.Release.Namespace) }}
+{{- end }}
+{{- range include "muster.viewObjects" (list $root $pod) | fromYamlArray }}
   {{- if not .metadata.annotations }}
     {{- $_ := unset .metadata "annotations" }}
   {{- end }}

@@ -10,7 +10,7 @@
 - {apiGroups: [""], resources: [pods/portforward], resourceNames: [muster-view-0], verbs: [get, create]}
 {{- end }}
 {{- end }}
-{{- $reveals := "Shows the jobs, users and GPU hours of all namespaces, but no commands or environment variables of jobs. Bind it in kube-system and in muster's namespace." }}
+{{- $reveals := "Shows the jobs, users and GPU hours of all namespaces, but no commands, environment variables, images or output of jobs. Bind it in kube-system and in muster's namespace." }}
 {{- $metadata := dict "name" "muster-viewer" "annotations" (dict "kubernetes.io/description" $reveals) }}
 {{- $rules := include "muster.viewerRules" . | fromYamlArray }}
 {{- include "muster.object" (list . (dict "apiVersion" "rbac.authorization.k8s.io/v1" "kind" "ClusterRole" "metadata" $metadata "rules" $rules) "") }}
