@@ -100,6 +100,11 @@ class Queues(unittest.TestCase):
         for system, key in keys.items():
             self.check(system, two_pods(system, "Job", marker(system), {"annotations": {key: "2"}}), pods=0)
 
+    def test_kai_reads_the_minimum_of_a_service(self):
+        minimum = {"annotations": {"kai.scheduler/batch-min-member": "2"}}
+        for kind, spec in ("Deployment", {}), ("StatefulSet", {"podManagementPolicy": "Parallel"}):
+            self.check("KAI", two_pods("KAI", kind, marker("KAI"), minimum, **spec), pods=0)
+
     def test_kubeflow_puts_its_queue_into_a_gang(self):
         policy = {"schedulingPolicy": {"queue": "large"}}
         self.check("Volcano", two_pods("Volcano", "PyTorchJob", runPolicy=policy), "large", 2)

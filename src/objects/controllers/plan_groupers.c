@@ -159,7 +159,9 @@ static struct mst_opt_int kai_minimum(struct mst_planner *p)
     const struct mst_value *job = p->plan->source;
     const struct mst_str text = mst_manifest_annotation(job, MST_ANN_KAI_MINIMUM);
     int64_t min;
-    if (!text.n || mst_owner_kind(p->self.api_version, p->self.kind) != MST_KIND_JOB)
+    const bool is_read = mst_owner_kind(p->self.api_version, p->self.kind) == MST_KIND_JOB ||
+                         mst_word_in(p->self.kind, "Deployment StatefulSet");
+    if (!text.n || !is_read)
         return (struct mst_opt_int){ 0 };
     if (mst_str_int64(text, &min) && min >= 1 && min <= INT32_MAX)
         return (struct mst_opt_int){ .value = min, .set = true };
