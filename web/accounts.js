@@ -24,8 +24,7 @@ function renderAccounts(accounts) {
   const months = [...new Set(accounts.totals.map(({ month }) => month))].reverse();
   setOptions("month", months, months[0]);
   const totals = accounts.totals.filter(({ month }) => month === control("month").value);
-  const words = searchWords();
-  const named = new Set(totals.filter(({ team, user }) => words.some((word) => [team, user].some((name) => name?.toLowerCase() === word))));
+  const named = new Set(searchWords().flatMap((word) => totalsForWord(totals, word)));
   const whole = sumOf(totals, "gpuHours");
   setKnownNames("account", totals.map(({ user }) => user ?? ""));
   const teams = [...groupBy(totals, ({ team }) => team)].sort(([, a], [, b]) => sumOf(b, "gpuHours") - sumOf(a, "gpuHours"));

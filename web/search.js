@@ -18,6 +18,25 @@ function isNamed(gang, word) {
     name === last && prefixes.every((prefix) => prefix === gang.namespace || prefix.split(".")[0] === kind.split(".")[0]));
 }
 
+/** A part of a login as a user's name has it; see deploy/templates/users.yaml. @param {string} word */
+function spelledAsUser(word) {
+  return word.replaceAll("@", "_at_").replaceAll(":", "__");
+}
+
+/** Whether the word is the user's name or login. A name with a hash has only the login's last words.
+ * @param {string} word @param {string | undefined} user */
+function namesUser(word, user) {
+  const name = user?.toLowerCase() ?? "";
+  const stem = /^(.+)--[0-9a-f]{12}$/.exec(name)?.[1];
+  if (stem && stem === word.split(/[/#]/).at(-1)?.match(/[a-z0-9]+/g)?.join(".").slice(0, 49)) return true;
+  return name === word || name === spelledAsUser(word);
+}
+
+/** @param {string | undefined} user @param {string} word */
+function userContains(user, word) {
+  return [word, spelledAsUser(word)].some((part) => user?.toLowerCase().includes(part));
+}
+
 /** @param {Gang} gang */
 function textOf(gang) {
   const { id, label, namespace, user, team, state, group, cause, hold, risk } = gang;
@@ -47,7 +66,7 @@ function exactTest(model, word) {
   const state = STATES.find((each) => each.toLowerCase() === (word === "pending" ? "waiting" : word));
   const teams = teamsBelow(model, word);
   const test = (/** @type {Gang} */ gang) => (state && gang.state === state) || gang.namespace === word ||
-    gang.user?.toLowerCase() === word || teams.includes(gang.team ?? "") || (word.includes("/") && isNamed(gang, word));
+    namesUser(word, gang.user) || teams.includes(gang.team ?? "") || (word.includes("/") && isNamed(gang, word));
   return { test, isState: Boolean(state), isTeam: teams.length > 0 };
 }
 
@@ -63,7 +82,7 @@ function gangsForWord({ model, gangs }, word) {
   const isThere = ({ nodes, phases = [] }) => [nodes, ...phases.map((phase) => phase.nodes)].some((own) => own?.some((node) => places.has(node)));
   const exact = gangs.filter((gang) => test(gang) || (places.size && isThere(gang)));
   if (!exact.length && !isState && !isTeam && !places.size) {
-    return { exact: gangs.filter((gang) => textOf(gang).includes(word) || isNamed(gang, word)), partial: [] };
+    return { exact: gangs.filter((gang) => textOf(gang).includes(word) || userContains(gang.user, word) || isNamed(gang, word)), partial: [] };
   }
   const isWhole = isState || places.size || word.includes("/");
   return { exact, partial: isWhole ? [] : gangs.filter(({ label }) => label.slice(label.indexOf("/") + 1).toLowerCase().includes(word)) };
@@ -71,6 +90,12 @@ function gangsForWord({ model, gangs }, word) {
 
 function searchWords() {
   return control("search").value.toLowerCase().split(/\s+/).filter(Boolean);
+}
+
+/** The rows of the accounts whose team or user is the word, or else those whose user has it. @param {Total[]} totals @param {string} word */
+function totalsForWord(totals, word) {
+  const exact = totals.filter(({ team, user }) => team?.toLowerCase() === word || namesUser(word, user));
+  return exact.length ? exact : totals.filter(({ user }) => userContains(user, word));
 }
 
 /** The nodes of a rack or other domain, if the search is just its name and names no job's owner. @param {View} view */

@@ -85,7 +85,7 @@ def check_answers(env, user):
     assert f"- a job of another namespace is expected to evict it at {eviction['at']}" in text, (text, eviction)
     own_queue = " ".join(re.search("vision.*", administrator(env, "top", "queues"))[0].split())
     assert {own_queue, "vision 12.50 2 0", f"H100 {GPU} 0 0 0 32"} <= set(text), (text, own_queue)
-    assert "\x1b" not in described and "<b>" in described and "owner" not in described, described
+    assert "\x1b" not in described and " b.2J.bo--" in described and "owner" not in described, described
     mine = user.rows()
     for name, row in rows.items():
         assert all(mine[name].get(key) == row.get(key) for key in ("team", "position", "cause", "expectedStart")), mine

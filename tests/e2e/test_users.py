@@ -161,7 +161,7 @@ def users_scope(env) -> None:
     begin(env)
     launchers = Path(env.root, "src/objects/api")
     labels = re.findall(r'\.user_label = "(.+?)"', (launchers / "launchers.c").read_text())
-    assert len(re.findall(r"\.user_(?:label|annotation) =", (launchers / "launchers.c").read_text())) == len(labels) + 1
+    assert (launchers / "launchers.c").read_text().count("{ .user_") == len(labels) + 1
     marks = [*({"labels": {key: "bob"}} for key in labels), {"annotations": {"metaflow/user": "bob"}}]
     owner = {"ownerReferences": [
         {"apiVersion": "batch/v1", "kind": "Job", "name": "j", "uid": "j", "controller": True}]}
@@ -179,6 +179,7 @@ def users_scope(env) -> None:
                 both = mark | {"labels": mark.get("labels", {}) | typed["labels"]}
                 assert user(submit(env, ALICE, plain_pod(both))) == NAMED, both
             assert user(submit(env, ALICE, plain_pod({"labels": {labels[0]: ""}}))) == NAMED
+            assert user(submit(env, ALICE, plain_pod({"annotations": dict.fromkeys(labels, "bob")}))) == NAMED
             assert user(submit(env, ALICE, plain_pod(owner | typed))) == NAMED
             assert user(charts.admitted(env, plain_pod(owner | typed))) == "bob"
             airflow = f"system:serviceaccount:{env.ns}:airflow"
@@ -197,7 +198,16 @@ def users_scope(env) -> None:
         env.plane.kubectl("delete", "namespace", "--wait=false", *others)
 
 
-@test("with nameUsers, ordinary logins stay readable, and no two logins get one label")
+def users_of_launcher(env, logins: list[str]) -> list[str]:
+    """The users of pods on which a launcher has recorded these logins."""
+    pods = [plain_pod({"name": f"p{i:04}", "annotations": {"skypilot-user": login}}, schedulerName="muster")
+            for i, login in enumerate(logins)]
+    done = subprocess.run([env.command[0], "jobs", "-o", "json", "-f", "-", "--nodes", "1:cpu=1"], check=True,
+                          input="\n---\n".join(map(json.dumps, pods)), capture_output=True, text=True)
+    return [row["user"] for row in sorted(json.loads(done.stdout)["items"], key=lambda row: row["name"])]
+
+
+@test("with nameUsers, ordinary logins stay readable, no two logins get one label, and launchers' users are the same")
 def users_names(env) -> None:
     begin(env)
     readable = {"alice": "alice", "Alice_Smith-2": "Alice_Smith-2", f"oidc:{ALICE}": f"oidc__{NAMED}",
@@ -217,6 +227,8 @@ def users_names(env) -> None:
     for login, stem in stems.items():
         assert re.fullmatch(f"{stem}--[0-9a-f]{{12}}", labels[login]), labels[login]
     assert labels["张伟"] == "user--3287696d0f6c", "a changed hash would split each user's accounts"
+    short = [login for login in labels if len(login.encode()) <= 253]
+    assert users_of_launcher(env, short) == [labels[login] for login in short]
     env.note(f"{len(labels)} logins")
 
 

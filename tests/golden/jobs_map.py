@@ -21,6 +21,7 @@ from timeline import main, team
 
 ACCOUNTS = accounts({"a": {"ana": [7200, 2, 0, 1], "bo": [3600, 1, 0, 0]}, "b": {"zed": [9000, 1, 0, 0]}})
 DAY = 24 * HOUR
+VIEWER = r"/configmaps/muster-(answers-\d+|accounts)$"  # what the role muster-viewer may get
 
 
 def counts_in(line):
@@ -193,7 +194,7 @@ class RandomSites(unittest.TestCase):
         self.assertEqual(found, expected)
         for kind, words in {"head": "Kueue behind a job of another",
                             "evictor": "a job of another namespace is expected", "teammate": "once a job of another",
-                            "leaver": "other namespaces have ended", "odd name": '<b>&"\\u001b[31m'}.items():
+                            "leaver": "other namespaces have ended", "odd name": ".b.31m.forged.line"}.items():
             seen[kind] += words in shown
         own_rows = [row for row in json.loads(full.stdout)["items"] if row["namespace"] == ns]
         seen["strangers for the administrator"] += set(MARK.findall(json.dumps(own_rows))) != {ns}
@@ -202,7 +203,7 @@ class RandomSites(unittest.TestCase):
         seen = Counter()
         for seed in range(int(os.environ.get("SITES", "12"))):
             with self.subTest(seed=seed), site(TenantSite(seed).objects) as server:
-                with rights(server, Viewer.ALLOWED):  # A second forecast could differ, as it begins a moment later.
+                with rights(server, VIEWER):  # A second forecast could differ, as it begins a moment later.
                     full = muster(server, "jobs", "-A", "-o", "json")
                 for ns in server.jobs_maps():
                     seen["ConfigMaps"] += 1
@@ -287,6 +288,25 @@ class Writes(unittest.TestCase):
             self.assertEqual(server.jobs_maps(), own)
             self.assertEqual([re.search(r"namespace (\w) has a ConfigMap muster-jobs of its own", line)[1]
                               for line in log], ["a", "b"])
+
+    def test_a_restored_one_is_rewritten_and_gets_its_owner_back(self):
+        with site(busy()) as server:
+            written = server.jobs_maps()["a"]
+            owners = written["metadata"].pop("ownerReferences")
+            server.put(written)
+            self.assertEqual((publish(server), server.log), (["a"], ""))
+            self.assertEqual(server.jobs_maps()["a"]["metadata"]["ownerReferences"], owners)
+            self.assertEqual(publish(server), [])
+
+    def test_a_tenant_who_copies_the_label_loses_only_that_config_map(self):
+        copies = [stored("v1", "ConfigMap", name, data={"jobs": "mine"})
+                  for name in ("a/muster-jobs", "idle/muster-jobs", "a/other")]
+        for copy in copies:
+            copy["metadata"]["labels"] = {"app.kubernetes.io/managed-by": "muster-forecast"}
+        with site(busy() + copies) as server, site(busy()) as honest:
+            self.assertEqual({ns: re.findall(r"job/\w+", text(server, ns)) for ns in server.jobs_maps()},
+                             {ns: re.findall(r"job/\w+", text(honest, ns)) for ns in "ab"} | {"idle": []})
+            self.assertIn(b"mine", server.objects["v1", "configmaps"]["a", "other"].text)
 
     def test_a_refusal_is_logged_once_and_tried_again_after_ten_minutes(self):
         for status in 403, 500:
@@ -428,25 +448,23 @@ class Commands(unittest.TestCase):
 
 
 class Viewer(unittest.TestCase):
-    ALLOWED = r"/configmaps/muster-(answers-\d+|accounts)$"
-
     def test_jobs_need_only_the_answers_on_a_cluster_of_any_size(self):
         for spare in 0, 96:
             with self.subTest(spare), serving(busy() + padding(spare)) as server:
                 for words in ["-A"], ["-n", "a"], ["-A", "--team", "b"]:
                     whole = timeless(muster(server, "jobs", *words, "-o", "json", "--fresh").stdout)
-                    with rights(server, self.ALLOWED):
+                    with rights(server, VIEWER):
                         answer = timeless(muster(server, "jobs", *words, "-o", "json").stdout)
                     self.assertEqual((answer["source"], answer["items"]), ("published", whole["items"]))
                 server.now += HOUR
-                with rights(server, self.ALLOWED):
+                with rights(server, VIEWER):
                     self.assertIn("check the pod muster-forecast", muster(server, "jobs", "-A", code=1).stderr)
 
     def test_history_finds_the_accounts_in_the_schedulers_namespace(self):
         installation = stored("v1", "ConfigMap", "kube-system/muster-installation",
                               data={"schedulerNames": "muster", "schedulerNamespace": "scheduling"})
         moved = ACCOUNTS | {"metadata": ACCOUNTS["metadata"] | {"namespace": "scheduling"}}
-        with serving([*nodes(1), installation, moved]) as server, rights(server, self.ALLOWED):
+        with serving([*nodes(1), installation, moved]) as server, rights(server, VIEWER):
             server.now += DAY
             self.assertRegex(muster(server, "history", "--by", "user").stdout, r"\nzed +2 +5\.00 ")
 

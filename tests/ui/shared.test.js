@@ -48,6 +48,22 @@ test("the shared view has the accounts, and its names stay text", async (t) => {
   assert.deepEqual((await rows()).map((row) => row.split(" ").slice(0, 2).join(" ")), ["b 47.8", "cem 47.8"]);
 });
 
+test("a search for a login, or a part of it, leaves that user's jobs and GPU hours", async (t) => {
+  const logins = ["alice@example.com", "alice+gpu@example.com", "bob@example.com"];
+  const users = ["alice_at_example.com", "alice.gpu.example.com--6b88dbdaa8f5", "bob_at_example.com"];
+  const accounts = JSON.parse(readFileSync("tests/golden/stored/0.12.0-accounts.json"));
+  const data = { ...accounts.data, "2026-07": JSON.stringify({ lab: Object.fromEntries(users.map((user) => [user, [3600, 1, 0, 0]])) }) };
+  const { flags } = await cluster(t, node("a"), ...logins.map((login, i) => gang(`j${i}`, 1, { annotations: { "skypilot-user": login } })),
+    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "muster-accounts", namespace: "kube-system" }, data });
+  const page = await open(t, (await serve(t, ...flags, "--shared")).url);
+  await see(page, "#account-rows", "bob");
+  for (const [word, wanted] of [["Alice@example.com", [0]], ["alice+gpu@example.com", [1]], ["bob@ex", [2]], ["alic", [0, 1]], ["", [0, 1, 2]]]) {
+    await page.fill("#search", word);
+    assert.deepEqual((await texts(page, "#rows button")).map((text) => Number(/j(\d)/.exec(text)[1])).sort(), wanted, word);
+    assert.deepEqual((await texts(page, "#account-rows .child")).map((user) => users.indexOf(user)).sort(), wanted, word);
+  }
+});
+
 test("the shared view has what is left of each allocation, also on a phone", async (t) => {
   const long = "computational-structural-biology";
   const queues = [{ name: "a", allocation: 10, whenSpent: "Close" }, { name: long, allocation: 1000 },
@@ -107,6 +123,22 @@ test("the page says when its data is overdue, and when a proxy wants a login", a
     await page.route(/state/, (route) => route.fulfill(answer));
     await see(page, "#problem", text);
   }
+});
+
+test("every request of the page asks for JSON, so that a proxy refuses it and starts no login", async (t) => {
+  const accounts = JSON.parse(readFileSync("tests/golden/stored/0.12.0-accounts.json"));
+  const { flags } = await cluster(t, node("a"), gang("train", 2),
+    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "muster-accounts", namespace: "kube-system" }, data: accounts.data });
+  const page = await open(t, (await serve(t, ...flags, "--shared")).url);
+  const asked = new Set();
+  page.on("request", (request) => request.resourceType() === "fetch" && asked.add(`${new URL(request.url()).pathname} ${request.headers().accept}`));
+  await page.reload();
+  await pick(page, "train");
+  await see(page, "#detail h3", "What would help");
+  await see(page, "#account-rows", "cem");
+  assert.deepEqual([...asked].sort(), ["/accounts", "/explain", "/state"].map((path) => `${path} application/json`));
+  await page.route(/state/, (route) => route.fulfill({ status: 401, json: {} }));
+  await see(page, "#problem", "login has expired");
 });
 
 test("a reload keeps the search and the namespace, and a selected job has a row wherever it stands", async (t) => {

@@ -3,6 +3,7 @@
  */
 #include <strings.h>
 
+#include "api/logins.h"
 #include "inspect/job_list.h"
 #include "view/queue_print.h"
 
@@ -73,8 +74,13 @@ void mst_job_list_filter(struct mst_job_list *list, const struct mst_job_filter 
     struct filtering f = { .filter = filter };
     MST_EACH_ITEM (team, filter->teams)
         add_team_and_descendants(list, team->p, &f.teams);
-    MST_EACH_ITEM (user, filter->users)
+    MST_EACH_ITEM (user, filter->users) {
+        struct mst_user_name name;
+        const struct mst_str spelled = mst_login_user(*user, &name);
         mst_map_set(&f.users, *user, 0);
+        if (spelled.n)
+            mst_map_set(&f.users, spelled, 0);
+    }
     list->scope = filter->scope;
     mst_job_list_keep_if(list, passes, &f);
     mst_map_done(&f.teams);

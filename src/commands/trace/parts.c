@@ -6,6 +6,7 @@
 #include <ctype.h>
 
 #include "api/launchers.h"
+#include "api/logins.h"
 #include "base/sort.h"
 #include "effects/job_log.h"
 #include "teams/tree.h"
@@ -81,33 +82,50 @@ static bool key_in(struct mst_str key, const char *names)
     return false;
 }
 
-/* Returns 1 for the key that names a user before all others, and 0 for one that names none. */
-static uint16_t user_rank_of(const struct mst_parts *all, struct mst_str key)
+/*
+ * Returns 1 for the key that names a user before all others, and 0 for one that names none. The
+ * policy of nameUsers guards only a label, so no annotation may pass for that.
+ */
+static uint16_t user_rank_of(const struct mst_parts *all, struct mst_str key, bool is_annotation)
 {
     if (all->user_label)
-        return mst_str_is(key, all->user_label) || key_in(key, all->user_label);
+        return mst_str_is(key, all->user_label) || key_in(key, all->user_label) ? 1 + is_annotation
+                                                                                : 0;
     uint32_t count;
     const struct mst_launcher *launchers = mst_launchers(&count);
     for (uint32_t i = 0; i < count; i++) {
         const struct mst_launcher *l = &launchers[i];
         if (key_in(key, l->user_label ? l->user_label : l->user_annotation))
-            return (uint16_t)(2 + i);
+            return (uint16_t)(3 + 2 * i - is_annotation);
     }
-    return key_in(key, MST_LABEL_USER);
+    return !is_annotation && key_in(key, MST_LABEL_USER);
 }
 
-void mst_parts_user(struct mst_parts *all, struct mst_part *part, const struct mst_value *map)
+static void take_user(struct mst_parts *all, struct mst_part *part, const struct mst_value *map,
+                      bool are_annotations)
 {
     if (!map || map->type != MST_OBJECT)
         return;
     MST_EACH_MEMBER (member, map) {
-        const uint16_t rank = user_rank_of(all, mst_value_str(member));
-        const struct mst_str value = mst_value_text(member + 1, "");
-        if (!rank || !value.n || (part->user.n && rank > part->user_rank))
+        const struct mst_str key = mst_value_str(member);
+        const bool is_annotation = are_annotations || mst_str_has_prefix(key, "annotation_");
+        const uint16_t rank = user_rank_of(all, key, is_annotation);
+        struct mst_str user = mst_value_text(member + 1, "");
+        struct mst_user_name name;
+        if (rank && is_annotation && !all->user_label)
+            user = mst_login_user(user, &name);
+        if (!rank || !user.n || (part->user.n && rank > part->user_rank))
             continue;
-        part->user = mst_parts_text(all, value);
+        part->user = mst_parts_text(all, user);
         part->user_rank = rank;
     }
+}
+
+void mst_parts_user(struct mst_parts *all, struct mst_part *part, const struct mst_value *labels,
+                    const struct mst_value *annotations)
+{
+    take_user(all, part, labels, false);
+    take_user(all, part, annotations, true);
 }
 
 static void take_launched_job(struct mst_parts *all, struct mst_part *part, struct mst_str key,
@@ -125,7 +143,6 @@ void mst_parts_labels(struct mst_parts *all, struct mst_part *part, const struct
 {
     if (!map || map->type != MST_OBJECT)
         return;
-    mst_parts_user(all, part, map);
     MST_EACH_MEMBER (member, map) {
         const struct mst_str key = mst_value_str(member), value = mst_value_text(member + 1, "");
         if (key_in(key, GROUP_KEYS))

@@ -99,10 +99,11 @@ struct mst_str mst_parts_key(struct mst_parts *all, const struct mst_part *part,
                              struct mst_str kind, struct mst_str name);
 /* Returns false, after an error, if a source keeps more records than the stream allows. */
 bool mst_parts_have_room(struct mst_parts *all, uint32_t records);
-/* Takes from labels, annotations or a node selector what names a job, queue, user or GPU model. */
+/* Takes from labels, annotations or a node selector what names a job, queue or GPU model. */
 void mst_parts_labels(struct mst_parts *all, struct mst_part *part, const struct mst_value *map);
-/* Takes only the user. */
-void mst_parts_user(struct mst_parts *all, struct mst_part *part, const struct mst_value *map);
+/* Takes the user. Either map may be NULL, and the labels of a series also hold annotations. */
+void mst_parts_user(struct mst_parts *all, struct mst_part *part, const struct mst_value *labels,
+                    const struct mst_value *annotations);
 
 /* parts_drivers.c: sets `driver_name`, `driver` and `is_driver` of all parts. */
 void mst_parts_find_drivers(struct mst_parts *all);

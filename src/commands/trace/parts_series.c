@@ -185,6 +185,7 @@ static void take_series(struct mst_parts *all, struct mst_part *part, struct mst
         part->owner_kind = label(all, labels, info ? "created_by_kind" : "owner_kind");
         part->owner = label(all, labels, info ? "created_by_name" : "owner_name");
     } else if (!mst_str_is(name, "kube_pod_container_resource_requests")) {
+        mst_parts_user(all, part, labels, nullptr);
         mst_parts_labels(all, part, labels);
     } else if (mst_map_set(&all->by_key,
                            MST_SCRATCH(all, "%p %s %s", (void *)part,

@@ -6,10 +6,14 @@
 
 #include "api/api.h"
 
-#define MST_ANN_METAFLOW_USER "metaflow/user" /* Snapshots and recordings keep it. */
+/* Snapshots and recordings keep these annotations. The first two are also labels. */
+#define MST_ANN_JUPYTERHUB_USER "hub.jupyter.org/username"
+#define MST_ANN_SKYPILOT_USER "skypilot-user"
+#define MST_ANN_METAFLOW_USER "metaflow/user"
 
 struct mst_launcher {
-    const char *user_label, *user_annotation; /* One of them is NULL. */
+    /* The annotation has the login, and the label the launcher's spelling. One may be NULL. */
+    const char *user_label, *user_annotation;
     /* The rest is NULL unless the launcher's jobs are several pods without an owner. */
     const char *job_label;
     const char *job_kind; /* in the commands, as in "skypilot/NAME" */
@@ -19,8 +23,8 @@ struct mst_launcher {
 /* The first launcher that has recorded a user counts. */
 const struct mst_launcher *mst_launchers(uint32_t *ret_count);
 
-/* Returns the user that a launcher has recorded on the pod, or an empty span. */
-struct mst_str mst_launched_by(const struct mst_syms *syms, const struct mst_meta *pod);
+/* Returns the user that a launcher has recorded on the pod, or MST_SYM_NONE. */
+mst_sym mst_launched_by(struct mst_syms *syms, const struct mst_meta *pod);
 
 struct mst_launched_job {
     const struct mst_launcher *launcher; /* NULL: the pod has an owner, or no such label */
