@@ -1,6 +1,6 @@
 /*
  * redacted.h - a listed cluster's objects as `muster snapshot` prints them. The shared web view
- * reads nothing else, so it cannot show more than a snapshot has.
+ * and `forecast --publish` read nothing else, so they cannot tell more than a snapshot has.
  */
 #ifndef MST_REDACTED_H
 #define MST_REDACTED_H
