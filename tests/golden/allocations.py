@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""A queue that has spent its allocation is closed or goes last, exactly as if an administrator had edited it.
+"""A queue that has spent its allocation is closed or goes last, as if an administrator had edited it.
 
+spent_queues.py has the exceptions.
 TIMELINES sets the number of random timelines.
 """
 

@@ -3,9 +3,10 @@
  *
  * The leader's own accounts give the spending (check_accounts.c). The model then closes a spent
  * queue or lowers its priority, and all other checks judge the scheduler by those edited queues.
+ * Unlike an edit, an allocation takes no guarantee away, and holds only jobs that begin to use GPUs.
  */
 #include "codec/doc.h"
-#include "queues.h"
+#include "holds.h"
 #include "script.h"
 
 static constexpr int64_t NOVEMBER_S = 1698796800;
@@ -106,6 +107,79 @@ void sim_allocations_follow_clock(struct sim *s)
 {
     if (s->world.queues.spending.period_s == NOVEMBER_S && s->now >= DECEMBER_S * SIM_SECOND)
         sim_review_allocations(s);
+}
+
+/* ---- what Close lets through ---- */
+
+bool sim_closed_by_edit(const struct sim_world *w, unsigned queues)
+{
+    const struct sim_queue *v = w->queues.spending.on ? w->queues.spending.declared : w->queues.v;
+    for (int i = 0; i < SIM_CLUSTER; i++)
+        if (queues >> i & 1 && v[i].closed)
+            return true;
+    return false;
+}
+
+static bool may_spend(const struct sim_world *w, const struct sim_pod *p)
+{
+    return sim_gpus(w, p->memory) > 0 || p->extras.device;
+}
+
+/* A group of another form may have placeholders or stand-ins with GPUs, which are not judged. */
+bool sim_is_free_of_charge(const struct sim *s, int pod)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_pod *p = &w->pods[pod];
+    if (!w->queues.spending.on || sim_closed_by_edit(w, p->charge.maybe) ||
+        (p->group != SIM_NONE && sim_root(w, p)->form != SIM_NATIVE))
+        return false;
+    SIM_EACH_HOLD (h, &s->holds)
+        if (p->group != SIM_NONE && sim_hold_may_be_for(s, h, pod))
+            return false;
+    for (int i = 0; i < SIM_PODS; i++)
+        if (w->pods[i].live && sim_together(w, i, pod) && may_spend(w, &w->pods[i]))
+            return false;
+    return true;
+}
+
+/* A launcher without GPUs starts at any time, so it is no sign that its job has begun. */
+static bool runs_with_gpus(const struct sim *s, int pod)
+{
+    const struct sim_world *w = &s->world;
+    for (int i = 0; i < SIM_PODS; i++) {
+        const bool placed = sim_node_of(s, i) != SIM_NONE || s->attempts[i].preparing;
+        if (w->pods[i].live && sim_together(w, i, pod) && may_spend(w, &w->pods[i]) && placed &&
+            !s->attempts[i].bound_now)
+            return true;
+    }
+    return false;
+}
+
+/* The old pod must be gone, or on a node that does not answer, or the team would have both. */
+static bool takes_held_place(const struct sim *s, int pod)
+{
+    const struct sim_world *w = &s->world;
+    SIM_EACH_HOLD (h, &s->holds) {
+        const struct sim_pod *old;
+        if (!sim_hold_may_be_for(s, h, pod))
+            continue;
+        for (uint32_t at = 0; (old = sim_hold_model(s, h, &at));) {
+            const bool is_gone = at > SIM_PODS || old->node == SIM_NONE ||
+                                 !w->nodes[old->node].live || w->nodes[old->node].silent;
+            if (is_gone && may_spend(w, old))
+                return true;
+        }
+    }
+    return false;
+}
+
+void sim_check_start_although_spent(struct sim *s, int pod)
+{
+    const struct sim_world *w = &s->world;
+    const struct sim_pod *p = &w->pods[pod];
+    s->counts[SIM_COUNT_SPENT_PASSED]++;
+    if (may_spend(w, p) && !runs_with_gpus(s, pod) && !takes_held_place(s, pod))
+        sim_fail(s, "p%d begins to use GPUs in a queue that its allocation has closed", pod);
 }
 
 /* ---- hooks ---- */

@@ -167,8 +167,10 @@ struct sim_range sim_kept_by(const struct sim_world *w, const struct sim_books *
 {
     const struct sim_queues *all = &w->queues;
     const struct sim_range share = sim_share_of(w, b, queue);
-    const bool outranked = queue != own && all->v[sim_branch_of(w, own, queue)].priority >
-                                               all->v[sim_branch_of(w, queue, own)].priority;
+    /* A spent allocation lowers a queue's priority, but takes none of its guarantee. */
+    const struct sim_queue *declared = all->spending.on ? all->spending.declared : all->v;
+    const bool outranked = queue != own && declared[sim_branch_of(w, own, queue)].priority >
+                                               declared[sim_branch_of(w, queue, own)].priority;
     struct sim_range kept = { all->v[queue].guarantee, all->v[queue].guarantee };
     for (int r = 0; r < SIM_COUNTERS; r++) {
         const int64_t least = exceeds_a_limit(all, b, queue, r) ? 0 : share.low.n[r];

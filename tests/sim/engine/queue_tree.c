@@ -139,6 +139,7 @@ static void resolve(const struct sim_queues *all, const struct choice *choices,
             continue;
         c->refused &= choices[label].refused;
         c->admitted &= !choices[label].refused;
+        c->may_be_refused |= choices[label].refused;
         for (int leaf = 0; leaf < SIM_CLUSTER; leaf++) {
             if (!(choices[label].leaves >> leaf & 1))
                 continue;
@@ -177,6 +178,8 @@ void sim_queues_charge(struct sim *s)
         if (w->queues.in_force && !p->other_scheduler)
             resolve(&w->queues, choices, &c);
         p->charge = c;
+        if (c.closed && c.maybe && !c.may_be_refused)
+            p->charge.admitted = sim_is_free_of_charge(s, i);
     }
 }
 

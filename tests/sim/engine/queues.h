@@ -115,6 +115,12 @@ bool sim_has_expired(const struct sim *s, int pod);
 
 /* gen_allocations.c: edits the queues in force as an administrator would. */
 void sim_allocations_apply(struct sim_world *w);
+/* Returns whether one of these queues, a bit each, has `closed: true`. */
+bool sim_closed_by_edit(const struct sim_world *w, unsigned queues);
+/* Returns whether only an allocation can have closed the pod's queue, and its job uses no GPU. */
+bool sim_is_free_of_charge(const struct sim *s, int pod);
+/* Fails unless the pod uses no GPU, or continues a job that does. */
+void sim_check_start_although_spent(struct sim *s, int pod);
 void sim_allocation_print(const struct sim_world *w, int queue, struct mst_buf *out);
 /* gen_queues.c: sends the ConfigMap muster-queue-usage, which must exist. */
 void sim_send_usage(struct sim *s);

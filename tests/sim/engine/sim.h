@@ -174,6 +174,7 @@ struct sim_logged_pod {
     uint32_t uid;
     struct sim_size size;
     bool optional;   /* Another component has bound the pod, which the engine may have assumed. */
+    bool had_node;   /* The engine has certainly not assumed it. */
     bool left;       /* The pod terminates, is gone, or has lost its node. */
     int run;         /* an index of `runs`, or SIM_NONE until a line has told of the pod */
     int64_t stop_ns; /* see sim_note_stop */

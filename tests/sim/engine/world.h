@@ -103,6 +103,7 @@ struct sim_charge {
     bool pinned;            /* it is bound, and no label moves it any more */
     bool admitted;          /* each of these is certain */
     bool refused, closed;
+    bool may_be_refused;
 };
 
 enum sim_carried {
