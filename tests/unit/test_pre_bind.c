@@ -80,6 +80,33 @@ static void test_failed_write_aborts_gang_below_minimum(struct mst_test *t)
     }
 }
 
+static void test_replacement_keeps_its_node_after_a_refused_write(struct mst_test *t)
+{
+    struct host *h = host_new(false);
+    add_cluster(h);
+    host_add(h, (struct host_pod_spec){ .name = "a", .group = "g", .cpu = "4" });
+    host_add(h, (struct host_pod_spec){ .name = "lost", .group = "g", .cpu = "4" });
+    host_gang(h, "g", 2, nullptr);
+    host_run(h);
+    host_wait(h, 600);
+    host_add(h, (struct host_pod_spec){ .name = "other", .cpu = "4" });
+    host_run(h);
+    host_remove(h, MST_KIND_POD, "lost");
+    host_run(h);
+    host_add(h, (struct host_pod_spec){ .name = "b", .group = "g", .cpu = "4", .more = USES("b") });
+    for (int writes = 0, seconds = 0; writes < 2 && seconds < 30;) {
+        if (!host_step(h)) {
+            h->now += MST_NS_PER_S;
+            seconds++;
+        }
+        if (write_of(h, "b").id)
+            host_answer(h, write_of(h, "b").id, writes++ ? nullptr : "refused");
+    }
+    host_run(h);
+    t_ok(t, host_saw(h, "bind default/b n1") && !host_saw(h, "bind default/other *"));
+    host_free(h);
+}
+
 static void test_loss_during_pre_bind_binds_nobody(struct mst_test *t)
 {
     static const mst_kind kinds[] = { MST_KIND_POD, MST_KIND_RESOURCE_CLAIM, MST_KIND_NODE };
@@ -258,6 +285,7 @@ static void test_failing_reserve_releases_earlier_plugins(struct mst_test *t)
 
 MST_TEST_MAIN(T(test_gang_waits_for_claims_but_not_volumes),
               T(test_failed_write_aborts_gang_below_minimum),
+              T(test_replacement_keeps_its_node_after_a_refused_write),
               T(test_loss_during_pre_bind_binds_nobody), T(test_gang_that_falls_short_binds_nobody),
               T(test_later_member_waits_for_the_minimum),
               T(test_member_without_claims_loses_its_node),
