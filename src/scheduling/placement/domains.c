@@ -269,16 +269,22 @@ static struct mst_domain_candidate *nominated_candidate(const struct run *r)
     struct mst_domain_candidate *found = NULL;
     for (uint32_t i = 0; i < r->t->member_count; i++) {
         const mst_sym name = mst_pod_first_choice(&c->pods.v[r->t->members[i].pod]);
-        const uint32_t row = name == MST_SYM_NONE ? MST_ROW_NONE : mst_nodes_row(&c->nodes, name);
-        if (row == MST_ROW_NONE || (found && mst_node_set_has(&c->nodes, found->nodes, row)))
+        if (name == MST_SYM_NONE)
             continue;
+        const uint32_t row = mst_nodes_row(&c->nodes, name);
+        if (found && row != MST_ROW_NONE && mst_node_set_has(&c->nodes, found->nodes, row))
+            continue;
+        const struct mst_domain_candidate *before = found;
         for (uint32_t k = 0; k < r->placements.n; k++) {
-            if (!mst_node_set_has(&c->nodes, r->candidates[k].nodes, row))
+            if (row == MST_ROW_NONE || !mst_node_set_has(&c->nodes, r->candidates[k].nodes, row))
                 continue;
             if (found)
                 return NULL;
             found = &r->candidates[k];
         }
+        /* kube-scheduler prefers a placement only if that has all of the nominated nodes. */
+        if (found == before && !r->t->fw->view.behaviour.ignore_stray_nominations)
+            return NULL;
     }
     return found;
 }
