@@ -46,7 +46,7 @@
  * @typedef {{basis: "none" | "declared" | "finishedJobs" | "ages", finishedJobs: number, items: Start[]}} Forecast
  *   `muster forecast -o json`
  * @typedef {{namespace: string, job: string, group?: string, startsInSeconds?: number, endsInSeconds?: number,
- *   end: "declared" | "assumed" | "evicted" | "unknown", podRequests: Amounts, nodes: string[]}} Booking
+ *   awaitsRenewal?: boolean, end: "declared" | "assumed" | "evicted" | "unknown", podRequests: Amounts, nodes: string[]}} Booking
  *   An item of its plan. `nodes` has an entry for each pod. Running pods have no start.
  *
  * @typedef {{

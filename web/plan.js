@@ -31,8 +31,13 @@ function gangFinder(gangs) {
   return (/** @type {JobName} */ named) => jobs.get(jobId(named)) ?? jobs.get(jobId(named).split("+")[0]);
 }
 
-/** By default, the plan shows three quarters of the coming starts, or without any, of the ends. @param {Booking[]} bookings */
-function chooseSpan(bookings) {
+/**
+ * By default, the plan shows three quarters of the coming starts, or without any, of the ends.
+ * A job that awaits the renewal of an allocation is left out, since that may be months away.
+ * @param {Booking[]} all
+ */
+function chooseSpan(all) {
+  const bookings = all.filter(({ awaitsRenewal }) => !awaitsRenewal);
   const starts = bookings.flatMap(({ startsInSeconds }) => startsInSeconds || []);
   const times = starts.length ? starts : bookings.flatMap(({ endsInSeconds }) => endsInSeconds ?? []);
   const last = 1000 * times.sort((a, b) => a - b)[Math.floor(0.75 * times.length)];

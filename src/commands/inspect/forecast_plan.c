@@ -17,6 +17,7 @@ struct booked_pod {
 
 struct mst_forecast_plan {
     struct mst_diagnosis *diagnosis;
+    const struct mst_starts *starts;
     struct mst_top top; /* the columns of the forecast's cluster */
     struct mst_arena arena;
     MST_VEC(struct booked_pod) pods;
@@ -100,6 +101,7 @@ struct mst_forecast_plan *mst_forecast_plan_new(struct mst_diagnosis *d,
     (void)mst_starts_by_job(starts);
     const struct mst_starts_summary summary = mst_starts_summary(starts);
     plan->diagnosis = d;
+    plan->starts = starts;
     plan->now_s = summary.now_s;
     if (summary.stopped_s && (!plan->cut_s || summary.stopped_s < plan->cut_s))
         plan->cut_s = summary.stopped_s;
@@ -151,6 +153,8 @@ static void put_booking(const struct mst_forecast_plan *plan, const struct booke
     mst_jw_put_nonempty(w, "group", pod->group);
     if (!booking->running)
         mst_jw_put_int(w, "startsInSeconds", seconds_until(plan, booking->from_ns));
+    if (booking->start && mst_start_closing(plan->starts, booking->start))
+        mst_jw_put_bool(w, "awaitsRenewal", true);
     if (booking->to_ns != MST_NEVER)
         mst_jw_put_int(w, "endsInSeconds", seconds_until(plan, booking->to_ns));
     mst_jw_put_text(w, "end", ends[booking->end]);

@@ -17,6 +17,7 @@ struct mst_sim_spending {
     struct mst_apiserver *server;
     struct mst_run_entries *entries;
     int64_t due_ns;
+    int64_t lasts_ns; /* At the rates between the last two counts, nothing changes before then. */
     struct mst_allocation_state last; /* count */
     int64_t told_s;                   /* `until_s` of the spending that the engine has */
     MST_VEC(struct mst_allocation_fate) fates;
@@ -86,6 +87,8 @@ static double seconds_after(const struct mst_run_entry *e, int64_t from_s)
 static void note_fates(struct mst_sim_spending *s, const struct mst_allocation_state *state)
 {
     const struct mst_team_tree *tree = mst_team_store_last_tree(mst_share_store(s->engine));
+    const int64_t now_ns = s->server->clock->now_ns;
+    s->lasts_ns = state->period.until_s * MST_NS_PER_S;
     if (!tree)
         return;
     const struct mst_allocation_use *uses = mst_allocation_uses(tree, state, &s->scratch);
@@ -101,8 +104,18 @@ static void note_fates(struct mst_sim_spending *s, const struct mst_allocation_s
         struct mst_allocation_fate *fate = &s->fates.v[at];
         fate->allocation_s = team->allocation_s.value;
         fate->peak_s = MST_MAX(fate->peak_s, uses[i].seconds);
-        if (!fate->spent_ns && mst_allocation_is_spent(team, uses[i], state))
-            fate->spent_ns = s->server->clock->now_ns;
+        const bool spent = mst_allocation_is_spent(team, uses[i], state);
+        if (spent && !fate->spent_ns)
+            fate->spent_ns = now_ns;
+        const double step_s = uses[i].seconds - fate->used_s;
+        fate->used_s = uses[i].seconds;
+        if (step_s < 0) /* A period has begun, so the rate is unknown. */
+            s->lasts_ns = now_ns;
+        if (spent || step_s <= 0)
+            continue;
+        const double left_ns =
+            ((double)fate->allocation_s - fate->used_s) / step_s * MST_ACCOUNTS_PERIOD_NS;
+        s->lasts_ns = now_ns + (int64_t)MST_MIN(left_ns, (double)(s->lasts_ns - now_ns));
     }
 }
 
@@ -229,6 +242,13 @@ bool mst_sim_spending_count(struct mst_sim_spending *s)
     s->told_s = 0;
     mst_sim_spending_tell(s);
     return true;
+}
+
+void mst_sim_spending_skip(struct mst_sim_spending *s, int64_t end_ns)
+{
+    const int64_t ahead_ns = MST_MIN(end_ns, s->lasts_ns) - s->due_ns;
+    if (ahead_ns > 0)
+        s->due_ns += (ahead_ns - 1) / MST_ACCOUNTS_PERIOD_NS * MST_ACCOUNTS_PERIOD_NS;
 }
 
 mst_allocation_fates mst_sim_spending_fates(struct mst_sim_spending *s)

@@ -26,11 +26,17 @@ void mst_sim_spending_free(struct mst_sim_spending *spending);
 int64_t mst_sim_spending_due(const struct mst_sim_spending *spending);
 /* Counts until now. If that changes the queues, it tells the server's watcher and returns true. */
 bool mst_sim_spending_count(struct mst_sim_spending *spending);
+/*
+ * Leaves out the counts that can change nothing, but not the last one before `end_ns`. No pod may
+ * have started since the count before the last, or start before that end.
+ */
+void mst_sim_spending_skip(struct mst_sim_spending *spending, int64_t end_ns);
 /* Tells the watcher of the last count in any case, as must happen before the queues are edited. */
 void mst_sim_spending_tell(struct mst_sim_spending *spending);
 /* How a queue has fared with its allocation. */
 struct mst_allocation_fate {
     mst_sym queue;
+    double used_s;    /* in the present period */
     double peak_s;    /* the most that it has used in one period */
     int64_t spent_ns; /* when it was first spent; 0: never */
     int64_t allocation_s;
