@@ -42,7 +42,7 @@ void mst_run_forget_loss(struct mst_engine *engine, struct run *run)
 
 /* ---- lines ---- */
 
-enum { PAIRS_MAX = 16 };
+enum { PAIRS_MAX = 17 };
 
 /* The keys of a line beyond those that all lines have. */
 struct line {
@@ -76,12 +76,12 @@ static void add_use(struct line *line, const struct run *run, int64_t at_ns)
     add(line,
         MST_KINT("gpuSeconds", (int64_t)MST_MIN(mst_run_gpu_seconds(run, at_ns) + 0.5, 1e18)));
     if (!run->ended_ns)
-        add(line, MST_KNUMBER("heldGPUs", mst_cards_text(run->held_cards, &line->texts)));
+        add(line, MST_KNUMBER("heldGPUs", mst_job_cost_text(run->held_cards, &line->texts)));
     if (run->found_ns)
         add_time(line, "foundAt", run->found_ns);
     if (run->resized_ns / MST_NS_PER_S > run->started_ns / MST_NS_PER_S) {
         add_time(line, "resizedAt", run->resized_ns);
-        add(line, MST_KNUMBER("resizedTo", mst_cards_text(run->resized_cards, &line->texts)));
+        add(line, MST_KNUMBER("resizedTo", mst_job_cost_text(run->resized_cards, &line->texts)));
     }
 }
 
@@ -91,10 +91,34 @@ static void note_resize(struct run *run)
     run->resized_cards = run->held_cards;
 }
 
-static void add_origin(struct line *line, const struct mst_engine *engine, const struct run *run)
+/* Names what the run's GPUs have been so far. An unknown model beside others is an empty name. */
+static void add_models(struct line *line, const struct mst_engine *engine, const struct run *run)
+{
+    constexpr uint32_t named_max = 4;
+    MST_AUTO(mst_buf) names = {};
+    for (uint32_t i = 0; i < MST_MIN(run->held.n, named_max); i++)
+        mst_buf_printf(&names, "%s%.*s", i ? "," : "",
+                       MST_ARG(mst_sym_str(engine->syms, run->held.v[i].model)));
+    add(line, MST_KSTR("model", mst_arena_str(&line->texts, mst_buf_span(&names))));
+}
+
+static void add_shares(struct line *line, const struct mst_engine *engine,
+                       const struct mst_job_sum *sum)
+{
+    const mst_sym resource = sum->partitions ? sum->partition : sum->sliced;
+    const int64_t count = sum->partitions ? sum->partitions : sum->requested_cards / MST_CARD;
+    if (resource)
+        add(line, MST_KSTR("partitions", mst_arena_printf(&line->texts, "%s=%lld",
+                                                          mst_sym_str(engine->syms, resource).p,
+                                                          (long long)count)));
+}
+
+/* Any one line gives a history the user and the model of its job. */
+static void add_identity(struct line *line, const struct mst_engine *engine, const struct run *run)
 {
     add(line, MST_KSTR("user", mst_sym_str(engine->syms, run->origin.user)));
     add(line, MST_KSTR("launchedAs", mst_sym_str(engine->syms, run->origin.launched_as)));
+    add_models(line, engine, run);
 }
 
 void mst_run_log_start(struct mst_engine *engine, struct run *run, struct mst_logged_job *job)
@@ -107,12 +131,8 @@ void mst_run_log_start(struct mst_engine *engine, struct run *run, struct mst_lo
     add(&line, MST_KINT("milliCPU", job->sum.cpu));
     add(&line, MST_KINT("memoryBytes", job->sum.memory));
     add(&line, MST_KINT("gpuPods", job->sum.gpu_pods));
-    add_origin(&line, engine, run);
-    if (job->sum.partitions) {
-        const struct mst_str name = mst_sym_str(engine->syms, job->sum.partition);
-        add(&line, MST_KSTR("partitions", mst_arena_printf(&line.texts, "%.*s=%lld", MST_ARG(name),
-                                                           (long long)job->sum.partitions)));
-    }
+    add_identity(&line, engine, run);
+    add_shares(&line, engine, &job->sum);
     if (job->never_preempts)
         add(&line, MST_KSTR("preemptionPolicy", MST_STR("Never")));
     add(&line, MST_KSTR("nodes", mst_buf_span(&run->nodes)));
@@ -129,7 +149,7 @@ void mst_run_log_found(struct mst_engine *engine, struct run *run, struct mst_lo
     job->sum = run->most;
     job->at_ns = run->listed_ns;
     add_use(&line, run, run->listed_ns);
-    add_origin(&line, engine, run);
+    add_identity(&line, engine, run);
     mst_job_line(engine, "Job found", job, MST_STR("Running"), line.pairs, line.count);
 }
 
@@ -140,7 +160,7 @@ static void log_loss(struct mst_engine *engine, struct run *run)
     job.sum = (struct mst_job_sum){ .pods = run->loss.pods, .cards = run->loss.cards };
     job.at_ns = run->counted_ns;
     add_use(&line, run, job.at_ns);
-    add_origin(&line, engine, run);
+    add_identity(&line, engine, run);
     mst_job_line(engine, "Job shrank", &job, MST_STR("PodsLeft"), line.pairs, line.count);
     note_resize(run);
     mst_run_forget_loss(engine, run);
@@ -165,7 +185,7 @@ void mst_run_log_end(struct mst_engine *engine, struct run *run)
     run->names->sum = run->most;
     run->names->at_ns = run->ended_ns;
     add_use(&line, run, run->ended_ns);
-    add_origin(&line, engine, run);
+    add_identity(&line, engine, run);
     add(&line, MST_KSTR("jobUID", mst_str_of(run->names->uid)));
     add(&line, MST_KSTR("node", mst_sym_str(engine->syms, run->end.node)));
     if (run->end.exit_code)

@@ -105,7 +105,7 @@ static void check_weights(struct mst_preflight *p)
 {
     const struct mst_value *args = p->limits.args;
     const struct mst_share_gap unused =
-        mst_find_unused_weights(&p->cluster.nodes, mst_value_at(args, "poolWeights"),
+        mst_find_unused_weights(&p->cluster, mst_value_at(args, "poolWeights"),
                                 mst_value_text(args, "poolLabel"), &p->findings.arena);
     if (unused.message.n)
         MST_PREFLIGHT_ADD(p, WARNING, "queues", MST_STR("team queues"), unused.message,

@@ -15,7 +15,7 @@ struct mst_share_gap mst_find_empty_pools(const struct mst_nodes *nodes,
                                           const struct mst_team_tree *tree, struct mst_str label,
                                           struct mst_arena *arena);
 /* Reports the keys of `weights`, which may be NULL, that are no node's pool or model. */
-struct mst_share_gap mst_find_unused_weights(const struct mst_nodes *nodes,
+struct mst_share_gap mst_find_unused_weights(const struct mst_cluster *cluster,
                                              const struct mst_value *weights, struct mst_str label,
                                              struct mst_arena *arena);
 

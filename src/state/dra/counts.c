@@ -154,6 +154,13 @@ static int64_t devices_in(const struct mst_devices *d, const struct mst_device_r
     return sum;
 }
 
+int64_t mst_devices_claim_gpus(struct mst_devices *d, mst_sym ns, struct mst_str name)
+{
+    const struct mst_claim *claim = mst_claim_of(d, ns, name);
+    mst_assert(claim->plan);
+    return devices_in(d, &(struct mst_device_rule){ .gpus = true }, claim);
+}
+
 static bool is_declared(const struct mst_use *use)
 {
     return use->claim && !use->extended && use->claim->plan;

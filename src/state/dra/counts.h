@@ -42,6 +42,8 @@ int64_t mst_devices_class_weight(const struct mst_devices *devices,
  */
 int64_t mst_devices_charged(const struct mst_devices *devices, const struct mst_device_rule *rule,
                             uint32_t pod, bool in_trial);
+/* NVIDIA's GPUs in one claim, in the thousandths of gpus.h. The claim must have been set. */
+int64_t mst_devices_claim_gpus(struct mst_devices *devices, mst_sym ns, struct mst_str name);
 /* Calls `visit` for the other users of those of the pod's claims that count. */
 void mst_devices_sharers(const struct mst_devices *devices, const struct mst_device_rule *rule,
                          uint32_t pod, void (*visit)(void *ctx, uint32_t pod), void *ctx);

@@ -6,6 +6,7 @@
  */
 #include "base/sort.h"
 #include "dra/allocator_internal.h"
+#include "dra/gpus.h"
 #include "dra/report.h"
 
 mst_sym_list mst_devices_classes(const struct mst_devices *d, struct mst_arena *arena)
@@ -18,7 +19,8 @@ mst_sym_list mst_devices_classes(const struct mst_devices *d, struct mst_arena *
         return names;
     names.v = MST_NEW_N(arena, mst_sym, mst_map_count(&d->classes));
     for (uint32_t at = 0; (klass = mst_dra_next(&d->classes, &at));)
-        names.v[names.n++] = klass->name;
+        if (!mst_class_is_for_admins(d, klass->name))
+            names.v[names.n++] = klass->name;
     mst_sort(names.v, names.n, sizeof(*names.v), mst_sym_compare, d->syms);
     return names;
 }
