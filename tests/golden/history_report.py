@@ -270,4 +270,5 @@ class Allocations(unittest.TestCase):
                 self.assertEqual((page.tiles["GPU hours"], "QUEUE" in page.tables), ("3624.00", False))
 
 
-timeline.main()
+if __name__ == "__main__":
+    timeline.main()

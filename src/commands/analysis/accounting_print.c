@@ -177,8 +177,11 @@ static void note_missing_columns(const struct printer *p)
 static void note_models(const struct printer *p)
 {
     const struct mst_trace *trace = p->a->trace;
+    if (trace->format == MST_TRACE_LOG && trace->models.list.n)
+        return;
     if (trace->format == MST_TRACE_LOG)
-        note(p, "The log names no GPU models; the scheduler's accounts have them");
+        note(p, "The log names no GPU models; that needs nodes with a model, and a release after "
+                "0.13.0");
     else if (trace->format == MST_TRACE_OBJECTS)
         note(p, "A job's GPU model is known if it selects one, or if the input has its Nodes");
     else if (trace->format == MST_TRACE_PROMETHEUS)

@@ -9,12 +9,15 @@
 
 #include "analysis/job_teams.h"
 #include "analysis/report_internal.h"
+#include "share/coverage.h"
+#include "trace/gpu_models.h"
 
 struct section {
     const struct mst_report *r;
     const struct mst_team_tree *tree;
     struct mst_allocation_state state;
-    uint32_t unmatched; /* teams of a history without a queue */
+    uint32_t unmatched;          /* teams of a history without a queue */
+    struct mst_map used_weights; /* the keys that apply to a history's models by their words */
 };
 
 /* ---- the hours ---- */
@@ -47,15 +50,36 @@ static void count_accounts(struct section *s)
     take_spending(s, &spending, until_end.syms);
 }
 
-/* The readers of histories join names that differ only in case. */
-static struct mst_str as_in_weights(const struct section *s, struct mst_str model)
+static bool is_known(struct mst_str model)
 {
-    if (!s->state.terms.pool_weights)
+    return model.n && !mst_str_is(model, MST_ACCOUNTING_UNKNOWN);
+}
+
+/*
+ * A history has its own names, such as Slurm's h100, which find a weight as they find their nodes
+ * in a replay. A name that fits different weights, as a100 may, gets none of them.
+ */
+static struct mst_str as_in_weights(struct section *s, struct mst_str model)
+{
+    const struct mst_allocation_terms *terms = &s->state.terms;
+    if (!terms->pool_weights || !is_known(model) || s->r->teams->trace->has_node_models)
         return model;
-    MST_EACH_MEMBER (pool, s->state.terms.pool_weights)
-        if (pool->n == model.n && strncasecmp(mst_value_str(pool).p, model.p, model.n) == 0)
-            return mst_value_str(pool);
-    return model;
+    const char *words = mst_arena_str(s->r->arena, model).p;
+    struct mst_str *keys = MST_NEW_N(s->r->arena, struct mst_str, terms->pool_weights->n);
+    uint32_t count = 0;
+    MST_EACH_MEMBER (pool, terms->pool_weights) {
+        const struct mst_str key = mst_arena_str(s->r->arena, mst_value_str(pool));
+        if (strcasecmp(key.p, words) == 0)
+            return key;
+        if (mst_model_matches(key.p, words))
+            keys[count++] = key;
+    }
+    for (uint32_t i = 1; i < count; i++)
+        if (mst_pool_weight(terms, keys[i]) != mst_pool_weight(terms, keys[0]))
+            return model;
+    for (uint32_t i = 0; i < count; i++)
+        mst_map_set(&s->used_weights, keys[i], 0);
+    return count ? keys[0] : model;
 }
 
 /* As in the accounts, the recent time begins with the month before the last. */
@@ -152,6 +176,31 @@ static void add_table(const struct section *s)
     mst_report_table_finish(&table, s->r->out);
 }
 
+static void note_unused_weights(const struct section *s)
+{
+    struct mst_syms *syms = s->tree->syms;
+    const struct mst_value *weights = s->state.terms.pool_weights;
+    MST_AUTO(mst_map) seen = {};
+    mst_sym_list models = { MST_NEW_N(s->r->arena, mst_sym, s->state.spending.rows.n), 0 };
+    mst_sym_list unused = { MST_NEW_N(s->r->arena, mst_sym, weights->n), 0 };
+    MST_EACH_ITEM (row, s->state.spending.rows) {
+        const struct mst_str model = mst_sym_str(syms, row->pool);
+        if (is_known(model) && mst_map_set(&seen, model, 0))
+            models.v[models.n++] = row->pool;
+    }
+    MST_EACH_MEMBER (pool, weights) {
+        const struct mst_str key = mst_value_str(pool);
+        if (!mst_map_has(&seen, key) && !mst_map_has(&s->used_weights, key))
+            unused.v[unused.n++] = mst_sym_of(syms, key);
+    }
+    if (unused.n)
+        MST_REPORT_NOTE(s->r,
+                        "Warning: poolWeights names %s, which applies to none of these hours; "
+                        "their models are %s.",
+                        mst_quoted_pools(syms, unused, s->r->arena).p,
+                        models.n ? mst_quoted_pools(syms, models, s->r->arena).p : "unknown");
+}
+
 static void note_weights(const struct section *s)
 {
     const struct mst_allocation_terms *terms = &s->state.terms;
@@ -163,14 +212,13 @@ static void note_weights(const struct section *s)
                        mst_pool_weight(terms, mst_value_str(pool)), MST_ARG(mst_value_str(pool)));
     MST_REPORT_NOTE(s->r, "In USED, an hour counts as %.*s, and otherwise as 1.", MST_ARG(list));
     double unknown_s = 0;
-    MST_EACH_ITEM (row, s->state.spending.rows) {
-        const struct mst_str pool = mst_sym_str(s->tree->syms, row->pool);
-        if (!pool.n || mst_str_is(pool, MST_ACCOUNTING_UNKNOWN))
+    MST_EACH_ITEM (row, s->state.spending.rows)
+        if (!is_known(mst_sym_str(s->tree->syms, row->pool)))
             unknown_s += row->seconds;
-    }
     if (unknown_s >= 3600)
         MST_REPORT_NOTE(s->r, "The source has no model for %.0f hours, which count as 1.",
                         unknown_s / 3600);
+    note_unused_weights(s);
 }
 
 /* ---- the whole ---- */
@@ -223,6 +271,7 @@ static void add_allocations(const struct mst_report *r, const struct mst_report_
                         mst_sym_str(s.tree->syms, s.tree->teams.v[s.tree->fallback].name).p,
                         s.unmatched, mst_plural(s.unmatched));
     mst_spending_done(&s.state.spending);
+    mst_map_done(&s.used_weights);
 }
 
 void mst_report_allocations(const struct mst_report *r, const struct mst_report_queues *queues)

@@ -12,6 +12,7 @@ struct mst_report_queues {
     const struct mst_team_tree *tree; /* may be NULL */
     const char *lack;                 /* a sentence on why there is none, or NULL */
     struct mst_allocation_terms terms;
+    struct mst_str pool_label;
     const struct mst_spending *published; /* by the scheduler, with the tree's symbols; or NULL */
     bool lacks_hours; /* The source has only part of the cluster's, so only `published` serves. */
 };

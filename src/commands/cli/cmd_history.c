@@ -125,7 +125,8 @@ static bool reads_cluster(const struct mst_args *args)
 
 /* Reading a cluster narrows the query to the context's namespace, whose name `trace` keeps. */
 static int read_history(const struct mst_args *args, struct mst_live *live,
-                        struct mst_accounting_query *query, struct mst_trace *trace)
+                        struct mst_str pool_label, struct mst_accounting_query *query,
+                        struct mst_trace *trace)
 {
     MST_AUTO(mst_buf) text = { 0 };
     const char *label = mst_args_text(args, "user-label", NULL);
@@ -135,7 +136,9 @@ static int read_history(const struct mst_args *args, struct mst_live *live,
             args->command,
             "flag --user-label %s: expected the key of a pod label, such as example.com/owner",
             label);
-    struct mst_trace_options options = { .accounting = true, .user_label = label };
+    struct mst_trace_options options = { .accounting = true,
+                                         .user_label = label,
+                                         .pool_label = pool_label };
     if (mst_args_has(args, "until"))
         options.until_s = MST_MIN(query->period.until_ms / 1000, mst_wall_now() / MST_NS_PER_S);
     if (reads_cluster(args)) {
@@ -144,7 +147,7 @@ static int read_history(const struct mst_args *args, struct mst_live *live,
             return code;
         const struct mst_ns_scope scope = mst_scope_of(live, args);
         query->ns = scope.all ? NULL : mst_arena_str(&trace->arena, scope.ns).p;
-        mst_trace_input_collect(live->snapshot, &text);
+        mst_trace_input_collect(live->snapshot, true, &text);
         options.present_s = live->read_s;
         mst_live_done(live);
         if (!text.n) {
@@ -209,7 +212,7 @@ static int answer_from_history(const struct request *r, struct mst_accounting_qu
 {
     const struct mst_args *args = r->args;
     MST_AUTO(mst_trace) trace = { 0 };
-    int code = read_history(args, r->live, &query, &trace);
+    int code = read_history(args, r->live, r->queues->pool_label, &query, &trace);
     if (!code && trace.lacks_zones) /* The table shows such dates as they are written. */
         code = read_period(args, false, &query.period);
     if (!code)

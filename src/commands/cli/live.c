@@ -317,6 +317,7 @@ void mst_live_list(struct mst_live *live, const struct mst_args *args,
     mst_arena_reset(&live->arena);
     add_extras(live, purposes_of(live, args), &options);
     options.confined = live->confined;
+    options.wants_nodes = live->wants_history;
     options.needs = live->needs;
     options.ns = live->confined ? namespace_of(live, args) : MST_STR_NONE;
     live->snapshot = mst_snapshot_new(&options);

@@ -47,7 +47,10 @@ static int read_file(const struct mst_args *args, struct mst_fetched_queues *out
     if (!out->of_file)
         return MST_EXIT_BAD_INPUT;
     out->setup.diags.file = mst_str_of(mst_setup_queues_file(args));
-    out->queues.terms = queue_args_of(out, find_plugin_args(out->setup.queues_config)).allocations;
+    const struct mst_queue_args given =
+        queue_args_of(out, find_plugin_args(out->setup.queues_config));
+    out->queues.terms = given.allocations;
+    out->queues.pool_label = given.pool_label;
     mst_setup_show_diags(&out->setup);
     return out->setup.diags.error_count ? MST_EXIT_BAD_INPUT : MST_EXIT_OK;
 }
@@ -134,6 +137,7 @@ static const char *fetch(struct mst_live *live, struct mst_str ns, const char *n
     f->queues = (struct mst_report_queues){
         .tree = mst_team_store_tree(f->store),
         .terms = args.allocations,
+        .pool_label = args.pool_label,
         .published = &mst_team_store_allocations(f->store)->spending,
     };
     if (f->queues.tree)

@@ -12,13 +12,15 @@ bool mst_trace_page_lists(const struct mst_snapshot_document *page, const char *
     return mst_trace_word_in((struct mst_str){ name, strcspn(name, "#") }, plurals);
 }
 
-void mst_trace_input_collect(const struct mst_snapshot *snapshot, struct mst_buf *text)
+void mst_trace_input_collect(const struct mst_snapshot *snapshot, bool accounting,
+                             struct mst_buf *text)
 {
     uint32_t count;
     const struct mst_snapshot_document *pages = mst_snapshot_documents(snapshot, &count);
     for (uint32_t i = 0; i < count; i++)
         if (mst_trace_page_lists(
-                &pages[i], "pods|jobs|jobsets|workloads|resourceclaims|resourceclaimtemplates"))
+                &pages[i], "pods|jobs|jobsets|workloads|resourceclaims|resourceclaimtemplates") ||
+            (accounting && mst_trace_page_lists(&pages[i], "nodes|resourceslices|deviceclasses")))
             mst_buf_str(text, pages[i].text);
 }
 

@@ -25,8 +25,9 @@
 
 /* Returns whether the page lists one of the `plurals`, as in "pods|jobs". */
 bool mst_trace_page_lists(const struct mst_snapshot_document *page, const char *plurals);
-/* Appends the pages that describe jobs. */
-void mst_trace_input_collect(const struct mst_snapshot *snapshot, struct mst_buf *text);
+/* Appends the pages that describe jobs, and for `accounting` those of nodes and their devices. */
+void mst_trace_input_collect(const struct mst_snapshot *snapshot, bool accounting,
+                             struct mst_buf *text);
 /*
  * Adds the flags above to `options`, reads, and prints what is wrong. Returns an exit code.
  * If --trace names several files, they are read instead of `source`.

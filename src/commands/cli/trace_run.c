@@ -100,7 +100,7 @@ static int read_cluster(struct replay *r, struct mst_buf *text)
     r->cluster = (struct mst_live){ .read = true,
                                     .read_s = live.read_s,
                                     .snapshot = mst_snapshot_new_empty() };
-    mst_trace_input_collect(live.snapshot, text);
+    mst_trace_input_collect(live.snapshot, false, text);
     for (const struct mst_snapshot_document *page = pages; page < pages + count; page++) {
         if (mst_trace_page_lists(page, "priorityclasses|configmaps|queues|deviceclasses") ||
             (mst_trace_page_lists(page, "nodes|resourceslices") && !mst_args_has(r->args, "nodes")))

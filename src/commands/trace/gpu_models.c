@@ -42,7 +42,7 @@ static bool has_word(const char *label, struct mst_str word)
     return false;
 }
 
-static bool has_model(const char *label, const char *model)
+bool mst_model_matches(const char *label, const char *model)
 {
     for (bool found = false, lacks = false;; model++) {
         struct mst_str word = { model, 0 };
@@ -70,7 +70,7 @@ struct mst_str mst_model_label_value(const char *model, struct mst_arena *arena)
     if (!words.n || !mst_name_ok(MST_NAME_LABEL_VALUE, mst_buf_span(&words)))
         return MST_STR_NONE;
     const struct mst_str value = mst_arena_str(arena, mst_buf_span(&words));
-    return has_model(value.p, model) ? value : MST_STR_NONE;
+    return mst_model_matches(value.p, model) ? value : MST_STR_NONE;
 }
 
 const struct mst_label *mst_model_label_of(const struct mst_syms *syms, const struct mst_node *node,
@@ -78,7 +78,7 @@ const struct mst_label *mst_model_label_of(const struct mst_syms *syms, const st
 {
     MST_EACH_ITEM (label, node->meta.labels)
         if (label->value && mst_trace_word_in(mst_sym_str(syms, label->key), mst_model_labels) &&
-            has_model(mst_sym_str(syms, label->value).p, model))
+            mst_model_matches(mst_sym_str(syms, label->value).p, model))
             return label;
     return NULL;
 }

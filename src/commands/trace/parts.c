@@ -9,6 +9,7 @@
 #include "api/logins.h"
 #include "base/sort.h"
 #include "effects/job_log.h"
+#include "packing/models.h"
 #include "teams/tree.h"
 #include "trace/gpu_models.h"
 
@@ -139,6 +140,14 @@ static void take_launched_job(struct mst_parts *all, struct mst_part *part, stru
                 mst_parts_text(all, MST_SCRATCH(all, "%s/%.*s", l->job_kind, MST_ARG(value)));
 }
 
+/* A replay must select the same nodes, whereas a total is that of the card. */
+struct mst_str mst_parts_model(struct mst_parts *all, struct mst_str value)
+{
+    if (!all->rows->accounting)
+        return mst_parts_text(all, value);
+    return mst_sym_str(all->syms, mst_card_model(all->syms, value));
+}
+
 void mst_parts_labels(struct mst_parts *all, struct mst_part *part, const struct mst_value *map)
 {
     if (!map || map->type != MST_OBJECT)
@@ -147,12 +156,14 @@ void mst_parts_labels(struct mst_parts *all, struct mst_part *part, const struct
         const struct mst_str key = mst_value_str(member), value = mst_value_text(member + 1, "");
         if (key_in(key, GROUP_KEYS))
             part->group = mst_parts_text(all, value);
+        if (key_in(key, MST_LABEL_QUEUE))
+            part->team = mst_parts_text(all, value);
         if (key_in(key, MST_LABEL_QUEUE "|kueue.x-k8s.io/queue-name"))
             part->queue = mst_parts_text(all, value);
         all->rows->trace->has_kueue |= key_in(key, "kueue.x-k8s.io/queue-name");
         take_launched_job(all, part, key, value);
         if (key_in(key, mst_model_labels))
-            part->model = mst_parts_text(all, value);
+            part->model = mst_parts_model(all, value);
         if (key_in(key, "jobset.sigs.k8s.io/jobset-name")) {
             part->owner_kind = MST_STR("JobSet");
             part->owner = mst_parts_text(all, value);
@@ -277,6 +288,7 @@ void mst_parts_read(struct mst_trace_reader *r, mst_trace_format format,
     struct mst_parts all = { .rows = r,
                              .stream = stream,
                              .user_label = options->user_label,
+                             .pool_label = options->pool_label,
                              .present_s = options->present_s,
                              .until_s = options->until_s,
                              .syms = mst_syms_new() };
@@ -307,7 +319,6 @@ void mst_parts_read(struct mst_trace_reader *r, mst_trace_format format,
     mst_map_done(&all.owners);
     mst_map_done(&all.admitted);
     mst_map_done(&all.claims);
-    mst_map_done(&all.node_models);
     mst_arena_done(&all.arena);
     mst_arena_done(&all.scratch);
     mst_syms_free(all.syms);

@@ -12,6 +12,8 @@
 #include "codec/doc.h"
 #include "trace/reader_internal.h"
 
+struct mst_cluster;
+
 /* Of one workload, the first kind that is present describes the jobs. */
 typedef enum { MST_PART_PODS, MST_PART_WORKLOAD, MST_PART_JOB, MST_PART_JOB_SET } mst_part_kind;
 
@@ -34,10 +36,18 @@ struct mst_part_claim {
     struct mst_str name, template;
 };
 
+/* What each pod of a part requests of a resource that counts as GPUs. */
+struct mst_part_gpus {
+    mst_sym resource;
+    int64_t amount;
+};
+
 /* Pods that were created, bound and ended together. Texts come from mst_parts_text. */
 struct mst_part {
     mst_part_kind kind;
-    struct mst_str ns, name, owner_kind, owner, group, queue, user, model, priority;
+    struct mst_str ns, name, owner_kind, owner, group, user, model, priority;
+    struct mst_str team;  /* muster's queue */
+    struct mst_str queue; /* that or Kueue's, whose name holds only in its namespace */
     struct mst_str cluster, partition, node;
     struct mst_str launched_as;            /* a launcher's job, as in "SkyPilot/NAME" */
     struct mst_str driver_name;            /* of an executor: the pod that owns it */
@@ -54,6 +64,8 @@ struct mst_part {
     uint32_t first_eviction, eviction_count; /* stints without work: the evictions it survived */
     uint32_t ended_pods;                     /* as a Job's status counts them */
     uint32_t past_s;                         /* how long a Workload ran before its last admission */
+    uint32_t past_evictions;                 /* of a Workload, as its status counts them */
+    double slices_per_pod;                   /* in a log: what a replay requests for `amounts` */
     uint16_t partitions_per_pod;
     uint16_t user_rank; /* of the key that gave the user; the lowest wins */
     mst_part_end end;
@@ -61,6 +73,7 @@ struct mst_part {
     const char *remark; /* counted for the job, unless NULL */
     struct mst_sightings seen;
     MST_LIST(struct mst_part_claim) claims;
+    MST_LIST(struct mst_part_gpus) gpus; /* for accounting, until the Nodes are known */
     bool created_is_first_seen, ended_unseen, never_preempts, other_devices;
     bool mixes_models; /* of a sum of parts */
     bool has_launcher; /* The times include pods without GPUs, which may have run for longer. */
@@ -84,7 +97,9 @@ struct mst_parts {
     struct mst_map owners;           /* likewise, for objects of other kinds */
     struct mst_map admitted;         /* the keys of the Workloads' owners */
     struct mst_map claims;           /* the GPUs of each claim and template; see parts_claims.h */
-    struct mst_map node_models;      /* for accounting: from a Node's name to a struct mst_str */
+    uint32_t templates;              /* of claims, read so far */
+    struct mst_cluster *hardware;    /* for accounting from objects; see parts_nodes.h */
+    struct mst_str pool_label;       /* as in the options */
     struct mst_arena arena, scratch; /* The sources reset `scratch` for each record. */
 };
 
@@ -101,6 +116,8 @@ struct mst_str mst_parts_key(struct mst_parts *all, const struct mst_part *part,
 bool mst_parts_have_room(struct mst_parts *all, uint32_t records);
 /* Takes from labels, annotations or a node selector what names a job, queue or GPU model. */
 void mst_parts_labels(struct mst_parts *all, struct mst_part *part, const struct mst_value *map);
+/* Returns the model that a value of a node selector names. */
+struct mst_str mst_parts_model(struct mst_parts *all, struct mst_str value);
 /* Takes the user. Either map may be NULL, and the labels of a series also hold annotations. */
 void mst_parts_user(struct mst_parts *all, struct mst_part *part, const struct mst_value *labels,
                     const struct mst_value *annotations);

@@ -5,9 +5,19 @@
 
 #include "api/devices.h"
 #include "api/gpu_names.h"
+#include "dra/cards.h"
+#include "dra/counts.h"
 #include "dra/gpus.h"
+#include "trace/parts_nodes.h"
 
 enum { DEVICES_MAX = 1 << 20 };
+
+/* A claim or a template. */
+struct claim {
+    int64_t parts; /* of MST_GPU, as far as the names of classes and devices tell */
+    bool names_nvidia;
+    bool is_set; /* The hardware has it under its key. */
+};
 
 static bool names_gpus(const struct mst_value *object, const char *path)
 {
@@ -21,14 +31,18 @@ static bool is_admin(const struct mst_value *object)
 }
 
 /* Of several options, the first is the likeliest. */
-static int64_t gpus_of_request(const struct mst_value *request)
+static const struct mst_value *option_of(const struct mst_value *request)
 {
     const struct mst_value *options = mst_value_at(request, "firstAvailable");
     const struct mst_value *asked = mst_value_at(request, "exactly");
     if (options && options->type == MST_ARRAY)
         MST_EACH_ELEMENT (option, options)
             asked = asked ? asked : option;
-    asked = asked ? asked : request; /* as in v1beta1 */
+    return asked ? asked : request; /* as in v1beta1 */
+}
+
+static int64_t gpus_of_option(const struct mst_value *asked)
+{
     if (!names_gpus(asked, "deviceClassName") || is_admin(asked))
         return 0;
     const struct mst_value *given = mst_value_at(asked, "count");
@@ -46,7 +60,7 @@ static int64_t part_of_partition(struct mst_parts *all, struct mst_str profile)
                                            (int)(profile.n - skip), profile.p + skip));
 }
 
-/* In units of MST_GPU. A replay has one resource for all jobs, and so takes only whole GPUs. */
+/* In units of MST_GPU. */
 static int64_t parts_of_result(struct mst_parts *all, const struct mst_value *result)
 {
     const struct mst_str device = mst_value_text(result, "device");
@@ -57,7 +71,7 @@ static int64_t parts_of_result(struct mst_parts *all, const struct mst_value *re
         return MST_GPU;
     const char *profile = mark + strlen("-mig-");
     const size_t length = (size_t)(device.p + device.n - profile);
-    return all->rows->accounting ? part_of_partition(all, (struct mst_str){ profile, length }) : 0;
+    return part_of_partition(all, (struct mst_str){ profile, length });
 }
 
 static struct mst_str key_of(struct mst_parts *all, const struct mst_part *beside, bool is_template,
@@ -73,12 +87,26 @@ void mst_parts_note_claim(struct mst_parts *all, const struct mst_part *about,
     const struct mst_value *requests =
         mst_value_at(object, is_template ? "spec.spec.devices.requests" : "spec.devices.requests");
     const struct mst_value *list = results ? results : requests;
-    if (!list || list->type != MST_ARRAY)
+    if (!all->hardware || !list || list->type != MST_ARRAY)
         return;
-    int64_t parts = 0;
-    MST_EACH_ELEMENT (item, list)
-        parts += results ? parts_of_result(all, item) : gpus_of_request(item) * MST_GPU;
-    mst_map_set(&all->claims, key_of(all, about, is_template, about->name), (uint64_t)parts);
+    struct claim *claim = MST_NEW(&all->arena, struct claim);
+    MST_EACH_ELEMENT (item, list) {
+        const struct mst_value *asked = results ? item : option_of(item);
+        claim->parts += results ? parts_of_result(all, item) : gpus_of_option(asked) * MST_GPU;
+        claim->names_nvidia |=
+            mst_str_is(mst_value_text(asked, results ? "driver" : "deviceClassName"),
+                       MST_GPU_DRIVER);
+    }
+    const struct mst_str key = key_of(all, about, is_template, about->name);
+    mst_map_set(&all->claims, key, (uintptr_t)claim);
+    struct mst_object *decoded = mst_parts_decode(all, object);
+    if (!decoded)
+        return;
+    decoded->u.claim.meta = (struct mst_meta){ .name = key, .namespace_ = MST_SYM_EMPTY };
+    if (is_template) /* Claims with equal texts share a plan, and a template comes without one. */
+        decoded->u.claim.spec_json = MST_SCRATCH(all, "%u", all->templates++);
+    (void)mst_claim_set(all->hardware->devices, &decoded->u.claim);
+    claim->is_set = true;
 }
 
 void mst_parts_use_claims(struct mst_parts *all, struct mst_part *part, const struct mst_pod *pod)
@@ -102,12 +130,27 @@ static struct mst_str sharers_key(struct mst_parts *all, const struct mst_part *
     return MST_SCRATCH(all, "%d %s %s %s", part->kind, part->ns.p, owner.p, claim->name.p);
 }
 
+/* Only the ResourceSlices tell what part of a card a share is, or a partition by a template. */
+static int64_t parts_of(struct mst_parts *all, struct mst_str key)
+{
+    struct mst_devices *devices = all->hardware->devices;
+    const struct claim *claim = mst_map_get_ptr(&all->claims, key);
+    if (!claim)
+        return 0;
+    if (!claim->is_set || !mst_devices_drivers(devices, &all->scratch).n)
+        return claim->parts;
+    const int64_t parts = mst_devices_claim_gpus(devices, MST_SYM_EMPTY, key);
+    return parts || claim->names_nvidia ? parts : claim->parts;
+}
+
 static double gpus_per_pod(struct mst_parts *all, const struct mst_part *part,
                            const struct mst_part_claim *claim, const struct mst_map *sharers)
 {
-    uint64_t parts = 0, pods = 1;
-    if (!mst_map_get(&all->claims, key_of(all, part, false, claim->name), &parts))
-        (void)mst_map_get(&all->claims, key_of(all, part, true, claim->template), &parts);
+    struct mst_str key = key_of(all, part, false, claim->name);
+    if (!mst_map_has(&all->claims, key))
+        key = key_of(all, part, true, claim->template);
+    const int64_t parts = parts_of(all, key);
+    uint64_t pods = 1;
     (void)mst_map_get(sharers, sharers_key(all, part, claim), &pods);
     return pods ? (double)parts / MST_GPU / (double)pods : 0;
 }

@@ -57,6 +57,7 @@ struct workload {
     bool has_tasks;                      /* Each pod is a job. */
     const struct mst_part *unfinished;   /* the youngest such pods; may be NULL */
     MST_VEC(struct mst_trace_stint) stints; /* of the parts that have joined an attempt */
+    uint32_t counted_evictions;             /* by its Workload */
     uint32_t jobs;
     struct job job;
 };
@@ -239,6 +240,18 @@ static void name_members(const struct workload *w, struct mst_trace_record *reco
     }
 }
 
+/* A Workload's status counts its evictions without dates, so they precede the job's last run. */
+static void add_counted_evictions(const struct workload *w, const struct mst_trace_record *record)
+{
+    struct mst_trace *trace = w->all->rows->trace;
+    const int64_t at_ms = w->job.first.started_s * 1000;
+    uint32_t known = 0;
+    for (uint32_t i = record->first_stint; i < trace->stints.n; i++)
+        known += trace->stints.v[i].evicted;
+    for (; known < w->counted_evictions; known++)
+        mst_vec_push(&trace->stints, (struct mst_trace_stint){ at_ms, at_ms, .evicted = true });
+}
+
 /* Replaces the one stint that the row has got by those of the pods. */
 static void complete_record(const struct workload *w, int64_t past_s)
 {
@@ -254,6 +267,8 @@ static void complete_record(const struct workload *w, int64_t past_s)
     }
     for (uint32_t i = job->first_stint; i < job->last.first_stint + job->last.stint_count; i++)
         mst_vec_push(&trace->stints, w->stints.v[i]);
+    if (!w->jobs)
+        add_counted_evictions(w, record);
     record->stint_count = trace->stints.n - record->first_stint;
     record->result = result_of(w);
     record->ran_unseen = job->ran_unseen;
@@ -269,12 +284,9 @@ static void complete_record(const struct workload *w, int64_t past_s)
 }
 
 /* Executors are no pods of their driver's Job, and may name another queue. */
-static struct mst_str queue_of(const struct workload *w)
+static struct mst_str queue_of(const struct workload *w, struct mst_str own, struct mst_str owners)
 {
-    const struct mst_str own = w->job.largest.queue;
-    if (w->has_executors && own.n)
-        return own;
-    return w->owner && w->owner->queue.n ? w->owner->queue : own;
+    return owners.n && !(w->has_executors && own.n) ? owners : own;
 }
 
 static void finish_job(struct workload *w)
@@ -285,24 +297,26 @@ static void finish_job(struct workload *w)
     const struct mst_part *size = &job->largest;
     const struct times t = times_of(w);
     const double gpus = size->amounts[MST_TRACE_GPUS];
-    const struct mst_str queue = queue_of(w);
+    const struct mst_part *owner = w->owner ? w->owner : size;
+    const struct mst_str team = queue_of(w, size->team, owner->team);
     const struct mst_str cells[] = {
         w->name,
         size->ns,
-        queue,
+        queue_of(w, size->queue, owner->queue),
         MST_SCRATCH(all, "%lld", (long long)(t.submit_s ? t.submit_s : job->first.started_s)),
         t.submit_s && !job->ran_unseen ? MST_SCRATCH(all, "%lld", (long long)t.wait_s)
                                        : MST_STR_NONE,
         MST_SCRATCH(all, "%.3f", job->work / weight_of(size) + (double)t.past_s),
         MST_SCRATCH(all, "%u", size->pods),
-        MST_SCRATCH(all, "%.3f", size->partition.n && !r->accounting ? ceil(gpus) : gpus),
+        r->accounting ? MST_SCRATCH(all, "%.5f", gpus)
+                      : MST_SCRATCH(all, "%.3f", size->partition.n ? ceil(gpus) : gpus),
         MST_SCRATCH(all, "%.0f", size->amounts[MST_TRACE_CPU]),
         MST_SCRATCH(all, "%.0f", size->amounts[MST_TRACE_MEMORY]),
         r->accounting && job->mixes_models ? MST_STR_NONE : size->model,
         mst_str_has_prefix(size->priority, "system-") ? MST_STR("1000000000") : size->priority,
         MST_SCRATCH(all, "%u", size->limit_s),
         size->user.n ? size->user : size->ns,
-        queue.n ? queue : size->ns,
+        team.n ? team : size->ns,
     };
     r->csv.cells.n = 0;
     for (const struct mst_str *cell = cells; cell < cells + MST_COUNT(cells); cell++)
@@ -470,6 +484,7 @@ static void survey(struct workload *w, const struct mst_workload_part *first,
         if (part->kind != MST_PART_PODS && (!w->owner || part->created_s < w->owner->created_s))
             w->owner = part;
         w->has_admission |= part->kind == MST_PART_WORKLOAD;
+        w->counted_evictions = MST_MAX(w->counted_evictions, part->past_evictions);
         w->has_executors |= part->driver_name.n > 0;
         if (part->past_s && part->started_s)
             w->readmitted = part;

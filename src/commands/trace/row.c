@@ -324,6 +324,7 @@ static void read_tres(struct row *row, mst_trace_field field)
         typed += amount;
         rest = (struct mst_str){ rest.p + n + !!comma, rest.n - n - !!comma };
     }
+    row->several_models |= row->model.n && typed < row->amounts[MST_TRACE_GPUS];
     if (typed)
         row->amounts[MST_TRACE_GPUS] = MST_MAX(row->amounts[MST_TRACE_GPUS], typed);
     for (uint32_t i = 0; i < MST_TRACE_RESOURCES; i++)
@@ -459,7 +460,7 @@ static void read_model(struct row *row)
     const bool accounting = row->r->accounting;
     if (row->model.n && read_partitions(row, row->model) && !accounting)
         return;
-    if (!model.n || !row->job.amounts[MST_TRACE_GPUS] || row->r->ignores_models)
+    if (!model.n || row->amounts[MST_TRACE_GPUS] <= 0 || row->r->ignores_models)
         return;
     if (accounting && (row->several_models || memchr(model.p, '|', model.n)))
         return;

@@ -127,6 +127,7 @@ struct mst_trace {
     bool lacks_eligible, lacks_gres; /* what an export from Slurm cannot tell */
     bool lacks_zones;                /* The dates are those of an unknown place. */
     bool has_kueue;                  /* Jobs have a Workload or a queue of Kueue. */
+    bool has_node_models;            /* The models are named as in the scheduler's accounts. */
     const char *file; /* the one of several files that new remarks are about; else NULL */
     struct mst_buf ids;
     struct mst_arena arena;
@@ -140,10 +141,11 @@ struct mst_trace_options {
     char decimal;                  /* '.', ',' or 0 */
     const struct mst_str *renames; /* "NAME=TITLE": the column TITLE is read as if titled NAME */
     uint32_t rename_count;
-    const char *user_label; /* NULL: muster's own, and those of launchers */
-    bool accounting;        /* Each job gets a record, and there may be no job at all. */
-    int64_t present_s;      /* when the objects were listed; 0: unknown */
-    int64_t until_s;        /* the end of the period in question, but at most now; 0: none */
+    const char *user_label;    /* NULL: muster's own, and those of launchers */
+    struct mst_str pool_label; /* The label of a Node that stands for its model; may be absent. */
+    bool accounting;           /* Each job gets a record, and there may be no job at all. */
+    int64_t present_s;         /* when the objects were listed; 0: unknown */
+    int64_t until_s;           /* the end of the period in question, but at most now; 0: none */
 };
 
 /*

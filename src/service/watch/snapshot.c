@@ -554,7 +554,7 @@ struct mst_snapshot *mst_snapshot_new(const struct mst_snapshot_options *options
     s->options = *options;
     MST_EACH_KIND (kind)
         if (mst_kind_info(kind)->fetch != MST_FETCH_NEVER &&
-            !(options->confined && kind == MST_KIND_NODE))
+            (kind != MST_KIND_NODE || !options->confined || options->wants_nodes))
             mst_vec_push(&s->lists,
                          (struct list){ .snapshot = s, .info = mst_kind_info(kind), .kind = kind });
     for (uint32_t i = 0; i < options->extra_count; i++)

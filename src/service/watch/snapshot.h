@@ -30,6 +30,7 @@ struct mst_snapshot_options {
     uint32_t quiet_count; /* so many of them, from the first, get no note if they are forbidden */
     /* For a reader with few rights: only pods are required, and nodes are not listed. */
     bool confined;
+    bool wants_nodes;  /* With `confined`: they are listed after all, if that is allowed. */
     struct mst_str ns; /* With `confined`: the one namespace to list; absent: all. Borrowed. */
     /* With `confined`: the kinds that it rejects are not asked for, and count as forbidden. */
     bool (*needs)(const struct mst_kind_info *info); /* may be NULL */
