@@ -1,6 +1,6 @@
 /*
- * fuzz_node_specs.c - any lines as values of --nodes: no crash, and what is accepted prints as an
- * equal description and yields objects that pass validation.
+ * fuzz_node_specs.c - any lines as values of --nodes: no crash, and what is accepted yields
+ * objects that pass validation.
  */
 #include "manifest/node_manifests.h"
 
@@ -18,20 +18,6 @@ static const char dump[] =
     "v1\",\"kind\":\"ResourceSlice\",\"metadata\":{\"name\":\"s\"},"
     "\"spec\":{\"driver\":\"a.io\",\"nodeName\":\"n\",\"devices\":[{\"name\":\"d\"}],"
     "\"pool\":{\"name\":\"p\",\"generation\":1,\"resourceSliceCount\":1}}}]}";
-
-static void check_printing(const struct mst_node_spec *spec, struct mst_arena *arena)
-{
-    MST_AUTO(mst_buf) first = { 0 };
-    MST_AUTO(mst_buf) second = { 0 };
-    mst_node_specs again = { 0 };
-    struct mst_err err;
-    mst_node_spec_print(spec, &first);
-    const char *text = mst_arena_str(arena, mst_buf_span(&first)).p;
-    const mst_rc rc = mst_node_specs_parse(&text, 1, arena, &again, &err);
-    mst_assert(rc == MST_OK && again.v->item_count == spec->item_count);
-    mst_node_spec_print(again.v, &second);
-    mst_assert(mst_str_eq(mst_buf_span(&first), mst_buf_span(&second)));
-}
 
 /* Keeps a run short. Returns whether the node to copy, if any, exists. */
 static bool shrink(struct mst_node_spec *spec)
@@ -62,10 +48,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
         MST_AUTO(mst_diags) diags = { 0 };
         struct mst_gates gates;
         bool valid = true;
-        for (uint32_t i = 0; i < count; i++) {
-            check_printing(&scenario.node_specs.v[i], &scenario.arena);
+        for (uint32_t i = 0; i < count; i++)
             valid &= shrink(&scenario.node_specs.v[i]);
-        }
         mst_gates_default(&gates, false);
         mst_files_add_served(&scenario.files, MST_STR("dump"), mst_str_of(dump));
         const bool loaded = mst_scenario_load(&scenario, syms, &gates, false, NULL, 0, &diags);

@@ -1,7 +1,6 @@
 """A first simulation gives an answer, and says what it assumed."""
 
 import json
-import shlex
 import subprocess
 from pathlib import Path
 
@@ -83,32 +82,36 @@ class Assumptions(Case):
             assert "0 blockers" in run(o, command="doctor")
             assert "nothing is pending" in run(o, command="explain")
             for command in "doctor", "explain":
-                assert "describe nodes that fit" in run(o, command=command, flags=["--nodes", "1:cpu=9"], code=3)
+                assert "no node has the resource nvidia.com/gpu" in run(o, command=command, flags=["--nodes", "1:cpu=9"], code=3)
 
 
-class Proposals(Case):
-    def paste(self, *objects, flags=NODES):
-        last = run(*objects, flags=flags, code=3).splitlines()[-1]
-        assert last.startswith("the pending pods fit with: "), last
-        proposed = shlex.split(last.partition(": ")[2])
-        assert " 0 pending" in run(*objects, flags=proposed)
-        return sum(int(spec.partition(":")[0]) for spec in proposed[1::2])
+class GeneratedNodes(Case):
+    BARE = ("--nodes", f"2:{GPU}=8")
 
-    def test_all_jobs_fit(self):
-        for flags in NODES, []:
-            assert self.paste(job("a", 2), job("b", 3), job("c", 4), flags=flags) == 9
-            assert self.paste(job("a", 3, deadline=60), flags=flags) == 3
-            assert self.paste(queued(5), flags=flags) == 5
-            assert self.paste(mounting(size=2, nodeSelector={"chip": "x"}), flags=flags) == 2
-        assert "--nodes '3:" in run(job("a", 3), command="explain", flags=[], code=3)
+    def asking(self, **requests):
+        o = job("a", 2)
+        o["spec"]["template"]["spec"]["containers"][0]["resources"]["requests"] = requests
+        return o
 
-    def test_exclusive_topology(self):
-        jobs = [{"name": "s", "replicas": 2, "template": {"spec": job("a", 5)["spec"]}}]
-        o = make("JobSet", "a", "jobset.x-k8s.io/v1alpha2", spec={"replicatedJobs": jobs})
-        o["metadata"]["annotations"] = {"alpha.jobset.sigs.k8s.io/exclusive-topology": "pool"}
-        assert self.paste(o) == 10
+    def test_they_have_cpus_and_memory(self):
+        text = run(self.asking(cpu=96, memory="1Ti"), flags=self.BARE)
+        self.assertRegex(text, r"\ncpu +192 +192 +100%\nmemory +2Ti +2Ti +100%")
+        assert "0 bound" in run(self.asking(cpu=1), flags=["--nodes", f"2:cpu=0,{GPU}=8"], code=3)
 
-    def test_no_nodes_would_do(self):
+    def test_the_summary_omits_what_nobody_requests(self):
+        self.assertNotRegex(run(self.asking(), flags=[*self.BARE, "-o", "wide"]), "cpu|memory")
+
+    def test_a_default_that_makes_a_job_wait_is_named(self):
+        def cause(o, flags=self.BARE):
+            return " ".join(run(o, command="explain", flags=flags, code=3).split())
+
+        assert "generated nodes have cpu=96 unless" in cause(self.asking(cpu=97))
+        assert "generated nodes have memory=1Ti unless" in cause(self.asking(memory="2Ti"))
+        assert "generated nodes have cpu=96" in cause(job("a", 4, gpus=0, cpu=50))
+        assert "generated nodes" not in cause(self.asking(cpu=97), NODES)
+        assert "generated nodes" not in cause(job("a", 3))
+
+    def test_the_last_line_names_the_next_step(self):
         assert run(job("a", on="elsewhere"), code=3).endswith("add --explain for causes and remedies\n")
         assert "add --explain" not in run(job("a", on="elsewhere"), flags=[*NODES, "--explain"], code=3)
 

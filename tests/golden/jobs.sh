@@ -173,7 +173,7 @@ deployment() {
 object v1 Pod 'name: large' 'spec: {containers: [{name: c, image: i, resources: {requests: {cpu: 3}}}]}' >>in.yaml
 run 3 'deployment/web (20 equal pods): not enough free cpu' explain
 has '^deployment/api \(2 equal pods\)'
-has "remedy .*--nodes '11:cpu=2'"
+has 'remedy .*add 10 nodes like node-0'
 absent 'stop deployment/web'
 absent 'delete'
 lines '^[A-Za-z].*: ' 3

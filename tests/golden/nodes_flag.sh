@@ -131,57 +131,11 @@ pending -f dump.yaml --nodes 1:like=dgx.example.com,device:gpu.example.com=0
 expect 2 'the nearest name is dgx.example.com' simulate -f dump.yaml --nodes 1:like=dgx.example.org
 refused 1:like=dgx 'there is no node to copy'
 
-# ---- the flags that fit ----
+# ---- more of them ----
 
-# advises FLAGS ARGUMENT... - the first remedy ends in FLAGS, with which a shell schedules every pod
-advises() {
-    flags=$1
-    shift
-    expect 3 ": $flags" explain -f pod.yaml "$@"
-    printed=$(sed -n 's/^  remedy .*: \(--nodes .*\)/\1/p' out | head -n 1)
-    check "the first remedy is $flags" [ "$printed" = "$flags" ]
-    eval "expect 0 ', 0 pending' simulate -f pod.yaml $printed"
-}
-# gang COUNT POD_SPEC [SCHEDULING]
-gang() {
-    object batch/v1 Job 'name: j' "spec: {parallelism: $1, scheduling: {schedulingPolicy: {gang: {}}, ${3-}},
-        template: {spec: {restartPolicy: Never, $2}}}"
-}
-
-gang 2 "$(limited 'example.com/tpu: 4, ephemeral-storage: 2Ti'), nodeSelector: {slice: 2x4}" >pod.yaml
-advises "--nodes '2:cpu=1,label:slice=2x4,ephemeral-storage=2Ti,example.com/tpu=4'" --nodes 2:cpu=1
-expect 3 " --nodes '2:cpu=1,label:slice=2x4,ephemeral-storage=2Ti,example.com/tpu=4'" doctor -f - --nodes 2:cpu=1 <pod.yaml
-expect 3 '"kind":"addNodes"' explain -f pod.yaml --nodes 2:cpu=1 -o json
-absent lowerRequest
-gang 7 "$(limited 'cpu: 2')" >pod.yaml
-advises "--nodes '4:cpu=4'" --nodes 1:cpu=4
-expect 3 'remedy   add 3 nodes like node-0: ' explain -f pod.yaml --nodes 1:cpu=4
-advises "--nodes '1:cpu=9,taint:t:NoSchedule' --nodes '7:cpu=2'" --nodes 1:cpu=9,taint:t:NoSchedule --nodes 1:cpu=2
-expect 3 "\"value\":\"--nodes '4:cpu=4'\"" explain -f pod.yaml --nodes 1:cpu=4 -o json
-{
-    gang 4 "$(limited 'cpu: 2, example.com/gpu: 1')"
-    object apps/v1 DaemonSet 'name: d' \
-        "spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {$(limited 'cpu: 100m')}}}"
-} >pod.yaml
-expect 3 "--nodes '2:example.com/gpu=2,cpu=4100m'" explain job/j -f pod.yaml --nodes 2:example.com/gpu=2
-gang 3 "$(limited 'cpu: 1')" 'schedulingConstraints: {topology: [{key: rack}]}' >pod.yaml
-advises "--nodes '4:cpu=1,label:rack=r/3'" --nodes 4:cpu=1,label:rack=r/2
-advises "--nodes '2:cpu=2,label:rack=domain/2'" --nodes 1:cpu=2
-# Another job needs the label as it is, so the pool is kept.
-{
-    object scheduling.k8s.io/v1 PriorityClass 'name: c' 'value: 1, globalDefault: true'
-    gang 2 "$(limited 'cpu: 1'), nodeSelector: {model: new}"
-    object v1 Pod 'name: p' "spec: {$(limited 'cpu: 1'), nodeSelector: {model: prior}}"
-} >pod.yaml
-advises "--nodes '1:cpu=1,label:model=prior' --nodes '2:cpu=1,label:model=new'" --nodes 1:cpu=1,label:model=prior
-claiming "$(selecting 2 "$a.model == \"it''s \$(touch hit)\" && \
-device.capacity[\"gpu.example.com\"].memory.compareTo(quantity(\"80Gi\")) >= 0")" '{matchAttribute: example.com/root}'
-advises "--nodes '1:$dev=2,attribute:model:string=it'\\''s \$(touch hit),capacity:memory=80Gi,attribute:example.com/root=0'" \
-    --nodes 1:cpu=1
-check 'the shell ran nothing else' [ ! -e hit ]
-expect 3 "$flags" doctor -f pod.yaml --nodes 1:cpu=1
-claiming "$(selecting 1 false)"
-expect 3 'Pod default/p' explain -f pod.yaml --nodes 1:cpu=1
-absent --nodes
+object batch/v1 Job 'name: j' "spec: {parallelism: 7, scheduling: {schedulingPolicy: {gang: {}}},
+    template: {spec: {restartPolicy: Never, $(limited 'cpu: 2')}}}" >pod.yaml
+expect 3 'remedy   add 3 nodes like node-0' explain -f pod.yaml --nodes 1:cpu=4
+expect 0 ', 0 pending' simulate -f pod.yaml --nodes 4:cpu=4
 
 finish

@@ -118,20 +118,5 @@ class LatePodGroup(Case):
             self.expect(Run(nodes(1), member, group), j=[3])
 
 
-class SuggestedNodes(Case):
-    def suggestion(self, *pods):
-        write(*pods)
-        return muster("simulate", "-f", "in.yaml").rpartition("fit with: --nodes ")[2].strip("'\n")
-
-    def test_pods_do_not_take_turns(self):
-        assert self.suggestion(*(pod(f"j-{i}", deadline=30) for i in range(4))) == f"4:cpu=96,memory=1Ti,{GPU}=8"
-
-    def test_a_node_has_the_devices_of_one_pod(self):
-        pods = [pod(f"j-{i}") for i in range(4)]
-        for p in pods:
-            p["spec"]["containers"][0]["resources"]["limits"] = {"google.com/tpu": 4}
-        assert self.suggestion(*pods) == "4:cpu=96,memory=1Ti,google.com/tpu=4"
-
-
 if __name__ == "__main__":
     main()

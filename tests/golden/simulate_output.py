@@ -54,7 +54,6 @@ class Channels(Case):
         self.assertIn("pods: 3 bound, 1 pending", simulate([node("n0"), *self.load()], "--nodes", "2:like=n0"))
         text = simulate(self.load(), "--nodes", f"2:cpu=8,{GPU}=8")
         self.assertIn("pods: 2 bound, 2 pending", text)
-        self.assertRegex(text, "the pending pods fit with: --nodes '?4:")
 
     def test_published_ones_are_used(self):
         published = devices(DRIVER, "n0")[1]

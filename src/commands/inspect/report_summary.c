@@ -58,10 +58,8 @@ static void add_resource(struct mst_reporting *r, struct mst_table *table, uint3
 {
     const struct mst_use *use = &r->run->uses.v[resource];
     struct mst_str name = resource_name(r, &mst_engine_cluster(r->run->engine)->nodes, resource);
-    if (!use->of && !use->used && !use->peak && !use->of_time)
-        return;
-    if (resource == MST_RES_EPHEMERAL && !use->used && !use->peak)
-        return; /* every node has a disk, and few pods request one */
+    if (!use->used && !use->peak && (resource < MST_RES_FIXED || (!use->of && !use->of_time)))
+        return; /* Every node has CPUs, memory and a disk, which matter only if pods use them. */
     mst_table_add(table, MST_STYLE_PLAIN, name);
     mst_table_add(table, MST_STYLE_PLAIN, mst_report_amount(&r->arena, name, use->used));
     mst_table_add(table, MST_STYLE_PLAIN, mst_report_amount(&r->arena, name, use->of));
@@ -126,7 +124,7 @@ static void print_nodes(struct mst_reporting *r, struct mst_buf *out)
         MST_AUTO(mst_buf) used = { 0 };
         for (uint32_t res = 0; res < nodes->resource_count; res++) {
             struct mst_use use = mst_use_of_row(mst_engine_cluster(r->run->engine), res, row);
-            if (!use.used && (!use.of || res == MST_RES_EPHEMERAL))
+            if (!use.used && (!use.of || res < MST_RES_FIXED))
                 continue;
             struct mst_str name = resource_name(r, nodes, res);
             struct mst_str a = mst_report_amount(&r->arena, name, use.used);

@@ -94,7 +94,6 @@ struct mst_run {
     struct mst_uses uses; /* of the nodes, over time */
     uint64_t uses_change; /* change_count when they were taken */
     mst_run_end end;
-    struct mst_nodes_trials *nodes_trials; /* nodes_trial.h; NULL: none yet */
     int64_t longest_step_ns; /* It is the engine's CPU time, and needs options.times_steps. */
     /* A command that lists jobs sets this, so that its explanations share one budget. */
     bool limits_remedies;

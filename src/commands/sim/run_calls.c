@@ -5,7 +5,6 @@
  */
 #include "manifest/job_names.h"
 #include "manifest/show.h"
-#include "sim/nodes_trial.h"
 #include "sim/run_internal.h"
 
 struct bodies {
@@ -110,7 +109,6 @@ void mst_run_explain(struct mst_run *run, struct mst_ref entity, struct mst_aren
     if (run->held_detail != MST_HELD_NONE)
         mst_explain_held(mst_run_held(run), entity, run->held_detail, arena, out);
     run->remedy_steps += out->fix_steps;
-    mst_nodes_remedy(run, entity, arena, out);
     out->job = mst_job_of_entity(run->server.scenario, out->kind, out->ns, out->name);
 }
 

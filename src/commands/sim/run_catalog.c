@@ -3,6 +3,7 @@
  */
 #include "codec/doc.h"
 #include "manifest/job_names.h"
+#include "manifest/node_manifests.h"
 #include "manifest/stalls.h"
 #include "remedy/survey.h"
 #include "sim/run_internal.h"
@@ -120,6 +121,11 @@ static const char *selector_source(void *ctx, const struct mst_catalog_entry *po
     return workload ? "Kueue or a webhook" : "a webhook or an earlier template";
 }
 
+static const char *node_default(void *ctx, struct mst_str resource)
+{
+    return mst_node_default_of(((const struct mst_run *)ctx)->server.scenario->node_specs, resource);
+}
+
 static uint64_t stamp_of(const struct mst_run *run)
 {
     return run->server.change_count + run->step_count + 1;
@@ -143,6 +149,7 @@ struct mst_catalog mst_run_catalog(struct mst_run *run)
                                    job,
                                    cannot_start,
                                    selector_source,
+ node_default,
                                    .endings = &run->endings,
                                    .ahead = run->ahead,
                                    .proposing = run->proposing,

@@ -22,9 +22,6 @@ struct mst_volume_request {
 /* Returns the volume's node affinity in the server's arena; not set if all nodes can reach it. */
 struct mst_node_selector mst_volume_topology(struct mst_apiserver *server,
                                              const struct mst_volume_request *request);
-/* Returns the same for all that a class allows. */
-struct mst_node_selector mst_allowed_topologies(const struct mst_storage_class *class,
-                                                struct mst_arena *arena);
 /* Reports a changed or removed object. */
 void mst_volume_topology_notify(struct mst_apiserver *server, const struct mst_served *served);
 

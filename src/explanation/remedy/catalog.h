@@ -92,6 +92,8 @@ struct mst_catalog {
     /* Returns what has added a key to the pod's node selector, or NULL if the user wrote it. */
     const char *(*selector_source)(void *ctx, const struct mst_catalog_entry *pod, mst_sym key,
                                    struct mst_arena *arena);
+    /* Returns the amount of a resource that generated nodes have only by default, or NULL. */
+    const char *(*node_default)(void *ctx, struct mst_str resource);
     const struct mst_endings *endings;    /* See endings.h; it may be NULL. */
     const struct mst_node_survey *survey; /* NULL: each question makes its own */
     mst_jobs_ahead ahead; /* the waiting jobs that would get new capacity before the subject */

@@ -119,7 +119,12 @@ const char *mst_advisor_source(struct mst_advisor *a, mst_sym key)
     const char *text = "";
     MST_EACH_ITEM (t, a->templates)
         text = *text ? text : mst_template_source(a, t, key).text;
-    return text;
+    const struct mst_str name = mst_sym_str(a->syms, key);
+    const char *amount = a->catalog ? a->catalog->node_default(a->catalog->ctx, name) : nullptr;
+    if (!amount)
+        return text;
+    return MST_PHRASE(a, "%s; generated nodes have %s=%s unless --nodes gives another amount", text,
+                      name.p, amount);
 }
 
 /* ---- exclusive topology ---- */

@@ -11,6 +11,8 @@
 
 #define HOSTNAME "kubernetes.io/hostname"
 #define DEVICE_API "resource.k8s.io/v1"
+#define DEFAULT_CPU "96"
+#define DEFAULT_MEMORY "1Ti"
 
 struct pool {
     const struct mst_node_spec *spec;
@@ -34,15 +36,28 @@ struct generator {
     uint32_t slice_count;
 };
 
-const struct mst_node_spec *mst_node_defaults(struct mst_arena *arena)
+static const struct mst_node_spec *node_defaults(struct mst_arena *arena)
 {
-    static const char *const text = "1:pods=110,ephemeral-storage=1Ti,label:kubernetes.io/"
-                                    "os=linux,label:kubernetes.io/arch=amd64";
+    static const char *const text =
+        "1:cpu=" DEFAULT_CPU ",memory=" DEFAULT_MEMORY ",pods=110,ephemeral-storage=1Ti,"
+        "label:kubernetes.io/os=linux,label:kubernetes.io/arch=amd64";
     mst_node_specs specs = { 0 };
     struct mst_err err;
     const mst_rc rc = mst_node_specs_parse(&text, 1, arena, &specs, &err);
     mst_assert(rc == MST_OK);
     return specs.v;
+}
+
+const char *mst_node_default_of(mst_node_specs specs, struct mst_str resource)
+{
+    const bool is_cpu = mst_str_is(resource, "cpu");
+    if (!is_cpu && !mst_str_is(resource, "memory"))
+        return nullptr;
+    MST_EACH_ITEM (spec, specs)
+        if (!mst_node_spec_find(spec, MST_ITEM_LIKE, MST_STR_NONE) &&
+            !mst_node_spec_find(spec, MST_ITEM_RESOURCE, resource))
+            return is_cpu ? DEFAULT_CPU : DEFAULT_MEMORY;
+    return nullptr;
 }
 
 /* ---- what a copy is made from ---- */
@@ -66,11 +81,6 @@ static const struct mst_object *find_given(const struct mst_scenario *input, mst
             best = &input->docs.v[i];
     }
     return best ? &best->object : NULL;
-}
-
-const struct mst_object *mst_node_model(const struct mst_scenario *input, struct mst_str name)
-{
-    return find_given(input, MST_KIND_NODE, name);
 }
 
 /* Devices that the description lists replace all of their driver. */
@@ -158,7 +168,7 @@ static mst_rc pool_init(struct generator *g, struct pool *pool, const struct mst
     }
     if (!like)
         return MST_OK;
-    pool->model = mst_node_model(g->input, like->value);
+    pool->model = find_given(g->input, MST_KIND_NODE, like->value);
     if (!pool->model)
         return fail_without_model(g->input, like->value, err);
     find_companions(g, pool);
@@ -445,7 +455,7 @@ mst_rc mst_node_manifests_write(mst_node_specs specs, const struct mst_scenario 
     MST_AUTO(mst_map) classes = { 0 };
     const size_t begin = out->n;
     mst_rc rc = MST_OK;
-    g.defaults = mst_node_defaults(&g.arena);
+    g.defaults = node_defaults(&g.arena);
     for (uint32_t i = 0; i < specs.n && !rc; i++)
         rc = pool_init(&g, &pools[i], &specs.v[i], err);
     mst_jw_object_begin(&g.w);

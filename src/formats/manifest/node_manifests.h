@@ -18,10 +18,8 @@ enum { MST_NODE_MANIFESTS_BYTES_MAX = 256 << 20 };
  */
 mst_rc mst_node_manifests_write(mst_node_specs specs, const struct mst_scenario *input,
                                 struct mst_buf *out, struct mst_err *err) MST_WARN_UNUSED;
-/* The items that a description has unless it overrides them, or copies a node. */
-const struct mst_node_spec *mst_node_defaults(struct mst_arena *arena);
-/* The node of the input that `like=name` copies, or NULL. */
-const struct mst_object *mst_node_model(const struct mst_scenario *input, struct mst_str name);
+/* Returns the amount of CPU or memory that some pool has only by default, or nullptr. */
+const char *mst_node_default_of(mst_node_specs specs, struct mst_str resource);
 
 /* Whether --nodes made this document. */
 static inline bool mst_doc_is_described(const struct mst_scenario_doc *doc)

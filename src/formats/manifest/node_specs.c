@@ -1,5 +1,5 @@
 /*
- * node_specs.c - parses, edits and prints the descriptions of --nodes.
+ * node_specs.c - parses the descriptions of --nodes.
  */
 #include "manifest/node_specs.h"
 
@@ -235,7 +235,7 @@ static mst_rc parse_item(struct mst_str text, struct mst_node_item *item, struct
                   { "device:", MST_ITEM_DEVICE },
                   { "attribute:", MST_ITEM_ATTRIBUTE },
                   { "capacity:", MST_ITEM_CAPACITY } };
-    *item = (struct mst_node_item){ .kind = MST_ITEM_RESOURCE, .text = text };
+    *item = (struct mst_node_item){ .kind = MST_ITEM_RESOURCE };
     for (size_t i = 0; i < MST_COUNT(kinds); i++)
         if (mst_str_has_prefix(text, kinds[i].prefix))
             item->kind = kinds[i].kind;
@@ -354,37 +354,4 @@ mst_rc mst_node_specs_parse(const char *const *texts, uint32_t count, struct mst
     }
     *out = (mst_node_specs){ specs, count };
     return MST_OK;
-}
-
-void mst_node_spec_print(const struct mst_node_spec *spec, struct mst_buf *out)
-{
-    mst_buf_printf(out, "%u", spec->node_count);
-    for (uint32_t i = 0; i < spec->item_count; i++) {
-        mst_buf_char(out, i ? ',' : ':');
-        mst_buf_str(out, spec->items[i].text);
-    }
-}
-
-bool mst_node_spec_set(struct mst_node_spec *spec, struct mst_str driver, struct mst_str text)
-{
-    struct mst_node_item item;
-    struct mst_err err;
-    uint32_t first = 0, end = spec->item_count;
-    if (memchr(text.p, ',', text.n) || parse_item(text, &item, &err))
-        return false;
-    if (is_property(&item)) {
-        const struct mst_node_item *device = mst_node_spec_find(spec, MST_ITEM_DEVICE, driver);
-        if (!device)
-            return false;
-        first = (uint32_t)(device - spec->items);
-        end = mst_node_spec_device_end(spec, first);
-    }
-    const uint32_t at = find_same(spec, first, end, &item);
-    if (at == end) {
-        if (spec->item_count == MST_NODE_SPEC_ITEMS_MAX)
-            return false;
-        memmove(&spec->items[at + 1], &spec->items[at], (spec->item_count++ - at) * sizeof(item));
-    }
-    spec->items[at] = item;
-    return true;
 }

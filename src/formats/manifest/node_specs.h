@@ -24,7 +24,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 
-#define MST_NODE_SPEC_EXAMPLE "16:cpu=96,memory=1Ti,nvidia.com/gpu=8"
+#define MST_NODE_SPEC_EXAMPLE "16:nvidia.com/gpu=8"
 /* The file name of generated objects in diagnostics. */
 #define MST_NODE_SPECS_FILE "--nodes"
 
@@ -48,7 +48,6 @@ typedef enum {
 
 struct mst_node_item {
     mst_node_item_kind kind;
-    struct mst_str text; /* as written */
     struct mst_str key, value;
     struct mst_str effect; /* of a taint */
     struct mst_str type;   /* of an attribute: "bool", "int", "string" or "version" */
@@ -67,18 +66,11 @@ typedef MST_LIST(struct mst_node_spec) mst_node_specs;
 /* Errors MST_EINVAL, MST_EEXIST, MST_ELIMIT, quoting the item. `out` borrows the texts. */
 mst_rc mst_node_specs_parse(const char *const *texts, uint32_t count, struct mst_arena *arena,
                             mst_node_specs *out, struct mst_err *err) MST_WARN_UNUSED;
-/* Appends a description that parses to an equal one. */
-void mst_node_spec_print(const struct mst_node_spec *spec, struct mst_buf *out);
 
 /* The first item of this kind and key, or NULL. An absent key matches any. */
 const struct mst_node_item *mst_node_spec_find(const struct mst_node_spec *spec,
                                                mst_node_item_kind kind, struct mst_str key);
 /* The index after the attributes and capacities of the device item at this index. */
 uint32_t mst_node_spec_device_end(const struct mst_node_spec *spec, uint32_t device);
-/*
- * Adds an item, or replaces the one with its key. An attribute or capacity belongs to the first
- * device item of `driver`. False if the item is invalid or there is no room for it.
- */
-bool mst_node_spec_set(struct mst_node_spec *spec, struct mst_str driver, struct mst_str text);
 
 #endif

@@ -81,23 +81,6 @@ static size_t word_length(struct mst_str text, size_t at)
     return (space ? (size_t)(space - text.p) : text.n) - at;
 }
 
-/* Flags such as "--nodes 'a b' --nodes 'c'" are pasted into a shell, so they stay on one line. */
-static size_t piece_length(struct mst_str text, size_t at)
-{
-    size_t end = at;
-    while (end < text.n &&
-           mst_str_has_prefix((struct mst_str){ text.p + end, text.n - end }, "--nodes '")) {
-        bool quoted = false;
-        for (end += strlen("--nodes "); end < text.n && (quoted || text.p[end] != ' '); end++)
-            if (text.p[end] == '\\' && !quoted && end + 1 < text.n)
-                end++;
-            else
-                quoted ^= text.p[end] == '\'';
-        end++;
-    }
-    return end > at ? end - 1 - at : word_length(text, at);
-}
-
 /* Prints "label: text". The first line is already indented. Long words are not split. */
 static void print_wrapped(struct mst_str label, struct mst_str text, int indent,
                           struct mst_buf *out)
@@ -105,7 +88,7 @@ static void print_wrapped(struct mst_str label, struct mst_str text, int indent,
     mst_styled(out, false, MST_STYLE_PLAIN, label);
     mst_buf_text(out, label.n ? ":" : "");
     for (size_t at = 0, column = label.n ? label.n + 1 : 0; at < text.n;) {
-        const size_t n = piece_length(text, at);
+        const size_t n = word_length(text, at);
         if (column && column + 1 + n > TEXT_WIDTH) {
             mst_buf_printf(out, "\n%*s", indent, "");
             column = 0;
