@@ -46,7 +46,7 @@ def gang_all_or_nothing(env):
         procs.until("the second gang's condition is Unschedulable", 30,
                     lambda: env.group_condition("second")[:2] == ("False", "Unschedulable"))
         message = env.group_condition("second")[2]
-        assert "minCount (16) cannot be satisfied" in message, message
+        assert " of 16 required pods fit: not enough free " in message, message
         procs.until("a member has a condition and an event", 20,
                     lambda: env.pod_condition("second-0")[:2] == ("False", "Unschedulable")
                     and env.events("FailedScheduling", "second-"))

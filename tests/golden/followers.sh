@@ -288,7 +288,7 @@ devices() {
 run 3 "$NO_CLAIMS" -o effects
 { node b1 3 && devices && lws w 3 '' 'startupPolicy: LeaderReady,' "workerTemplate: $claiming"; } >in.yaml
 run 3 'pods: 0 bound'
-run 3 'cannot be satisfied: 1 would fit' -o effects
+run 3 '1 of 2 required pods fit' -o effects
 absent "$NO_CLAIMS"
 { node b1 3 && devices && lws w 3 '' 'startupPolicy: LeaderReady,' "leaderTemplate: $claiming, workerTemplate: $pod"; } >in.yaml
 run 0 'follower on b1' -o effects

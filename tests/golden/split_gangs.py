@@ -66,14 +66,14 @@ class Hidden(Case):
         for name, o in forms().items():
             with self.subTest(name):
                 self.check(Run(nodes(1), o, until=60), 60, "(2 pods at once): 1 of 2 required pods fit",
-                           "minCount (2) cannot be satisfied: 1 would fit, 0 remaining")
+                           "1 of 2 required pods fit")
 
     def test_rank_zero_below_workers_that_have_a_topology(self):
         o = forms()["pytorch"]
         o["metadata"]["annotations"]["scheduling.muster/topology-key"] = "model"
         o["spec"]["elasticPolicy"]["minReplicas"] = 2
         o["spec"]["pytorchReplicaSpecs"]["Master"] = role(1, gpus=0)
-        self.check(Run(nodes(1), o, until=60), 60, "(3 pods at once)", "minCount (3) cannot be satisfied")
+        self.check(Run(nodes(1), o, until=60), 60, "(3 pods at once)", "3 required pods fit")
 
     def test_a_job_that_evicts_another_and_has_spare_pods_waiting(self):
         for name, o in forms(at=60, rank="high").items():
@@ -122,7 +122,7 @@ class Shown(Case):
         other["metadata"]["annotations"] = {"scheduling.k8s.io/group-name": "g", "volcano.sh/task-spec": "watch"}
         spec = {"minMember": 3, "minTaskMember": {"train": 2, "watch": 1}}
         run = Run(nodes(1), make("PodGroup", "g", "scheduling.volcano.sh/v1beta1", spec=spec), o, other, until=60)
-        reason = "volcano:g:train fails: minCount (2) cannot be satisfied: 1 would fit"
+        reason = "volcano:g:train fails: 1 of 2 required pods fit"
         texts = run.at(60), run.at(60, "-o", "wide"), ask(dump(run, 60), "explain", "-A", "-o", "wide")
         assert reason in texts[-1] and not re.search(r"\+(master|worker)", "".join(texts)), texts
 

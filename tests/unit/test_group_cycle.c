@@ -70,10 +70,12 @@ static void test_group_cycle_texts(struct mst_test *t)
     "scheduling policy's minimum threshold (3) cannot be satisfied: 1 scheduled, 1 "               \
     "unschedulable, 1 not-evaluated, deallocation and deletion of ResourceClaims completed"
 #define PARENT "parent pod group \"g\" is unschedulable"
-#define WOULD "minCount (3) cannot be satisfied: 1 would fit, 1 remaining"
+#define WOULD "1 of 3 required pods fit"
 #define G "pod group is unschedulable"
 #define T1 "0/1 placements are available, first placement status: "
-#define NO ", pod group preemption: No preemption victims found for incoming preemptor"
+#define POST "pod group preemption: No preemption victims found for incoming preemptor"
+#define NO ", " POST
+#define SHORT WOULD ": not enough free cpu; " POST
 #define FIT "0/1 nodes are available: 1 Insufficient cpu."
 #define CAUSE                                                                                      \
     FIT " the job exceeds the cluster: even when empty, the nodes that it may use hold 1 of the "  \
@@ -86,11 +88,11 @@ static void test_group_cycle_texts(struct mst_test *t)
     } cases[] = {
         { "upstream", true, NULL, CANNOT NO, PARENT, FIT, PARENT },
         { "muster", false, "TopologyAwareWorkloadScheduling=false,CompositePodGroup=false",
-          WOULD NO, G ", " WOULD NO "; " CAUSE, CAUSE, WOULD "; " CAUSE },
+          SHORT, G ", " WOULD NO "; " CAUSE, CAUSE, G ", " WOULD "; " CAUSE },
         { "upstream, placements", true, "TopologyAwareWorkloadScheduling=true", T1 CANNOT NO,
           PARENT, FIT, PARENT },
-        { "muster, placements", false, NULL, G ", " T1 WOULD NO, G ", " T1 WOULD NO "; " CAUSE,
-          CAUSE, G ", " T1 WOULD "; " CAUSE },
+        { "muster, placements", false, NULL, SHORT, G ", " WOULD NO "; " CAUSE,
+          CAUSE, G ", " WOULD "; " CAUSE },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct host *h = host_with(cases[i].upstream, NULL, cases[i].gates);
@@ -116,6 +118,8 @@ static void test_group_cycle_texts(struct mst_test *t)
 #undef G
 #undef T1
 #undef NO
+#undef POST
+#undef SHORT
 #undef FIT
 }
 
@@ -135,9 +139,7 @@ static void test_group_cycle_refused_before_the_first_pod(struct mst_test *t)
         members(h, 3, "1");
         host_delete(h, "b");
         host_run(h);
-        const char *text =
-            "pod group is unschedulable, minCount (3) cannot be satisfied: 0 scheduled, 2 "
-            "remaining";
+        const char *text = "minCount (3) cannot be satisfied: 0 scheduled, 2 remaining";
         t_ok(t,
              host_saw(h,
                       "event default/b FailedScheduling: skip schedule deleting pod: default/b"));
@@ -145,7 +147,7 @@ static void test_group_cycle_refused_before_the_first_pod(struct mst_test *t)
             t_ok(t, saw(h, "group default/g False SchedulerError: ",
                         "error in \"DynamicResources\" PodGroupPostFilter plugins: not found"));
         } else {
-            t_ok(t, saw(h, "pod default/a Unschedulable: ", text));
+            t_ok(t, saw(h, "pod default/a Unschedulable: pod group is unschedulable, ", text));
             t_ok(t, saw(h, "group default/g False Unschedulable: ", text));
         }
         t_int(t, host_store(h, "b", NULL), MST_STORE_NONE);

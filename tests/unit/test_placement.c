@@ -142,7 +142,7 @@ static void test_placement_nothing_new(struct mst_test *t)
     t_bool(t, g.nothing_new, true);
     struct mst_group_texts texts;
     mst_group_texts_of(h->engine, &g, &h->arena, &texts);
-    t_str(t, texts.condition, "pod group is unschedulable");
+    t_str(t, texts.condition, "no further pod fits: not enough free cpu");
     mst_txn_rollback(&h->engine->cluster, mark);
     host_free(h);
 }

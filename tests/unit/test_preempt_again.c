@@ -97,10 +97,9 @@ static void test_an_ended_budget_is_said(struct mst_test *t)
                         .name = i ? "b" : "a", .cpu = "2", .group = "g", .priority = 9 });
     host_step(h);
     t_ok(t,
-         host_saw(h, "group default/g False Unschedulable: pod group is unschedulable, 0/1 "
-                     "placements are available, first placement status: minCount (2) cannot be "
-                     "satisfied: 0 scheduled, 1 remaining, pod group preemption: found a placement "
-                     "for podgroup, preempting 4 victims (the best that was found within the "
+         host_saw(h, "group default/g False Unschedulable: 0 of 2 required pods fit: not "
+ "enough free cpu; pod group preemption: found a placement "
+ "for podgroup, preempting 4 victims (the best that was found within the "
                      "search budget)"));
     t_ok(t, host_saw(h, "evict *"));
     host_free(h);

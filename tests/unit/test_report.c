@@ -89,7 +89,7 @@ static void test_report_short_reason(struct mst_test *t)
     t_ok(t, memmem(line.p, line.n, "1 of 2 required pods fit: not enough free cpu", 45) != NULL);
     report_print(&r, true, false);
     line = report_line(&r, "g");
-    t_ok(t, memmem(line.p, line.n, "first placement status: minCount", 32) != NULL);
+    t_ok(t, memmem(line.p, line.n, "not enough free cpu", 19) != NULL);
     report_done(&r);
 }
 

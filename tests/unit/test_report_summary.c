@@ -33,7 +33,7 @@ static void test_summary_mean_where_time_passed(struct mst_test *t)
     t_str(t, line, "cpu           1     2     50%    50%");
     mst_buf_char(&r.out, 0);
     t_ok(t, strstr(r.out.p, "MEAN") != NULL);
-    t_ok(t, strstr(r.out.p, "node-a      1   cpu 1/2, memory 0/8Gi") != NULL);
+    t_ok(t, strstr(r.out.p, "node-a      1   cpu 1/2\n") != NULL);
     t_ok(t, strstr(r.out.p, "pods: 1 bound, 0 pending, 1 finished\n") != NULL);
     report_done(&r);
 }

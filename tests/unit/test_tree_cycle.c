@@ -60,7 +60,7 @@ static void test_failure_names_the_child(struct mst_test *t)
     host_run(h);
     t_int(t, tree_lines(h, "bind "), 0);
     t_ok(t, host_saw(h, "group default/root False Unschedulable*"));
-    t_ok(t, logged(h, "; child mid/b: minCount (2) cannot be satisfied: 1 would fit, 0 remaining"));
+    t_ok(t, logged(h, "; child mid/b: 1 of 2 required pods fit: not enough free cpu"));
     t_ok(t, logged(h, "; inherited from composite pod group \"root\""));
     host_node(h, "n2", "cpu: 1", NULL);
     host_wait(h, 2);

@@ -40,8 +40,8 @@ struct mst_str mst_excess_text(struct mst_engine *engine, const struct mst_waite
         return MST_STR_NONE;
     return mst_arena_printf(
         arena,
-        MST_SAYS_EXCEEDS
-        ": even when empty, the nodes that it may use hold %lld of the %lld pods that it needs%s%s",
+        "%s: even when empty, the nodes that it may use hold %lld of the %lld pods that it needs%s%s",
+        tally->values ? MST_SAYS_EXCEEDS_DOMAINS : MST_SAYS_EXCEEDS,
         (long long)tally->max, (long long)need->count, tally->values ? " in one " : "",
         tally->values ? mst_sym_str(engine->syms, need->domain_key).p : "");
 }
@@ -90,6 +90,12 @@ void mst_backlog_share_cause(struct mst_engine *engine, const struct mst_failure
     report->silent |= !failure->own && b->rejection_has_event;
 }
 
+static bool names_excess(struct mst_str message)
+{
+    return mst_str_contains(message, MST_SAYS_EXCEEDS) ||
+           mst_str_contains(message, MST_SAYS_EXCEEDS_DOMAINS);
+}
+
 bool mst_backlog_member_knows(const struct mst_engine *engine, uint32_t pod,
                               const struct mst_failure *failure, struct mst_str *message)
 {
@@ -102,7 +108,7 @@ bool mst_backlog_member_knows(const struct mst_engine *engine, uint32_t pod,
     const struct mst_waiter *w = engine->backlog->current;
     const bool tells_excess = w->notice.exceeds && engine->config->behaviour.report_waits;
     const bool own = failure->own || mst_waiter_is_pod(w) ||
-                     mst_str_contains(old->message, MST_SAYS_EXCEEDS) != tells_excess ||
+                     names_excess(old->message) != tells_excess ||
                      mst_str_contains(old->message, mst_nominee_texts[MST_NOMINEE_RESTART].reason);
     if (!failure->error && (!own || mst_wording_of(old->message) == mst_wording_of(*message)))
         *message = old->message;

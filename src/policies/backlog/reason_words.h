@@ -1,24 +1,18 @@
 /*
  * reason_words.h - puts the reasons of nodes into plain words, for the Event WaitingToStart.
  *
- * A `list` is what follows "0/N nodes are available: " in a pod's condition. A comma separates
- * each reason from what `out` already has.
+ * Not here: what a list is, and the words for a lack (effects/node_reasons.h).
  */
 #ifndef MST_BACKLOG_REASON_WORDS_H
 #define MST_BACKLOG_REASON_WORDS_H
 
 #include "backlog/suitability.h"
+#include "effects/node_reasons.h"
 #include "placement/need.h"
 
-#define MST_SAYS_LACKS_DEVICES "not enough free devices for its claims"
-
-/* Returns whether some node lacks another resource than devices. */
-bool mst_reasons_lack_basics(const char *list);
 /* Returns false if only nodes without the pod's accelerators lack room. */
 bool mst_reasons_lack_matters(const char *list, const struct mst_node_reasons *nodes);
 
-/* Prints the resources that most nodes lack. */
-void mst_reasons_print_lack(const struct mst_cluster *c, const char *list, struct mst_buf *out);
 /* Prints that nodes are reserved or held for other jobs. */
 void mst_reasons_print_holds(const char *list, struct mst_buf *out);
 /* Prints the other reasons, except of nodes that could never hold the pod. `need` may be NULL. */

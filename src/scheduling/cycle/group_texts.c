@@ -3,6 +3,8 @@
  */
 #include "context/context.h"
 #include "cycle/attempt.h"
+#include "effects/node_reasons.h"
+#include "placement/tree.h"
 
 #define GENERAL "pod group is unschedulable"
 
@@ -14,15 +16,8 @@ static struct mst_str join(struct mst_arena *arena, struct mst_str a, struct mst
 static struct mst_str no_placement(const struct mst_group_try *t, struct mst_str status,
                                    struct mst_arena *arena)
 {
-    const struct mst_view *view = &t->fw->view;
-    const struct mst_domain_result *d = &t->domains;
-    if (d->key != MST_SYM_NONE && d->nodes && !t->refused_early &&
-        view->behaviour.report_nearest_domain)
-        status = mst_arena_printf(arena, "%.*s (in %.*s=%.*s)", MST_ARG(status),
-                                  MST_ARG(mst_sym_str(view->syms, d->key)),
-                                  MST_ARG(mst_sym_str(view->syms, d->nodes->domain->value)));
     return mst_arena_printf(arena, "0/%u placements are available, first placement status: %.*s",
-                            MST_MAX(d->count, 1u), MST_ARG(status));
+                            MST_MAX(t->domains.count, 1u), MST_ARG(status));
 }
 
 /* Returns whether some member is nominated, and all such nodes lie in the reported domain. */
@@ -69,20 +64,60 @@ static void texts_upstream(const struct mst_engine *engine, const struct mst_gro
         out->untried = own; /* Only the lack of any domain is passed on to the members. */
 }
 
-/* Profile muster: each piece at most once, and always with the count. */
-static void texts_muster(const struct mst_group_try *t, bool placements, struct mst_arena *arena,
-                         struct mst_group_texts *out)
+/* Prints how many pods or groups fit, and in which domain. */
+static void print_count(const struct mst_cluster *c, const struct mst_group_try *t,
+                        struct mst_arena *arena, struct mst_buf *out)
 {
-    const struct mst_str g = MST_STR(GENERAL);
-    struct mst_str core = g;
-    if (!t->nothing_new && placements)
-        core = join(arena, g, no_placement(t, t->text, arena));
-    else if (!t->nothing_new)
-        core = t->refused_early ? join(arena, g, t->text) : t->text;
-    out->untried = core;
-    out->condition = t->post.n ? join(arena, core, t->post) : core;
-    bool general = t->evicting || t->nothing_new || placements || t->refused_early;
-    out->placed = general ? out->condition : join(arena, g, out->condition);
+    const struct mst_domain_result *d = &t->domains;
+    mst_buf_str(out, mst_failure_text(c, t, arena));
+    if (d->key == MST_SYM_NONE || !d->nodes || t->refused_early)
+        return;
+    const char *key = mst_sym_str(c->syms, d->key).p;
+    const char *value = mst_sym_str(c->syms, d->nodes->domain->value).p;
+    if (d->pinned)
+        mst_buf_printf(out, " in %s=%s, where its other pods run", key, value);
+    else if (t->placed)
+        mst_buf_printf(out, " in one %s (%s comes closest)", key, value);
+    else
+        mst_buf_printf(out, " in one %s", key);
+}
+
+/* Prints the count of the deepest group on the path of failures, if any. Returns that group. */
+static const struct mst_group_try *print_failed_child(const struct mst_cluster *c,
+                                                      const struct mst_group_try *root,
+                                                      struct mst_arena *arena, struct mst_buf *out)
+{
+    const struct mst_group_try *t = root;
+    while (!c->groups.v[t->group].split && mst_failed_child(t)) {
+        mst_buf_text(out, t == root ? "; child " : "/");
+        t = mst_failed_child(t);
+        mst_buf_str(out, c->groups.v[t->group].name);
+    }
+    if (t != root) {
+        mst_buf_text(out, ": ");
+        print_count(c, t, arena, out);
+    }
+    return t;
+}
+
+/* Profile muster. A member's message lacks what is short, because a refusal is appended to it. */
+static void texts_muster(const struct mst_cluster *c, const struct mst_group_try *t,
+                         struct mst_arena *arena, struct mst_group_texts *out)
+{
+    MST_AUTO(mst_buf) count = {};
+    MST_AUTO(mst_buf) shortage = {};
+    if (t->nothing_new)
+        mst_buf_text(&count, "no further pod fits");
+    else
+        print_count(c, t, arena, &count);
+    const struct mst_member *rejected = mst_first_rejected(print_failed_child(c, t, arena, &count));
+    if (rejected)
+        mst_refusal_print_shortage(c, rejected->pick.message, &shortage);
+    out->untried = join(arena, MST_STR(GENERAL), mst_buf_span(&count));
+    out->placed = t->post.n ? join(arena, out->untried, t->post) : out->untried;
+    out->condition =
+        mst_arena_printf(arena, "%.*s%s%.*s%s%.*s", MST_ARG(count), shortage.n ? ": " : "",
+                         MST_ARG(shortage), t->post.n ? "; " : "", MST_ARG(t->post));
     /* Not in the pods' messages: its figures change often, and each change is a patch per pod. */
     if (t->search.searched && !t->evicting)
         out->condition =
@@ -99,5 +134,5 @@ void mst_group_texts_of(const struct mst_engine *engine, const struct mst_group_
     else if (t->awaits_volume || t->code == MST_SUCCESS || t->code == MST_ERROR)
         *out = (struct mst_group_texts){ t->text, t->text, t->text };
     else
-        texts_muster(t, placements, arena, out);
+        texts_muster(&engine->cluster, t, arena, out);
 }

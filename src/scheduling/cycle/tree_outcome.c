@@ -20,12 +20,6 @@ static const struct mst_group_try *cause_of(const struct mst_group_try *child,
     return own ? child : parent_cause;
 }
 
-/* A deferred member gets no condition, which is right only if its group starts. */
-static bool has_own_reason(const struct mst_member *m)
-{
-    return m->state == MST_MEMBER_REJECTED && !mst_str_is(m->pick.message, MST_DEFERRED_TEXT);
-}
-
 /* MST_TREE_DEPTH_MAX bounds the recursion. */
 static void drop_overruled(struct mst_group_try *t, const struct mst_group_try *cause)
 {
@@ -34,7 +28,7 @@ static void drop_overruled(struct mst_group_try *t, const struct mst_group_try *
     if (t->child_count || cause == t)
         return;
     for (uint32_t i = 0; i < t->member_count; i++)
-        if (!has_own_reason(&t->members[i]))
+        if (!mst_member_has_own_reason(&t->members[i]))
             t->members[i].state = MST_MEMBER_UNTRIED;
 }
 
@@ -65,22 +59,6 @@ static bool is_split(const struct mst_engine *engine, const struct mst_group_try
     return engine->cluster.groups.v[t->group].split;
 }
 
-/* "; child a/b: " and the reason of the deepest group on the path of failures. */
-static struct mst_str failed_child_text(struct mst_engine *engine, const struct mst_group_try *t)
-{
-    MST_AUTO(mst_buf) path = { 0 };
-    while (!is_split(engine, t) && mst_failed_child(t)) {
-        t = mst_failed_child(t);
-        mst_buf_printf(&path, "%s%.*s", path.n ? "/" : "",
-                       MST_ARG(engine->cluster.groups.v[t->group].name));
-    }
-    if (!path.n)
-        return MST_STR("");
-    const struct mst_str reason = mst_failure_text(&engine->cluster, t, &engine->arena);
-    return mst_arena_printf(&engine->arena, "; child %.*s: %.*s", MST_ARG(mst_buf_span(&path)),
-                            MST_ARG(reason));
-}
-
 static struct mst_group_texts own_texts(const struct conclusion *c, const struct mst_group_try *t)
 {
     struct mst_engine *engine = c->engine;
@@ -88,14 +66,11 @@ static struct mst_group_texts own_texts(const struct conclusion *c, const struct
     if (t->code == MST_SUCCESS || t->code == MST_ERROR || t->awaits_volume)
         return texts;
     struct mst_group_try final = *t;
-    final.text = mst_failure_text(&engine->cluster, t, &engine->arena);
     final.evicting = c->root->evicting;
     if (c->root->code != MST_SUCCESS)
         final.post = c->root->post;
     mst_group_texts_of(engine, &final, &engine->arena, &texts);
-    if (!t->child_count)
-        return texts;
-    return with_suffix(&engine->arena, texts, failed_child_text(engine, t));
+    return texts;
 }
 
 static struct mst_group_texts bequeathed_texts(struct mst_engine *engine,

@@ -18,6 +18,7 @@
 #define MST_SAYS_QUEUE "queue " /* opens a queue's refusal */
 #define MST_NO_MORE_NODES "asks for no more nodes"
 #define MST_SAYS_EXCEEDS "the job exceeds the cluster"
+#define MST_SAYS_EXCEEDS_DOMAINS "the job exceeds every domain"
 #define MST_REQUEST_DECLINED "; the autoscaler cannot add all missing nodes (CapacityIsNotFound)"
 #define MST_SAYS_NEXT_REQUEST "; next ProvisioningRequest not before "
 #define MST_SAYS_CANNOT_EVICT "cannot evict pod " /* opens the API server's refusal */

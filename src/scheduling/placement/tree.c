@@ -218,18 +218,70 @@ static int64_t required_that_fit(const struct mst_cluster *c, const struct mst_g
     return MST_MIN(n, g->min_count);
 }
 
+const struct mst_member *mst_first_rejected(const struct mst_group_try *t)
+{
+    for (const struct mst_member *m = t->members; m < t->members + t->member_count; m++)
+        if (mst_member_has_own_reason(m))
+            return m;
+    return nullptr;
+}
+
+/* An attempt stops once it cannot succeed, so its count is exact only if the rest would fail too. */
+static bool leaves_unlike_pods(const struct mst_cluster *c, const struct mst_group_try *t,
+                               const struct mst_member *rejected)
+{
+    const struct mst_pod_row *model = &c->pods.v[rejected->pod];
+    for (const struct mst_member *m = t->members; m < t->members + t->member_count; m++) {
+        const struct mst_pod_row *p = &c->pods.v[m->pod];
+        /* Pods with claims of their own are of different classes. */
+        const bool alike = p->class_id == model->class_id ||
+                           (p->usage == model->usage && p->constrained && model->constrained);
+        if (m->state == MST_MEMBER_UNTRIED && !alike)
+            return true;
+    }
+    return false;
+}
+
+struct count {
+    const char *unit;
+    int64_t min, fit;
+    bool exact;
+};
+
+static struct count count_of(const struct mst_cluster *c, const struct mst_group_try *t,
+                             const struct mst_member *rejected)
+{
+    const struct mst_group_row *g = &c->groups.v[t->group];
+    const int64_t min = g->policy == MST_POLICY_GANG ? g->min_count : 1;
+    if (!g->composite)
+        return (struct count){ "pod", min, t->scheduled_before + t->placed,
+                               !leaves_unlike_pods(c, t, rejected) };
+    struct count n = { "group", min, .exact = true };
+    for (const struct mst_group_try *child = t->children; child < t->children + t->child_count;
+         child++) {
+        n.fit += child->code == MST_SUCCESS;
+        n.exact &= child->code != MST_SKIP;
+    }
+    if (!g->split)
+        return n;
+    return (struct count){ "pod", mst_shown_row(c, t->group).min_count, required_that_fit(c, t),
+                           !leaves_unlike_pods(c, t, rejected) };
+}
+
 struct mst_str mst_failure_text(const struct mst_cluster *c, const struct mst_group_try *t,
                                 struct mst_arena *arena)
 {
-    if (!c->groups.v[t->group].split || t->code != MST_UNSCHEDULABLE || !mst_failed_child(t))
+    const struct mst_member *rejected = mst_first_rejected(t);
+    if (t->code != MST_UNSCHEDULABLE || t->nothing_new || !rejected)
         return t->text;
-    const int64_t min = mst_shown_row(c, t->group).min_count, fit = required_that_fit(c, t);
-    int64_t untried = 0;
-    for (uint32_t i = 0; i < t->member_count; i++)
-        untried += t->members[i].state == MST_MEMBER_UNTRIED;
-    /* Spare workers cannot make up for a master, so only the required members remain. */
-    const int64_t remaining = MST_MAX(MST_MIN(untried, min - fit - 1), (int64_t)0);
-    return mst_arena_printf(arena, "minCount (%lld) cannot be satisfied: %lld %s, %lld remaining",
-                            (long long)min, (long long)fit, fit ? "would fit" : "scheduled",
-                            (long long)remaining);
+    const struct count n = count_of(c, t, rejected);
+    if (n.fit >= n.min) /* Something else than its minimum has failed the group. */
+        return t->text;
+    if (n.min == 1)
+        return mst_arena_printf(arena, "no %s fits", n.unit);
+    if (!n.exact)
+        return mst_arena_printf(arena, "fewer than the %lld required %ss fit", (long long)n.min,
+                                n.unit);
+    return mst_arena_printf(arena, "%lld of %lld required %ss fit", (long long)n.fit,
+                            (long long)n.min, n.unit);
 }

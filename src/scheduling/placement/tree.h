@@ -41,7 +41,15 @@ static inline bool mst_group_try_failed(const struct mst_group_try *t)
 /* The first child that failed, preferring one with pending pods; NULL if none failed. */
 struct mst_group_try *mst_failed_child(const struct mst_group_try *t);
 
-/* The text of a group that failed. That of a split gang counts pods, as a PodGroup's does. */
+/* A deferred member gets no condition, which is right only if its group starts. */
+static inline bool mst_member_has_own_reason(const struct mst_member *m)
+{
+    return m->state == MST_MEMBER_REJECTED && !mst_str_is(m->pick.message, MST_DEFERRED_TEXT);
+}
+/* Returns the first such member, or nullptr. */
+const struct mst_member *mst_first_rejected(const struct mst_group_try *t);
+
+/* The text of a group that failed, such as "3 of 4 required pods fit". A split gang counts pods. */
 struct mst_str mst_failure_text(const struct mst_cluster *c, const struct mst_group_try *t,
                                 struct mst_arena *arena);
 

@@ -191,6 +191,14 @@ static void note_attempt(struct sim *s, const struct mst_effect *e)
     }
 }
 
+static bool is_about_group(struct mst_str note)
+{
+    return mst_str_has_prefix(note, "pod group is unschedulable") ||
+           mst_str_has_prefix(note, "minCount (") || mst_str_has_prefix(note, "no pod fits") ||
+           mst_str_has_prefix(note, "no further pod fits") ||
+           mst_str_contains(note, " required pods fit");
+}
+
 static void note_failure(struct sim *s, const struct mst_effect *e)
 {
     if (e->object_kind != MST_KIND_POD || !pod_of(s, e))
@@ -198,8 +206,7 @@ static void note_failure(struct sim *s, const struct mst_effect *e)
     struct sim_attempt *a = &s->attempts[sim_index(e->name)];
     if (a->preparing && a->step < s->steps) {
         /* A gang without an object has its Events on a member, which may be in PreBind. */
-        if (e->kind == MST_EFFECT_EVENT &&
-            mst_str_has_prefix(e->note, "pod group is unschedulable"))
+        if (e->kind == MST_EFFECT_EVENT && is_about_group(e->note))
             return;
         sim_changed(s, SIM_NONE, pod_of(s, e)->group);
         a->stopped_step = s->steps;
