@@ -88,9 +88,9 @@ class Assumptions(Case):
 class GeneratedNodes(Case):
     BARE = ("--nodes", f"2:{GPU}=8")
 
-    def asking(self, **requests):
+    def asking(self, **amounts):
         o = job("a", 2)
-        o["spec"]["template"]["spec"]["containers"][0]["resources"]["requests"] = requests
+        o["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"] = amounts | {GPU: 8}
         return o
 
     def test_they_have_cpus_and_memory(self):

@@ -184,7 +184,7 @@ absent Broken
 absent GangIncomplete
 # A new scheduler finds the placeholders in the leader's condition.
 "$MUSTER" simulate -f in.yaml --no-expand --until 2m -o yaml >dump.yaml 2>out || test $? = 3
-expect 0 ' Scheduled ' status -f dump.yaml
+expect 3 ' Scheduled ' status -f dump.yaml # The pod other waits.
 expect 0 '0 blockers' doctor -f dump.yaml
 { cat dump.yaml && workers 1m; } >in.yaml
 raw 3 'pods: 3 bound, 1 pending'
@@ -288,7 +288,7 @@ devices() {
 run 3 "$NO_CLAIMS" -o effects
 { node b1 3 && devices && lws w 3 '' 'startupPolicy: LeaderReady,' "workerTemplate: $claiming"; } >in.yaml
 run 3 'pods: 0 bound'
-run 3 '1 of 2 required pods fit' -o effects
+run 3 '1 of 3 required pods fit' -o effects
 absent "$NO_CLAIMS"
 { node b1 3 && devices && lws w 3 '' 'startupPolicy: LeaderReady,' "leaderTemplate: $claiming, workerTemplate: $pod"; } >in.yaml
 run 0 'follower on b1' -o effects

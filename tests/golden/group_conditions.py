@@ -40,7 +40,7 @@ class Conditions(Case):
 
     def test_a_queue_is_named(self):
         text = said(nodes(4), gang("a/g", 3), teams=[team("a", limit=16)])
-        self.assertRegex(text, r"^\d of 3 required pods fit: queue ")
+        self.assertIn('queue "a" is too small for the job', text)
 
     def test_an_early_stop_gives_no_count(self):
         group, *pods = gang("g", 3, gpus=1)
@@ -52,6 +52,16 @@ class Conditions(Case):
         run = Run(racks, gang("g", 3, {"schedulingConstraints": {"topology": [{"key": "rack"}]}}), until=5)
         self.assertRegex(message(run), rf"^2 of 3 required pods fit in one rack \(r[01] comes closest\): {LACK};")
         self.assertIn("the job exceeds every domain: ", message(run, "g-0"))
+
+    def test_a_missing_label_is_named(self):
+        text = said(nodes(2), gang("g", 2, {"schedulingConstraints": {"topology": [{"key": "rack"}]}}))
+        self.assertEqual(text, "no feasible placements found: none of its nodes has the label rack")
+
+    def test_a_futile_preemption_is_counted(self):
+        high = {"priorityClassName": "high"}
+        text = message(Run(nodes(2), pod("low"), gang("g", 3, high, rank="high", at=1), until=5))
+        self.assertEqual(text, f"1 of 3 required pods fit: {LACK}; "
+                         "pod group preemption: after all possible evictions, 2 of 3 required pods fit")
 
     def test_a_tree_names_its_child(self):
         def ref(template):

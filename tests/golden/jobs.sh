@@ -173,7 +173,7 @@ deployment() {
 object v1 Pod 'name: large' 'spec: {containers: [{name: c, image: i, resources: {requests: {cpu: 3}}}]}' >>in.yaml
 run 3 'deployment/web (20 equal pods): not enough free cpu' explain
 has '^deployment/api \(2 equal pods\)'
-has 'remedy .*add 10 nodes like node-0'
+has 'remedy .*add 1 node like node-0'
 absent 'stop deployment/web'
 absent 'delete'
 lines '^[A-Za-z].*: ' 3
@@ -181,7 +181,7 @@ run 3 'Pod default/large' explain -o wide
 lines '^Pod default/web-' 20
 run 3 '"job":"deployment/web"' explain -o json
 lines '^\{' 23
-lines "\"job\":\"deployment/web\".*--nodes '11:cpu=2'" 20
+lines "\"job\":\"deployment/web\".*addNodes" 20
 run 3 'deployment/web (20 equal pods): ' doctor
 has '^3 blockers'
 run 3 '23 blockers' doctor -o wide

@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from builders import GPU, make, muster
+from builders import make, muster
 from timeline import GANG, Case, Run, main, nodes, pod, service, times
 
 LWS = "leaderworkerset.sigs.k8s.io/"

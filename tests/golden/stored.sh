@@ -8,6 +8,7 @@ stored=$PWD/tests/golden/stored
 . tests/support/expect.sh
 
 # With team queues, each write of muster-queue-usage also differs, because it lacked protectCovered.
+# In profile muster, the message of a gang that does not fit differs too, because it did not say what is short.
 for recording in "$stored"/*.jsonl; do
     case $recording in
     *upstream-composite*) # Its engine ignored trees of groups.
@@ -55,17 +56,19 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 5 of 44 steps differ" simulate --replay "$recording" ;;
     *0.6.0-reclaim*) # Its Events WaitingToStart had a time and other causes, its Event Evicted no run time, and Reserved other words.
         # Here and in 0.9.0, the victims' Events named a job of another namespace.
-        expect 1 "replayed to the end: 20 of 195 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 23 of 195 steps differ" simulate --replay "$recording" ;;
     *0.10.0-loss*) # Its gang kept the nodes for a new volume for 10 minutes instead of 30.
         expect 1 "replayed to the end: 2 of 50 steps differ" simulate --replay "$recording" ;;
     *0.9.0-shrunk*) # Its Event Reserved had the words of the condition.
-        expect 1 "replayed to the end: 4 of 63 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 6 of 63 steps differ" simulate --replay "$recording" ;;
     *0.8.0-elastic*) # Its Event Evicted had no run time.
-        expect 1 "replayed to the end: 2 of 49 steps differ" simulate --replay "$recording" ;;
+        expect 1 "replayed to the end: 3 of 49 steps differ" simulate --replay "$recording" ;;
     *0.7.0-setbacks*) # Its Event WaitingToStart named reasons of nodes that the job could not use.
         expect 1 "replayed to the end: 2 of 136 steps differ" simulate --replay "$recording" ;;
     *0.11.0-covered*) # Its default let a reclaim evict a covered job.
         expect 1 "replayed to the end: 4 of 26 steps differ" simulate --replay "$recording" ;;
+    *0.12.0-returns*)
+        expect 1 "replayed to the end: 2 of 58 steps differ" simulate --replay "$recording" ;;
     *) expect 0 "same effects" simulate --replay "$recording" ;;
     esac
 done

@@ -87,12 +87,12 @@ static void test_group_cycle_texts(struct mst_test *t)
         const char *condition, *placed, *rejected, *untried;
     } cases[] = {
         { "upstream", true, NULL, CANNOT NO, PARENT, FIT, PARENT },
-        { "muster", false, "TopologyAwareWorkloadScheduling=false,CompositePodGroup=false",
-          SHORT, G ", " WOULD NO "; " CAUSE, CAUSE, G ", " WOULD "; " CAUSE },
+        { "muster", false, "TopologyAwareWorkloadScheduling=false,CompositePodGroup=false", SHORT,
+          G ", " WOULD NO "; " CAUSE, CAUSE, G ", " WOULD "; " CAUSE },
         { "upstream, placements", true, "TopologyAwareWorkloadScheduling=true", T1 CANNOT NO,
           PARENT, FIT, PARENT },
-        { "muster, placements", false, NULL, SHORT, G ", " WOULD NO "; " CAUSE,
-          CAUSE, G ", " WOULD "; " CAUSE },
+        { "muster, placements", false, NULL, SHORT, G ", " WOULD NO "; " CAUSE, CAUSE,
+          G ", " WOULD "; " CAUSE },
     };
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct host *h = host_with(cases[i].upstream, NULL, cases[i].gates);
@@ -293,7 +293,8 @@ static void test_group_cycle_topology_constraint_is_not_ignored(struct mst_test 
     members(h, 1, "1");
     host_wait(h, 30);
     t_ok(t, host_saw(h, "group default/g False Unschedulable: no feasible placements found*"));
-    t_ok(t, host_saw(h, "pod default/a Unschedulable: no feasible placements found"));
+    t_ok(t, host_saw(h, "pod default/a Unschedulable: pod group is unschedulable, no feasible "
+                        "placements found: none of its nodes has the label zone"));
     t_int(t, bound(h), 0);
     host_free(h);
 }

@@ -96,11 +96,10 @@ static void test_an_ended_budget_is_said(struct mst_test *t)
         host_add(h, (struct host_pod_spec){
                         .name = i ? "b" : "a", .cpu = "2", .group = "g", .priority = 9 });
     host_step(h);
-    t_ok(t,
-         host_saw(h, "group default/g False Unschedulable: 0 of 2 required pods fit: not "
- "enough free cpu; pod group preemption: found a placement "
- "for podgroup, preempting 4 victims (the best that was found within the "
-                     "search budget)"));
+    t_ok(t, host_saw(h, "group default/g False Unschedulable: 0 of 2 required pods fit: not "
+                        "enough free cpu; pod group preemption: found a placement "
+                        "for podgroup, preempting 4 victims (the best that was found within the "
+                        "search budget)"));
     t_ok(t, host_saw(h, "evict *"));
     host_free(h);
 }

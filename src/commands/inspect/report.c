@@ -11,6 +11,7 @@
 #include "codec/doc.h"
 #include "diagnosis/diagnosis.h"
 #include "inspect/report_internal.h"
+#include "manifest/annotations.h"
 #include "manifest/show.h"
 #include "view/job_print.h"
 #include "view/job_words.h"
@@ -279,7 +280,9 @@ static void print_list(struct mst_run *run, uint32_t indent, struct mst_buf *out
         const struct mst_served *served = &run->server.served.v[order[i]];
         if (!served->live || run->server.scenario->docs.v[served->doc].implied)
             continue;
-        mst_doc_write(mst_show_object(run->server.syms, &served->object, &arena), &w);
+        struct mst_doc *object = mst_show_object(run->server.syms, &served->object, &arena);
+        mst_annotations_drop_passed(object, mst_run_elapsed(run));
+        mst_doc_write(object, &w);
         mst_arena_reset(&arena);
     }
     mst_jw_array_end(&w);

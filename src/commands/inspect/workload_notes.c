@@ -163,13 +163,19 @@ static void add_arrival(struct arrivals *a, const struct mst_meta *meta, struct 
         mst_map_set(&a->later, key, arrive_ns > 0);
 }
 
-static bool has_arrivals(const struct mst_scenario *scenario)
+static bool is_later(const struct arrivals *a, const struct mst_meta *meta, int64_t arrive_ns)
 {
-    MST_EACH_ITEM (doc, scenario->workloads)
-        if (doc->arrive_ns)
+    const struct mst_str ns = mst_sym_str(a->scenario->syms, meta->namespace_);
+    return arrive_ns && arrive_ns != MST_NEVER && (!ns.n || mst_scope_has(a->scope, ns));
+}
+
+static bool has_arrivals(const struct arrivals *a)
+{
+    MST_EACH_ITEM (doc, a->scenario->workloads)
+        if (is_later(a, &doc->plan.head.meta, doc->arrive_ns))
             return true;
-    MST_EACH_ITEM (doc, scenario->docs)
-        if (doc->arrive_ns)
+    MST_EACH_ITEM (doc, a->scenario->docs)
+        if (is_later(a, &doc->object.u.meta, doc->arrive_ns))
             return true;
     return false;
 }
@@ -178,7 +184,7 @@ void mst_note_later_jobs(const struct mst_scenario *scenario, const struct mst_n
                          struct mst_buf *out)
 {
     struct arrivals a = { .scenario = scenario, .scope = scope };
-    if (!has_arrivals(scenario))
+    if (!has_arrivals(&a))
         return;
     MST_EACH_ITEM (doc, scenario->workloads) {
         const struct mst_owner self = { .api_version = mst_str_of(doc->plan.kind->api_version),
@@ -201,8 +207,10 @@ void mst_note_later_jobs(const struct mst_scenario *scenario, const struct mst_n
     for (uint32_t at = 0; mst_map_next(&a.later, &at, &entry);)
         count += (uint32_t)entry->value;
     if (count)
-        mst_buf_printf(out, "%u more %s later (arrive-at); muster simulate runs the timeline.\n",
-                       count, count == 1 ? "job arrives" : "jobs arrive");
+        mst_buf_printf(out, "%u more %s", count, count == 1 ? "job arrives" : "jobs arrive");
+    else
+        mst_buf_text(out, "some objects arrive or change");
+    mst_buf_text(out, " later (arrive-at); muster simulate runs the timeline.\n");
     mst_map_done(&a.later);
     mst_arena_done(&a.arena);
 }

@@ -28,7 +28,7 @@ uint32_t mst_workload_notes(struct mst_apiserver *server, const struct mst_workl
 uint32_t mst_workload_notes_beside(const struct mst_diagnosis *d,
                                    const struct mst_workload_filter *filter, struct mst_buf *out);
 
-/* Appends a line that counts the jobs of which nothing is there at the start, if there are any. */
+/* Appends a line if anything arrives later. It counts the jobs of which nothing is there yet. */
 void mst_note_later_jobs(const struct mst_scenario *scenario, const struct mst_ns_scope *scope,
                          struct mst_buf *out);
 

@@ -123,7 +123,8 @@ static const char *selector_source(void *ctx, const struct mst_catalog_entry *po
 
 static const char *node_default(void *ctx, struct mst_str resource)
 {
-    return mst_node_default_of(((const struct mst_run *)ctx)->server.scenario->node_specs, resource);
+    return mst_node_default_of(((const struct mst_run *)ctx)->server.scenario->node_specs,
+                               resource);
 }
 
 static uint64_t stamp_of(const struct mst_run *run)
@@ -149,7 +150,7 @@ struct mst_catalog mst_run_catalog(struct mst_run *run)
                                    job,
                                    cannot_start,
                                    selector_source,
- node_default,
+                                   node_default,
                                    .endings = &run->endings,
                                    .ahead = run->ahead,
                                    .proposing = run->proposing,

@@ -20,20 +20,23 @@ static const struct known {
     size_t offset;
     uint32_t min, max; /* of a COUNT */
     bool needs_fail_at;
+    bool is_time; /* It counts from the start of the run. */
 } names[] = {
-    { "simulate.muster/arrive-at", ANY, DURATION, .offset = FIELD(arrive_ns) },
-    { "simulate.muster/delete-at", ANY, DURATION, .offset = FIELD(delete_ns) },
+    { "simulate.muster/arrive-at", ANY, DURATION, .offset = FIELD(arrive_ns), .is_time = true },
+    { "simulate.muster/delete-at", ANY, DURATION, .offset = FIELD(delete_ns), .is_time = true },
     { "simulate.muster/run-for", PODS, DURATION, .offset = FIELD(run_ns) },
     { "simulate.muster/fail-bind", PODS, COUNT, FIELD(fail_binds), .max = MST_FAIL_BINDS_MAX },
-    { "simulate.muster/fail-at", PODS | NODES, MOMENT, .offset = FIELD(faults.fail_ns) },
+    { "simulate.muster/fail-at", PODS | NODES, MOMENT, .offset = FIELD(faults.fail_ns),
+      .is_time = true },
     { "simulate.muster/exit-code", PODS | NODES, COUNT, FIELD(faults.exit_code), 1, EXIT_CODE_MAX,
-      true },
+      .needs_fail_at = true },
     { "simulate.muster/fail-reason", PODS | NODES, WORD, FIELD(faults.reason),
       .needs_fail_at = true },
     { "simulate.muster/follow-peers-after", PODS, DELAY, .offset = FIELD(faults.peers_ns) },
     { "simulate.muster/refuse-pods", NODES, COUNT, FIELD(faults.refusals),
       .max = MST_FAIL_BINDS_MAX },
-    { "simulate.muster/unreachable-at", NODES, MOMENT, .offset = FIELD(faults.unreachable_ns) },
+    { "simulate.muster/unreachable-at", NODES, MOMENT, .offset = FIELD(faults.unreachable_ns),
+      .is_time = true },
     { "simulate.muster/provision-after", CLASSES, DURATION, .offset = FIELD(faults.provision_ns) },
     { "simulate.muster/refuse-volumes", CLASSES, COUNT, FIELD(faults.refusals),
       .max = MST_FAIL_BINDS_MAX },
@@ -182,4 +185,39 @@ void mst_annotations_read(struct mst_scenario_doc *doc, struct mst_diags *diags)
         report_early(doc, diags, MST_SCENARIO_PREFIX "fail-at", "not be before");
     if (doc->faults.unreachable_ns && doc->faults.unreachable_ns < doc->arrive_ns)
         report_early(doc, diags, MST_SCENARIO_PREFIX "unreachable-at", "not be before");
+}
+
+/* ---- dumps ---- */
+
+static bool has_passed(const struct mst_doc *annotations, const char *name, int64_t elapsed_ns)
+{
+    const struct mst_doc *time = mst_doc_get(annotations, name);
+    struct mst_err err;
+    int64_t ns;
+    return time && time->type == MST_STRING &&
+           mst_duration_parse(time->text, &ns, &err) == MST_OK && ns <= elapsed_ns;
+}
+
+static void drop_passed(struct mst_doc *metadata, int64_t elapsed_ns)
+{
+    struct mst_doc *annotations = mst_doc_get(metadata, "annotations");
+    if (!annotations || !annotations->first)
+        return;
+    const bool has_failed = has_passed(annotations, MST_SCENARIO_PREFIX "fail-at", elapsed_ns);
+    for (const struct known *known = names; known < names + MST_COUNT(names); known++)
+        if (known->is_time ? has_passed(annotations, known->name, elapsed_ns)
+                           : known->needs_fail_at && has_failed)
+            mst_doc_remove(annotations, known->name);
+    if (!annotations->first)
+        mst_doc_remove(metadata, "annotations");
+}
+
+/* The readers' limit on nesting bounds the recursion, which finds the templates of pods. */
+void mst_annotations_drop_passed(struct mst_doc *object, int64_t elapsed_ns)
+{
+    for (struct mst_doc *child = object->first; child; child = child->next)
+        if (mst_str_is(child->key, "metadata"))
+            drop_passed(child, elapsed_ns);
+        else
+            mst_annotations_drop_passed(child, elapsed_ns);
 }

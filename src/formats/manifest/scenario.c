@@ -399,6 +399,21 @@ static void say_duplicate(struct mst_scenario *scenario, const struct mst_scenar
         MST_ARG(mst_buf_span(&when)));
 }
 
+static bool is_group(const struct mst_object *object)
+{
+    return object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP;
+}
+
+/* The API server lets a gang's minimum change, but not the kind of its policy. */
+static void check_update(const struct mst_object *before, const struct mst_object *object,
+                         struct mst_diags *diags)
+{
+    if (is_group(object) && object->u.group.spec.policy != before->u.group.spec.policy)
+        mst_diag_add(diags, MST_DIAG_ERROR, mst_value_at(object->source, "spec.schedulingPolicy"),
+                     "spec.schedulingPolicy: Invalid value: an update cannot change between gang "
+                     "and basic; give the earlier group a delete-at, or use another name");
+}
+
 /* Chains the documents of one object; `last` maps its key to the newest of them. */
 static void chain(struct mst_scenario *scenario, uint32_t index, struct mst_map *last,
                   struct mst_diags *diags)
@@ -412,6 +427,8 @@ static void chain(struct mst_scenario *scenario, uint32_t index, struct mst_map 
             say_duplicate(scenario, before, doc, diags);
             return;
         }
+        if (before->delete_ns > doc->arrive_ns)
+            check_update(&before->object, &doc->object, diags);
         before->next = index;
         doc->update = true;
     }
@@ -552,9 +569,7 @@ static bool admit(struct mst_scenario *scenario, struct mst_api *api, struct mst
         complete_bound_pod(scenario, &object->u.pod);
     }
     (void)mst_api_validate(api, object);
-    if (!api->upstream &&
-        (object->kind == MST_KIND_POD_GROUP || object->kind == MST_KIND_COMPOSITE_POD_GROUP) &&
-        object->u.group.spec.policy == MST_POLICY_BASIC &&
+    if (is_group(object) && object->u.group.spec.policy == MST_POLICY_BASIC &&
         object->u.group.spec.disruption == MST_DISRUPT_ALL)
         mst_diag_add(api->diags, MST_DIAG_WARNING,
                      mst_value_at(object->source, "spec.disruptionMode"),

@@ -605,6 +605,22 @@ static void index_kai_queues(struct mst_scenario *scenario)
     }
 }
 
+/* kube-scheduler ignores groups without a word, which would look like a gang that has failed. */
+static void warn_of_ignored_groups(const struct mst_scenario *scenario, struct mst_diags *diags)
+{
+    MST_EACH_ITEM (doc, scenario->docs) {
+        if (doc->object.kind != MST_KIND_POD_GROUP)
+            continue;
+        diags->file = doc->file;
+        diags->object = mst_object_label(scenario->syms, &doc->object, &diags->arena);
+        mst_diag_add(
+            diags, MST_DIAG_WARNING, doc->object.source,
+            "the feature gate GenericWorkload is off, so PodGroups are ignored and each pod "
+            "is scheduled alone; add --feature-gates GenericWorkload=true");
+        return;
+    }
+}
+
 void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gates *gates,
                             struct mst_diags *diags)
 {
@@ -631,6 +647,8 @@ void mst_workloads_complete(struct mst_scenario *scenario, const struct mst_gate
         else
             take_object(scenario, doc);
     }
+    if (!options.groups)
+        warn_of_ignored_groups(scenario, diags);
     if (scenario->no_expand)
         scenario->workloads.n = scenario->unexpanded.n = 0;
     drop_redundant(scenario);

@@ -4,7 +4,7 @@
  *
  * Both make one for every such pod. It is planned only if it matters: for a Queue, a minimum or
  * a rule on preemption.
- * KAI's own gangs for the kinds of operators, such as JobSet, are not planned.
+ * Of KAI's own gangs for the kinds of operators, this file plans only a PyTorchJob's.
  *
  * Source: Volcano pkg/controllers/podgroup, KAI-Scheduler pkg/podgrouper.
  */
@@ -154,8 +154,23 @@ static bool awaits_kai(const struct mst_draft *draft)
     return lacks_group(draft, "kai-scheduler", "pod-group-name");
 }
 
+static struct mst_opt_int kai_pytorch_minimum(struct mst_planner *p)
+{
+    const int64_t all = (int64_t)mst_plan_pods(p, 0);
+    const int64_t elastic = mst_value_int_at(p->spec, "elasticPolicy.minReplicas", all);
+    const int64_t min =
+        mst_value_int_at(p->spec, "runPolicy.schedulingPolicy.minAvailable", elastic);
+    return (struct mst_opt_int){ .value = min, .set = min >= 1 && min <= INT32_MAX };
+}
+
 static struct mst_opt_int kai_minimum(struct mst_planner *p)
 {
+    if (mst_str_is(p->self.kind, "PyTorchJob"))
+        return kai_pytorch_minimum(p);
+    if (mst_word_in(p->self.kind, "TFJob XGBoostJob JAXJob MPIJob TrainJob JobSet LeaderWorkerSet"))
+        mst_plan_warn(p, p->spec,
+                      "the gang that KAI's podgrouper makes of this kind is not simulated, so the "
+                      "job can start in part here");
     const struct mst_value *job = p->plan->source;
     const struct mst_str text = mst_manifest_annotation(job, MST_ANN_KAI_MINIMUM);
     int64_t min;

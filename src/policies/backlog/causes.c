@@ -38,12 +38,13 @@ struct mst_str mst_excess_text(struct mst_engine *engine, const struct mst_waite
         return MST_STR_NONE;
     if (mst_need_best_capacity(need, &engine->cluster, tally) >= need->count)
         return MST_STR_NONE;
-    return mst_arena_printf(
-        arena,
-        "%s: even when empty, the nodes that it may use hold %lld of the %lld pods that it needs%s%s",
-        tally->values ? MST_SAYS_EXCEEDS_DOMAINS : MST_SAYS_EXCEEDS,
-        (long long)tally->max, (long long)need->count, tally->values ? " in one " : "",
-        tally->values ? mst_sym_str(engine->syms, need->domain_key).p : "");
+    return mst_arena_printf(arena,
+                            "%s: even when empty, the nodes that it may use hold %lld of the %lld "
+                            "pods that it needs%s%s",
+                            tally->values ? MST_SAYS_EXCEEDS_DOMAINS : MST_SAYS_EXCEEDS,
+                            (long long)tally->max, (long long)need->count,
+                            tally->values ? " in one " : "",
+                            tally->values ? mst_sym_str(engine->syms, need->domain_key).p : "");
 }
 
 bool mst_backlog_exceeds(const struct mst_engine *engine, struct mst_ref entity)

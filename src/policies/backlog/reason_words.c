@@ -33,7 +33,9 @@ static struct mst_reason_tally tally_of(const struct mst_node_reasons *nodes, st
 static void print_exclusion(struct mst_reason_tally nodes, struct mst_buf *out)
 {
     if (mst_str_is(nodes.reason, MST_NODES_TAINTED) && nodes.down && nodes.down == nodes.useful)
-        mst_node_reason_print(mst_str_of(nodes.down == 1 ? "a node is down" : "some nodes are down"), out);
+        mst_node_reason_print(mst_str_of(nodes.down == 1 ? "a node is down"
+                                                         : "some nodes are down"),
+                              out);
     else
         mst_node_reason_print(nodes.reason, out);
 }

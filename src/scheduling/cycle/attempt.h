@@ -41,6 +41,7 @@ uint64_t mst_group_rejecters(const struct mst_group_try *t);
 /* kube-scheduler's texts about a group. */
 struct mst_group_texts {
     struct mst_str condition, untried, placed;
+    struct mst_str count; /* such as "3 of 4 required pods fit" */
 };
 void mst_group_texts_of(const struct mst_engine *engine, const struct mst_group_try *t,
                         struct mst_arena *arena, struct mst_group_texts *out);

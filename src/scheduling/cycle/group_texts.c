@@ -56,6 +56,7 @@ static void texts_upstream(const struct mst_engine *engine, const struct mst_gro
     const struct mst_str own =
         error ? t->text : rejection_upstream(engine, t, placements && t->fw, arena);
     out->condition = t->post.n && !error ? join(arena, own, t->post) : own;
+    out->count = own;
     out->untried = out->placed =
         mst_arena_printf(arena, "parent pod group \"%.*s\" %s",
                          MST_ARG(engine->cluster.groups.v[t->group].name),
@@ -70,9 +71,13 @@ static void print_count(const struct mst_cluster *c, const struct mst_group_try 
 {
     const struct mst_domain_result *d = &t->domains;
     mst_buf_str(out, mst_failure_text(c, t, arena));
-    if (d->key == MST_SYM_NONE || !d->nodes || t->refused_early)
+    if (d->key == MST_SYM_NONE || t->refused_early)
         return;
     const char *key = mst_sym_str(c->syms, d->key).p;
+    if (!d->count)
+        mst_buf_printf(out, ": none of its nodes has the label %s", key);
+    if (!d->nodes)
+        return;
     const char *value = mst_sym_str(c->syms, d->nodes->domain->value).p;
     if (d->pinned)
         mst_buf_printf(out, " in %s=%s, where its other pods run", key, value);
@@ -113,7 +118,8 @@ static void texts_muster(const struct mst_cluster *c, const struct mst_group_try
     const struct mst_member *rejected = mst_first_rejected(print_failed_child(c, t, arena, &count));
     if (rejected)
         mst_refusal_print_shortage(c, rejected->pick.message, &shortage);
-    out->untried = join(arena, MST_STR(GENERAL), mst_buf_span(&count));
+    out->count = mst_arena_str(arena, mst_buf_span(&count));
+    out->untried = join(arena, MST_STR(GENERAL), out->count);
     out->placed = t->post.n ? join(arena, out->untried, t->post) : out->untried;
     out->condition =
         mst_arena_printf(arena, "%.*s%s%.*s%s%.*s", MST_ARG(count), shortage.n ? ": " : "",
@@ -132,7 +138,7 @@ void mst_group_texts_of(const struct mst_engine *engine, const struct mst_group_
     if (!engine->config->behaviour.own_group_messages && t->code != MST_SUCCESS)
         texts_upstream(engine, t, placements, arena, out);
     else if (t->awaits_volume || t->code == MST_SUCCESS || t->code == MST_ERROR)
-        *out = (struct mst_group_texts){ t->text, t->text, t->text };
+        *out = (struct mst_group_texts){ t->text, t->text, t->text, t->text };
     else
         texts_muster(&engine->cluster, t, arena, out);
 }

@@ -62,7 +62,7 @@ static bool is_split(const struct mst_engine *engine, const struct mst_group_try
 static struct mst_group_texts own_texts(const struct conclusion *c, const struct mst_group_try *t)
 {
     struct mst_engine *engine = c->engine;
-    struct mst_group_texts texts = { t->text, t->text, t->text };
+    struct mst_group_texts texts = { t->text, t->text, t->text, t->text };
     if (t->code == MST_SUCCESS || t->code == MST_ERROR || t->awaits_volume)
         return texts;
     struct mst_group_try final = *t;
