@@ -97,7 +97,7 @@ void mst_refusal_print_shortage(const struct mst_cluster *c, struct mst_str refu
     mst_reasons_print_lack(c, list, out);
     if (!other.text.n)
         return;
-    /* Nodes without the pod's devices always lack them, which does not say why the others refuse. */
+    /* Nodes without the pod's devices always lack them, which says nothing of the others. */
     const struct mst_node_reason device = most_lacked(list, true);
     if (!out->n || (device.nodes && device.nodes <= count_without(c, device.text)))
         mst_node_reason_print(other.text, out);

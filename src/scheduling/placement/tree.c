@@ -226,7 +226,7 @@ const struct mst_member *mst_first_rejected(const struct mst_group_try *t)
     return nullptr;
 }
 
-/* An attempt stops once it cannot succeed, so its count is exact only if the rest would fail too. */
+/* An attempt stops once it cannot succeed, so its count is exact only if the rest are alike. */
 static bool leaves_unlike_pods(const struct mst_cluster *c, const struct mst_group_try *t,
                                const struct mst_member *rejected)
 {
