@@ -38,7 +38,7 @@ def named(docs: list[Doc], kind: str, name: str) -> Doc:
 
 # ---- edits of the job's own objects ----
 
-def objects_of(docs: list[Doc], edit: Doc) -> list[Doc]:
+def objects_of(docs: list[Doc], edit: Doc, change: Doc) -> list[Doc]:
     resource, name = edit["object"].split("/")
     kind, _, group = resource.partition(".")
     kind = "job" if kind == "vcjob" else kind[:-1] if group else kind
@@ -51,6 +51,8 @@ def objects_of(docs: list[Doc], edit: Doc) -> list[Doc]:
     shape = [found[0]["spec"].get(key) for key in ("containers", "schedulingGroup")]
     like = [d for d in docs if is_member(d) and "nodeName" not in d["spec"]
             and [d["spec"].get(key) for key in ("containers", "schedulingGroup")] == shape]
+    if change["kind"] == "alignMembers":  # The pods that agree already are not like it.
+        like = [d for d in docs if is_member(d) and f"default/{name_of(d)}" in change["pods"]]
     if len(like) != 1 + edit.get("others", 0):
         raise Wrong(f"{len(like)} pods are like {edit['object']}")
     return like
@@ -95,7 +97,7 @@ def edit_field(holder: Any, key: Any, edit: Doc, c: Doc) -> None:
         case "softenSpread":
             holder[key][0]["whenUnsatisfiable"] = "ScheduleAnyway"
         case "alignMembers":
-            holder[key].pop("priorityClassName", None)
+            holder[key] = edit["value"]
         case "raisePriority":
             holder[key] = c.get("value") or c["newValue"]
         case "changeTopology" | "dropPodAffinity" | "dropField" | "editClaim" if "value" not in edit:
@@ -107,7 +109,7 @@ def edit_field(holder: Any, key: Any, edit: Doc, c: Doc) -> None:
 
 
 def edit_objects(docs: list[Doc], fix: Doc) -> None:
-    targets = [(edit, objects_of(docs, edit)) for edit in fix.get("edits", [])]
+    targets = [(edit, objects_of(docs, edit, fix["changes"][edit["change"]])) for edit in fix.get("edits", [])]
     for edit, objects in targets:
         change, path = fix["changes"][edit["change"]], edit["field"]
         if "value" not in edit:

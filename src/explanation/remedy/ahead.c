@@ -1,5 +1,6 @@
 /*
- * ahead.c - checks a remedy that adds capacity against the waiting jobs that would get it first.
+ * ahead.c - checks a remedy that adds capacity against other jobs: the waiting ones that would get
+ * it first, and the running ones that the job could evict instead.
  */
 #include "cluster/nominees.h"
 #include "remedy/endings.h"
@@ -80,6 +81,40 @@ static bool fits_behind(struct mst_advisor *a, struct mst_draft *d)
     return false;
 }
 
+static bool may_evict_a_pod(const struct mst_advisor *a)
+{
+    const struct mst_pod_row *own = &a->cluster->pods.v[a->pending.v[0]];
+    if (own->never_preempts)
+        return false;
+    MST_EACH_ITEM (pod, a->cluster->pods)
+        if (pod->live && pod->assigned && pod->priority < own->priority)
+            return true;
+    return false;
+}
+
+/* Returns the fewest new nodes with which the job starts by preemption, or 0 if it saves none. */
+static uint32_t nodes_with_preemption(struct mst_advisor *a, struct mst_draft d)
+{
+    struct mst_edit *added = d.v;
+    if (d.n != 1 || added->kind != MST_FIX_NODES || added->together.n ||
+        !mst_advisor_can_preempt(a) || !may_evict_a_pod(a))
+        return 0;
+    const uint32_t without = added->count;
+    const int64_t steps = a->steps;
+    uint32_t fails = 0, fits = without;
+    while (fails + 1 < fits) {
+        added->count = (fails + fits) / 2;
+        mst_draft_load(a, &d);
+        if (mst_draft_victims(a).n)
+            fits = added->count;
+        else
+            fails = added->count;
+    }
+    mst_draft_load(a, nullptr);
+    a->steps = steps;
+    return fits < without ? fits : 0;
+}
+
 struct mst_fix mst_offer_describe(struct mst_advisor *a, struct mst_draft *d,
                                   struct mst_arena *arena)
 {
@@ -101,5 +136,9 @@ struct mst_fix mst_offer_describe(struct mst_advisor *a, struct mst_draft *d,
         fix.text = mst_arena_printf(arena, "%s%s", fix.text.p,
                                     overtaken ? "; the jobs ahead of it would get that first"
                                               : ", for it and the jobs ahead of it");
+    const uint32_t fewest = ahead ? 0 : nodes_with_preemption(a, *d);
+    if (fewest)
+        fix.text = mst_arena_printf(arena, "%s, or only %u if it may evict pods of lower priority",
+                                    fix.text.p, fewest);
     return fix;
 }

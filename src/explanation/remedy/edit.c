@@ -312,21 +312,6 @@ static void set_priority(struct mst_advisor *a, const struct mst_edit *e)
     }
 }
 
-static void agree(struct mst_advisor *a, const struct mst_edit *e)
-{
-    const uint32_t root = a->entity.row;
-    const struct mst_group_row *g = &a->cluster->groups.v[root];
-    const bool never = g->preemption_policy != MST_SYM_NONE
-                           ? strcmp(mst_advisor_text(a, g->preemption_policy), "Never") == 0
-                           : a->cluster->pods.v[a->pods.v[0]].never_preempts;
-    for (uint32_t i = 0; i < e->pods.n; i++) {
-        struct mst_pod_row *p = mst_whatif_pod(&a->whatif, e->pods.v[i]);
-        p->priority = (int32_t)e->amount;
-        p->scheduler_name = e->value;
-        p->never_preempts = never;
-    }
-}
-
 static void set_topology(struct mst_advisor *a, const struct mst_edit *e)
 {
     mst_sym *key = mst_copy_bytes(&a->whatif.arena, &e->new_key, sizeof(*key));
@@ -438,7 +423,7 @@ static void apply(struct mst_advisor *a, const struct mst_edit *e)
     case MST_FIX_GROUP_NAME: join_group(a, e->group); break;
     case MST_FIX_CREATE_GROUP: create_group(a, e); break;
     case MST_FIX_RUNTIME: limit_runtime(a, e); break;
-    case MST_FIX_AGREE: agree(a, e); break;
+    case MST_FIX_AGREE: mst_agreement_apply(a, e); break;
     case MST_FIX_MEMBERS: add_members(a, e, e->count, 0); break;
     case MST_FIX_MIN_COUNT: mst_whatif_quorum(&a->whatif, e->group, e->count, 0); break;
     case MST_FIX_NO_GANG: mst_whatif_quorum(&a->whatif, e->group, 1, 0); break;

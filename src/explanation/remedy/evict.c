@@ -15,7 +15,7 @@
 
 /* ---- preemption ---- */
 
-static bool can_preempt(const struct mst_advisor *a)
+bool mst_advisor_can_preempt(const struct mst_advisor *a)
 {
     const struct mst_framework *fw = a->placer.fw;
     return !a->extenders &&
@@ -253,7 +253,7 @@ void mst_remedy_evict(struct mst_advisor *a, const struct mst_draft *base,
     move.count = move.pods.n;
     if (!consolidates && move.nodes.n && !mst_splits_fixed_job(a, move.pods))
         (void)mst_advisor_try(a, base, move);
-    const struct choice chosen = can_preempt(a) && a->steps > 0
+    const struct choice chosen = mst_advisor_can_preempt(a) && a->steps > 0
                                      ? choose(a, base, MST_USER_PRIORITY_MAX, true)
                                      : (struct choice){ 0 };
     mst_row_list victims = needed_victims(a, base, s, hung_victims(a, base, s));

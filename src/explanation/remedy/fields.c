@@ -110,6 +110,17 @@ static struct group_template template_of(struct mst_advisor *a, uint32_t group)
     return t;
 }
 
+struct mst_field mst_group_field(struct mst_advisor *a, uint32_t group, const char *name)
+{
+    struct mst_field f = { .path = MST_ADVICE(a, "spec.%s", name), .recreate = true };
+    if (a->cluster->groups.v[group].adapted || mst_own_group(a, group, &f.object))
+        return f;
+    const struct group_template t = template_of(a, group);
+    f.object = t.object;
+    f.path = MST_ADVICE(a, "%.*s.%s", MST_ARG(t.path), name);
+    return f;
+}
+
 /* The workload of a group's pods, from its plan or from the object that gangs are inferred from. */
 struct workload {
     const struct mst_template *template; /* NULL: the group has no pending pod */

@@ -18,7 +18,8 @@ typedef enum {
     MST_FIX_CREATE_GROUP,  /* `group`, with minCount `count` */
     MST_FIX_TREE,          /* repair the group or its tree */
     MST_FIX_GATES,         /* wait until their owner removes those of `pods` */
-    MST_FIX_AGREE,         /* on priority `amount`, scheduler `value` and the preemption policy */
+    MST_FIX_AGREE,         /* `pods` and groups on `new_value` in the field `key`; the result has
+                              priority `amount` and scheduler `value` */
     MST_FIX_MEMBERS,       /* create `count` more pods of `group` */
     MST_FIX_CLAIM_NAME,    /* use claim `new_value` instead of `value` */
     MST_FIX_CLAIM,         /* provide claim `value` */

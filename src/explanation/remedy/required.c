@@ -97,29 +97,25 @@ static void check_gates(struct checking *x)
                 TEXT(x, "scheduling gates hold %u pod%s", gated.n, mst_plural(gated.n)));
 }
 
+static void require_agreement(struct checking *x, struct mst_disagreement d)
+{
+    if (d.cause.label)
+        require(x, d.edit, d.cause.label, d.cause.text);
+}
+
+/* Members may differ without harm, as those that ran before their namespace was adopted do. */
 static void check_agreement(struct checking *x)
 {
-    struct mst_advisor *a = x->a;
-    const struct mst_cluster *c = a->cluster;
-    const uint32_t root = a->entity.row;
-    if (!mst_str_has_prefix(mst_advisor_refusal(a), "all pods in"))
+    const bool is_made_up = x->draft->n && x->draft->v->kind == MST_FIX_CREATE_GROUP;
+    if (mst_advisor_refusal(x->a).p)
+        require_agreement(x, mst_class_disagreement(x->a, !is_made_up));
+    if (mst_advisor_refusal(x->a).p)
+        require_agreement(x, mst_scheduler_disagreement(x->a));
+    if (x->a->cluster->groups.v[x->a->entity.row].tree.ready || is_made_up)
         return;
-    struct mst_edit e = { MST_FIX_AGREE, .amount = c->groups.v[root].priority,
-                          .value = c->pods.v[a->pods.v[0]].scheduler_name,
-                          .pods.v = MST_NEW_N(&a->arena, uint32_t, a->pods.n + c->pods.n) };
-    for (uint32_t i = 0; i < a->pods.n; i++)
-        e.pods.v[e.pods.n++] = a->pods.v[i];
-    MST_EACH_TREE_POD (pod, c, root)
-        if (c->pods.v[pod].assigned && mst_member_counts(c, &c->pods.v[pod]))
-            e.pods.v[e.pods.n++] = pod;
-    const char *field = "preemptionPolicy";
-    for (uint32_t i = 0; i < e.pods.n; i++)
-        if (c->pods.v[e.pods.v[i]].scheduler_name != e.value)
-            field = "schedulerName";
-        else if (c->pods.v[e.pods.v[i]].priority != e.amount)
-            field = "priority";
-    require(x, e, TEXT(x, "mixed %s", field).p,
-            TEXT(x, "the %s is not the same throughout the group", field));
+    const struct mst_disagreement unseen = mst_unseen_disagreement(x->a);
+    x->a->approximate |= unseen.edit.unseen.n > 0;
+    require_agreement(x, unseen);
 }
 
 static void check_quorum(struct checking *x, uint32_t group)

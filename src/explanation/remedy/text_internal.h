@@ -46,6 +46,8 @@ struct mst_field mst_template_field(struct mst_advisor *a, const struct mst_temp
 struct mst_field mst_outermost_field(struct mst_advisor *a, struct mst_field f);
 /* Where the user asks for the group's topology key; no object if that is unknown. */
 struct mst_field mst_topology_field(struct mst_advisor *a, uint32_t group, mst_sym key);
+/* Where the user states a field of the group's spec; no object if the pods imply it. */
+struct mst_field mst_group_field(struct mst_advisor *a, uint32_t group, const char *name);
 /* The group's object if the user wrote it, else NULL; and its name for kubectl. */
 const struct mst_object *mst_own_group(struct mst_advisor *a, uint32_t group,
                                        struct mst_str *ret_name);
@@ -59,8 +61,10 @@ bool mst_write_exceeded_budget(struct mst_writing *w);
 
 /* Each writes w->edit, whose plain fields are in `c` already. */
 typedef void mst_change_writer(struct mst_writing *w, struct mst_change *c);
+/* agreement.c */
+mst_change_writer mst_write_agree;
 /* text_job.c */
-mst_change_writer mst_write_group_name, mst_write_create_group, mst_write_gates, mst_write_agree;
+mst_change_writer mst_write_group_name, mst_write_create_group, mst_write_gates;
 mst_change_writer mst_write_claim_name, mst_write_claim, mst_write_template;
 mst_change_writer mst_write_selector, mst_write_runtime, mst_write_user, mst_write_own_queue;
 mst_change_writer mst_write_tolerate, mst_write_topology, mst_write_drop, mst_write_min_count;

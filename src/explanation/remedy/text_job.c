@@ -53,13 +53,6 @@ void mst_write_gates(struct mst_writing *w, struct mst_change *c)
         mst_buf_text(&w->text, "wait until Kueue admits it");
 }
 
-void mst_write_agree(struct mst_writing *w, struct mst_change *c)
-{
-    MST_WRITE(w, "give all pods the group's PriorityClass (priority %lld) and schedulerName %s",
-              (long long)c->amount, mst_advisor_text(w->a, w->edit->value));
-    spec_fields(w, "spec", 0);
-}
-
 void mst_write_minimum(struct mst_writing *w, struct mst_minimum m, int64_t value)
 {
     struct mst_field f = { .object = m.object, .path = m.path, .recreate = m.recreate };
