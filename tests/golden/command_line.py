@@ -9,6 +9,7 @@ from pathlib import Path
 from builders import GPU, MUSTER
 from timeline import Case, job, main, nodes, team
 
+COMPATIBILITY = Path(__file__).resolve().parents[2] / "docs/compatibility.md"
 INPUT = ["-f", "job.yaml", "--nodes", f"3:cpu=8,{GPU}=8"]
 ANSWERS = [[command, *INPUT] for command in ("jobs", "forecast", "status", "doctor", "top", "simulate")] + [
     ["top", "users", *INPUT], ["top", "groups", *INPUT], ["preflight", "-f", "job.yaml"],
@@ -146,6 +147,11 @@ class Settings(Case):
         findings = json.loads(run(*advice, "-f", "site.yaml", "-o", "json").stdout)["findings"]
         self.assertTrue(any(f["level"] == "warning" and re.search(r"\b24\b.*\b16\b", f["message"]) for f in findings),
                         findings)
+
+    def test_preflight_and_the_manual_upgrade_in_one_order(self):
+        write("site.yaml", *nodes(1))
+        self.assertRegex(run("preflight", "-f", "site.yaml").stdout, r"upgrade: muster and its RBAC rules,\s+kube-apiserver")
+        self.assertIn("Upgrade muster and its RBAC rules before the API server", COMPATIBILITY.read_text())
 
 
 main()

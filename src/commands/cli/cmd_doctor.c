@@ -43,6 +43,19 @@ static void print_blockers(struct mst_findings *findings)
         (void)mst_print(&out); /* The stream remembers a failure. */
 }
 
+static void add_input_warnings(const struct mst_setup *setup, struct mst_findings *findings)
+{
+    MST_EACH_ITEM (diag, setup->object_warnings) {
+        const struct mst_str message =
+            diag->line ? mst_arena_printf(&findings->arena, "%.*s (%.*s:%u)", MST_ARG(diag->text),
+                                          MST_ARG(diag->file), diag->line)
+                       : diag->text;
+        mst_findings_add(findings, (struct mst_finding){
+                                       MST_FINDING_WARNING, "input", diag->object, message,
+                                       MST_STR("change the object, unless you accept that") });
+    }
+}
+
 static int examine(struct mst_setup *setup, struct mst_run *run, const struct mst_args *args)
 {
     MST_AUTO(mst_findings) findings = { .scenario = &setup->scenario };
@@ -66,6 +79,7 @@ static int examine(struct mst_setup *setup, struct mst_run *run, const struct ms
                         where);
         return MST_EXIT_BAD_INPUT;
     }
+    add_input_warnings(setup, &findings);
     const struct mst_str empty = mst_no_pods_warning(&setup->scenario, &findings.arena);
     if (run->server.assumed_claims)
         mst_findings_add(&findings, (struct mst_finding){ MST_FINDING_INFO, "volumes",

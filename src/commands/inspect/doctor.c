@@ -191,8 +191,10 @@ uint32_t mst_doctor_check(struct mst_run *run, const struct mst_doctor_options *
         selected += s->selected;
         if (s->selected)
             s->uid = mst_arena_str(&out->arena, mst_ref_meta(d.cluster, s->ref).uid);
-        if (i < d.group_count && d.cluster->groups.v[i].live && root_of(&d, s)->selected)
+        if (i < d.group_count && d.cluster->groups.v[i].live && root_of(&d, s)->selected) {
             mst_doctor_check_group(&d, s);
+            mst_doctor_check_native(&d, s);
+        }
     }
     mst_doctor_check_evictions(&d);
     mst_doctor_check_fillers(&d);

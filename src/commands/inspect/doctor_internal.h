@@ -146,6 +146,8 @@ void mst_doctor_check_fields(struct doctor *d);
 void mst_doctor_check_group(struct doctor *d, struct subject *s);
 /* doctor_loops.c */
 void mst_doctor_check_loops(struct doctor *d);
+/* doctor_native.c */
+void mst_doctor_check_native(struct doctor *d, struct subject *s);
 /* doctor_overdue.c */
 void mst_doctor_check_overdue(struct doctor *d);
 /* doctor_summary.c; the first notes that the newest finding is about a job that waits its turn. */
