@@ -47,7 +47,7 @@ class Cards(Case):
         assert started(SMALL, machine("a", SMALL, A100), machine("a", SMALL, H100, at=60)) == 8
 
     def test_the_strategy_single_is_named(self):
-        warning = "MIG strategy single, so each partition counts as a whole GPU"
+        warning = "MIG strategy single, so each partition counts as a whole GPU in guarantees and limits"
         for suffix in ("-MIG-1g.10gb", ""):
             assert started(GPU, machine("n", GPU, {"product": H100["product"] + suffix})) == 1
             for text in (log(), muster("doctor", "-A", "-f", "in.yaml", "--config", "config.yaml", "-o", "json")):
