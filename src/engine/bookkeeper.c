@@ -23,12 +23,11 @@ struct mst_bookkeeper {
     struct mst_engine *engine;
     struct mst_run_entries *entries;
     struct mst_accounts accounts;
-    struct mst_spending spending; /* of the last publication */
-    struct mst_buf version;       /* of the ConfigMap that `accounts` come from */
-    int64_t counted_ns; /* until when the accounts ran that were last read; or INT64_MIN */
-    int64_t stored_ns;  /* likewise, also after a write; 0: nothing is stored */
-    int64_t dropped_ns; /* Entries until then are gone; 0: none are. */
-    uint32_t posted;    /* So many of the entries are in `accounts`. */
+    struct mst_buf version; /* of the ConfigMap that `accounts` come from */
+    int64_t counted_ns;     /* until when the accounts ran that were last read; or INT64_MIN */
+    int64_t stored_ns;      /* likewise, also after a write; 0: nothing is stored */
+    int64_t dropped_ns;     /* Entries until then are gone; 0: none are. */
+    uint32_t posted;        /* So many of the entries are in `accounts`. */
     int64_t ranked_hour;
     mst_accounts_verb verb; /* of the next request, or of the one in flight */
     struct mst_buf body;
@@ -36,8 +35,6 @@ struct mst_bookkeeper {
     uint32_t races;
     bool in_flight;
     bool unstored;       /* `accounts` have entries that no write is known to have stored. */
-    bool missing;        /* The ConfigMap was absent or empty when it was last read. */
-    bool unusable;       /* It is damaged, or cannot be filled, so nothing may count as spent. */
     bool clock_is_wrong; /* by the last answer that had a date */
     int64_t ahead_s;     /* of the API server's clock, by its last date */
     bool publishes;      /* The request in flight does, and `verb` is the next one's. */
@@ -68,7 +65,6 @@ void mst_bookkeeper_free(struct mst_bookkeeper *k)
     if (!k)
         return;
     mst_accounts_done(&k->accounts);
-    mst_spending_done(&k->spending);
     mst_buf_done(&k->version);
     mst_buf_done(&k->body);
     mst_free(k);
@@ -99,6 +95,18 @@ static void post_due_entries(struct mst_bookkeeper *k, int64_t now_ns)
     mst_vec_done(&waiting);
 }
 
+/* The weights are for those who may read the accounts, but not the scheduler's settings. */
+static void note_queues(struct mst_bookkeeper *k)
+{
+    const struct mst_team_store *store = mst_share_store(k->engine);
+    const struct mst_team_tree *tree = mst_team_store_last_tree(store);
+    struct mst_accounts *a = &k->accounts;
+    mst_arena_reset(&a->arena);
+    a->weights = mst_weights_copy(mst_team_store_allocations(store)->terms.pool_weights, &a->arena);
+    if (tree)
+        mst_accounts_note_tree(a, tree);
+}
+
 static void post_entries(struct mst_bookkeeper *k, int64_t now_ns)
 {
     struct mst_accounts *a = &k->accounts;
@@ -107,6 +115,7 @@ static void post_entries(struct mst_bookkeeper *k, int64_t now_ns)
     mst_runs_enter_all(k->engine, now_ns);
     mst_accounts_expire(a, now_ns);
     post_due_entries(k, now_ns);
+    note_queues(k);
     a->until_ns = now_ns;
     k->unstored = true;
     /* A ranking costs more than a write, so it is hourly. That includes each month's last write. */
@@ -137,7 +146,7 @@ static void continue_from(struct mst_bookkeeper *k, struct mst_accounts *stored,
     k->counted_ns = k->stored_ns = k->accounts.until_ns;
     k->posted = 0;
     k->ranked_hour = 0;
-    k->unstored = k->missing = false;
+    k->unstored = false;
     if (entries_from_ns - k->counted_ns > MST_ACCOUNTS_SILENCE_NS)
         mst_accounts_add_gap(&k->accounts,
                              (struct mst_accounts_gap){ k->counted_ns / MST_NS_PER_S,
@@ -149,42 +158,41 @@ static void note_empty(struct mst_bookkeeper *k)
 {
     MST_EACH_ITEM (month, k->accounts.months)
         (*month)->changed = true;
+    k->accounts.parents_changed = mst_map_count(&k->accounts.parents) > 0;
     k->stored_ns = 0;
-    k->missing = true;
 }
 
 static void note_written(struct mst_bookkeeper *k)
 {
     MST_EACH_ITEM (month, k->accounts.months)
         (*month)->changed = false;
-    if (k->accounts.expired.n) /* Teams and models of the past must not pile up. */
-        mst_spending_done(&k->spending);
+    k->accounts.parents_changed = false;
     k->accounts.expired.n = 0;
     k->stored_ns = k->accounts.until_ns;
-    k->unstored = k->missing = false;
+    k->unstored = false;
     k->races = 0;
     drop_posted(k);
 }
 
 /* ---- requests ---- */
 
-/* Only accounts that are just as they are stored may decide. */
+/* Only accounts that are just as they are stored may decide. Until then, the last count does. */
 static int64_t publication_due(const struct mst_bookkeeper *k)
 {
     const bool is_stored = k->verb == MST_ACCOUNTS_PATCH && k->stored_ns && !k->unstored;
     const struct mst_team_tree *tree = mst_team_store_last_tree(mst_share_store(k->engine));
     const bool wanted = tree && tree->has_allocations;
     const bool may = k->state == WORKS && !k->clock_is_wrong;
-    return wanted && may && (is_stored || k->unusable) ? k->publish_ns : INT64_MAX;
+    return wanted && may && is_stored ? k->publish_ns : INT64_MAX;
 }
 
 static void print_spending(struct mst_bookkeeper *k)
 {
-    if (!k->unusable)
-        mst_accounts_tally(&k->accounts,
-                           &mst_team_store_allocations(mst_share_store(k->engine))->terms,
-                           &k->spending);
-    mst_spending_publication(k->engine->syms, k->unusable ? NULL : &k->spending, &k->body);
+    MST_AUTO(mst_spending) spending =
+        mst_accounts_spending(&k->accounts,
+                              &mst_team_store_allocations(mst_share_store(k->engine))->terms);
+    mst_runs_count_held(k->engine, &spending);
+    mst_spending_publication(k->engine->syms, &spending, &k->body);
 }
 
 int64_t mst_bookkeeper_due(const struct mst_bookkeeper *k)
@@ -239,11 +247,7 @@ static mst_rc take_stored(struct mst_bookkeeper *k, const struct mst_value *conf
 {
     MST_AUTO(mst_accounts) stored = { .syms = k->engine->syms };
     struct mst_err why;
-    const bool was_unusable = k->unusable;
-    k->unusable = mst_accounts_read(config_map, now_ns, &stored, &why) != MST_OK;
-    if (k->unusable && !was_unusable)
-        k->publish_ns = now_ns;
-    if (k->unusable)
+    if (mst_accounts_read(config_map, now_ns, &stored, &why))
         return mst_fail(err, why.rc,
                         "the ConfigMap %s, so it is left as it is; the accounts are stored again "
                         "once it can be read or has been deleted",
@@ -275,7 +279,6 @@ static mst_rc take_success(struct mst_bookkeeper *k, struct mst_str body, int64_
     }
     mst_buf_set(&k->version, version);
     k->verb = MST_ACCOUNTS_PATCH;
-    k->unusable = false;
     k->publish_ns = now_ns;
     k->due_ns = k->stored_ns + MST_ACCOUNTS_PERIOD_NS; /* also if an earlier leader has written */
     return MST_OK;
@@ -288,7 +291,6 @@ static mst_rc take_answer(struct mst_bookkeeper *k, const struct mst_accounts_an
         return take_success(k, answer->body, now_ns, err);
     if (k->verb == MST_ACCOUNTS_GET && answer->status == 404) {
         k->verb = MST_ACCOUNTS_CREATE;
-        k->missing = true;
         return MST_OK;
     }
     if ((answer->status == 404 || answer->status == 409) && ++k->races < RACES_MAX) {
@@ -330,10 +332,6 @@ mst_rc mst_bookkeeper_answer(struct mst_bookkeeper *k, int64_t now_ns,
     }
     if (in_time && take_answer(k, answer, now_ns, err) == MST_OK)
         return MST_OK;
-    if (k->missing && !k->unusable) {
-        k->unusable = true;
-        k->publish_ns = now_ns;
-    }
     k->verb = MST_ACCOUNTS_GET; /* A write without an answer may have succeeded. */
     k->due_ns = now_ns + RETRY_NS;
     k->races = 0;

@@ -22,5 +22,7 @@ struct mst_run_entries {
 struct mst_run_entries *mst_runs_keep_entries(struct mst_engine *engine);
 /* Enters use and capacity until now. Later calls of the engine are no earlier. */
 void mst_runs_enter_all(struct mst_engine *engine, int64_t now_ns);
+/* Sets the `held_gpus` of all rows to what the teams' pods have now. O(pods). */
+void mst_runs_count_held(const struct mst_engine *engine, struct mst_spending *spending);
 
 #endif

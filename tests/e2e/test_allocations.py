@@ -36,7 +36,7 @@ def spent_seconds(env) -> int:
     return sum(used for pools in json.loads(text)["teams"].values() for used, _ in pools.values())
 
 
-@test("a team that has spent its allocation stays closed under a new leader, until it gets more or the accounts break")
+@test("a team that has spent its allocation stays closed under a new leader, also with damaged accounts, until it gets more")
 def allocation_is_spent(env):
     if env.stand_in:
         raise Skip("kube-scheduler has no allocations")
@@ -78,5 +78,9 @@ def allocation_is_spent(env):
         site.leader.kill()
         env.api.patch(ACCOUNTS, {"data": {"accounts.json": "{"}})
         site.lead()
+        procs.until("the log tells", 30, lambda: "is damaged in the key accounts.json" in site.leader.tail(500))
+        submit(env, "fifth")
+        procs.until("the last count holds both", 30, lambda: is_held(env, "fifth") and is_held(env, "fourth"))
+        assert spent_seconds(env) >= 36
+        allocate(site, 1000)
         env.wait_bound(1, "fourth")
-        assert spent_seconds(env) == 0

@@ -12,6 +12,7 @@ static void write_and_read(struct mst_accounts *accounts)
     MST_AUTO(mst_buf) patch = { 0 };
     MST_EACH_ITEM (month, accounts->months)
         (*month)->changed = true;
+    accounts->parents_changed = true;
     mst_accounts_rank(accounts);
     mst_buf_text(&patch, "{\"data\":");
     mst_accounts_write(accounts, &(struct mst_json_writer){ .out = &patch });

@@ -81,7 +81,7 @@ class Upgrade(unittest.TestCase):
         july["b"]["cem"][0] += 8 * HOUR
         july["b"]["cem"][1] += 1
         self.assertEqual((now["2026-06"], json.loads(now["2026-07"])), (STORED["2026-06"], july))
-        self.assertEqual(now.keys() - STORED.keys(), {"2026-07.details"})
+        self.assertEqual(now.keys() - STORED.keys(), {"2026-07.details", "2026-07.users"})
         self.assertEqual(json.loads(now["2026-07.details"])["teams"], {"b": [1, 0, 0, 1, 8 * HOUR]})
         self.assertEqual(json.loads(now["accounts.json"])["version"], 1)
 

@@ -55,7 +55,8 @@ static void test_a_job_counts_in_each_of_the_last_13_months(struct mst_test *t)
     t_text(t, stored(&s, "2026-04"), "{\"a\":{\"ann\":[2592000,1,1,0]}}");
     t_text(t, stored(&s, "accounts.json"),
            "{\"version\":1,\"since\":\"2026-02-01T00:00:00Z\",\"until\":\"2027-02-02T00:00:00Z\","
-           "\"gaps\":[\"2026-02-02T00:00:00Z\",\"2027-02-02T00:00:00Z\"],\"interrupted\":[]}");
+           "\"gaps\":[\"2026-02-02T00:00:00Z\",\"2027-02-02T00:00:00Z\"],\"interrupted\":[],"
+           "\"weights\":{}}");
 }
 
 static void test_new_accounts_begin_at_the_takeover(struct mst_test *t)

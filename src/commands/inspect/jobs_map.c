@@ -70,12 +70,18 @@ static bool has_leaf(const struct mst_jobs_map *map, struct mst_str name)
 static void copy_own_accounts(const struct mst_jobs_map *map, struct mst_accounts *out)
 {
     const struct mst_accounts *all = map->accounts;
+    /* Further months would take the room of jobs. */
+    const int64_t first_s =
+        mst_last_months_start(all->until_ns / MST_NS_PER_S, MST_ACCOUNTS_MONTHS);
     *out = (struct mst_accounts){ .syms = all->syms,
-                                  .since_ns = all->since_ns,
-                                  .until_ns = all->until_ns };
+                                  .since_ns = MST_MAX(all->since_ns, first_s * MST_NS_PER_S),
+                                  .until_ns = all->until_ns,
+                                  .weights = all->weights };
     MST_EACH_ITEM (gap, all->gaps)
         mst_accounts_add_gap(out, *gap);
     MST_EACH_ITEM (month, all->months) {
+        if ((*month)->from_s < first_s)
+            continue;
         struct mst_month_account *own = mst_accounts_month(out, (*month)->from_s);
         own->changed = true;
         own->detailed_s = (*month)->detailed_s;
@@ -89,7 +95,7 @@ static void copy_own_accounts(const struct mst_jobs_map *map, struct mst_account
             copy->wait_seconds = (*team)->wait_seconds;
             copy->lost_gpu_seconds = (*team)->lost_gpu_seconds;
             MST_EACH_ITEM (use, (*team)->models)
-                mst_accounts_add_model_use(out, own, copy, *use);
+                mst_accounts_add_model_use(out, own, &copy->models, *use);
         }
     }
 }

@@ -91,6 +91,7 @@ static void note_fates(struct mst_sim_spending *s, const struct mst_allocation_s
     s->lasts_ns = state->period.until_s * MST_NS_PER_S;
     if (!tree)
         return;
+    (void)mst_parents_note(&s->last.spending.parents, tree);
     const struct mst_allocation_use *uses = mst_allocation_uses(tree, state, &s->scratch);
     for (uint32_t i = 0; i < tree->teams.n; i++) {
         const struct mst_team *team = &tree->teams.v[i];
@@ -158,6 +159,7 @@ static void add_entries(struct mst_sim_spending *s)
         row->recent_seconds += seconds_after(e, sum->until_s);
     }
     s->entries->list.n = 0;
+    mst_runs_count_held(s->engine, sum);
     sum->until_s = now_ns / MST_NS_PER_S;
     mst_arena_reset(&s->scratch);
     note_fates(s, &s->last);
@@ -165,41 +167,9 @@ static void add_entries(struct mst_sim_spending *s)
 
 /* ---- the ConfigMap ---- */
 
-static struct mst_doc *new_map(const struct mst_sim_spending *s, struct mst_arena *arena)
-{
-    const struct mst_queue_args args = mst_config_queues(s->engine->config);
-    const struct mst_str ns = s->server->scenario->scheduler_namespace;
-    MST_AUTO(mst_buf) text = {};
-    mst_queue_args_write(&args, &(struct mst_json_writer){ .out = &text });
-    struct mst_doc *map = mst_doc_new(arena, MST_OBJECT);
-    mst_doc_set_str(arena, map, "apiVersion", MST_STR("v1"));
-    mst_doc_set_str(arena, map, "kind", MST_STR("ConfigMap"));
-    struct mst_doc *meta = mst_doc_at(arena, map, "metadata", MST_OBJECT);
-    mst_doc_set_str(arena, meta, "name", MST_STR(MST_QUEUE_USAGE_NAME));
-    mst_doc_set_str(arena, meta, "namespace", ns.n ? ns : MST_STR("kube-system"));
-    mst_doc_set_str(arena, mst_doc_at(arena, map, "data", MST_OBJECT), MST_QUEUE_ARGS_KEY,
-                    mst_arena_str(arena, mst_buf_span(&text)));
-    return map;
-}
-
 static struct mst_object *object_of(const struct mst_sim_spending *s, struct mst_arena *arena)
 {
-    const struct mst_scenario_doc *given =
-        mst_queue_map_find(s->server->scenario, MST_QUEUE_USAGE_NAME);
-    struct mst_doc *map = given ? mst_doc_of(arena, given->object.source) : new_map(s, arena);
-    MST_AUTO(mst_buf) text = {};
-    mst_spending_write(s->engine->syms, &s->last.spending, &text);
-    mst_doc_set_str(arena, mst_doc_at(arena, map, "data", MST_OBJECT), MST_QUEUE_SPENDING_KEY,
-                    mst_arena_str(arena, mst_buf_span(&text)));
-    MST_AUTO(mst_diags) diags = {};
-    struct mst_api api = s->server->scenario->api;
-    api.diags = &diags;
-    api.arena = arena;
-    struct mst_object *object = mst_api_decode_one(&api, mst_doc_tape(map, arena));
-    mst_assert(object);
-    if (given)
-        object->u.meta = given->object.u.meta;
-    return object;
+    return mst_queue_usage_with(s->server->scenario, s->engine->config, &s->last.spending, arena);
 }
 
 /* The server would keep each version, so they pass it by. */

@@ -5,6 +5,7 @@
 
 #include "api/queue_objects.h"
 #include "api/unmodelled.h"
+#include "config/queue_args.h"
 
 #define FLAG_NAMESPACE "muster-simulate"
 
@@ -45,6 +46,47 @@ const struct mst_scenario_doc *mst_queue_map_find(const struct mst_scenario *sce
         if (is_map(&scenario->docs.v[i], name))
             return &scenario->docs.v[i];
     return NULL;
+}
+
+static struct mst_doc *new_usage(const struct mst_scenario *scenario,
+                                 const struct mst_config *config, struct mst_arena *arena)
+{
+    const struct mst_queue_args args = mst_config_queues(config);
+    const struct mst_str ns = scenario->scheduler_namespace;
+    MST_AUTO(mst_buf) text = {};
+    mst_queue_args_write(&args, &(struct mst_json_writer){ .out = &text });
+    struct mst_doc *map = mst_doc_new(arena, MST_OBJECT);
+    mst_doc_set_str(arena, map, "apiVersion", MST_STR("v1"));
+    mst_doc_set_str(arena, map, "kind", MST_STR("ConfigMap"));
+    struct mst_doc *meta = mst_doc_at(arena, map, "metadata", MST_OBJECT);
+    mst_doc_set_str(arena, meta, "name", MST_STR(MST_QUEUE_USAGE_NAME));
+    mst_doc_set_str(arena, meta, "namespace", ns.n ? ns : MST_STR("kube-system"));
+    mst_doc_set_str(arena, mst_doc_at(arena, map, "data", MST_OBJECT), MST_QUEUE_ARGS_KEY,
+                    mst_arena_str(arena, mst_buf_span(&text)));
+    return map;
+}
+
+struct mst_object *mst_queue_usage_with(const struct mst_scenario *scenario,
+                                        const struct mst_config *config,
+                                        const struct mst_spending *spending,
+                                        struct mst_arena *arena)
+{
+    const struct mst_scenario_doc *given = mst_queue_map_find(scenario, MST_QUEUE_USAGE_NAME);
+    struct mst_doc *map =
+        given ? mst_doc_of(arena, given->object.source) : new_usage(scenario, config, arena);
+    MST_AUTO(mst_buf) text = {};
+    mst_spending_write(scenario->syms, spending, &text);
+    mst_doc_set_str(arena, mst_doc_at(arena, map, "data", MST_OBJECT), MST_QUEUE_SPENDING_KEY,
+                    mst_arena_str(arena, mst_buf_span(&text)));
+    MST_AUTO(mst_diags) diags = {};
+    struct mst_api api = scenario->api;
+    api.diags = &diags;
+    api.arena = arena;
+    struct mst_object *object = mst_api_decode_one(&api, mst_doc_tape(map, arena));
+    mst_assert(object);
+    if (given)
+        object->u.meta = given->object.u.meta;
+    return object;
 }
 
 static rank rank_of(const struct mst_scenario *scenario, const struct mst_scenario_doc *doc)

@@ -64,6 +64,13 @@ void mst_time_print(int64_t unix_s, int32_t nanos, struct mst_buf *out)
     mst_buf_char(out, 'Z');
 }
 
+struct mst_str mst_time_text(int64_t unix_s, struct mst_arena *arena)
+{
+    MST_AUTO(mst_buf) text = {};
+    mst_time_print(unix_s, 0, &text);
+    return mst_arena_str(arena, mst_buf_span(&text));
+}
+
 static const struct {
     const char *name;
     int64_t ns;

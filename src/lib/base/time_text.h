@@ -17,6 +17,8 @@ struct mst_date {
 struct mst_date mst_date_of(int64_t unix_s);
 /* Appends RFC 3339 in UTC, with as many digits of the second as needed: "2026-11-30T12:00:00Z". */
 void mst_time_print(int64_t unix_s, int32_t nanos, struct mst_buf *out);
+/* Returns the same for a whole second, with a terminating zero. */
+struct mst_str mst_time_text(int64_t unix_s, struct mst_arena *arena);
 
 /* Longer durations are refused: a hundred years, far from the end of int64. */
 #define MST_DURATION_MAX_NS (100LL * 366 * 86400 * MST_NS_PER_S)

@@ -103,7 +103,8 @@ struct mst_team_tree {
     struct mst_syms *syms;
     MST_LIST(struct mst_team) teams;
     bool has_time_limits, has_allocations;
-    int64_t renews_s; /* when the spent allocations renew; 0: none will */
+    bool weighs_hours; /* The allocations have poolWeights. */
+    int64_t renews_s;  /* when the spent allocations renew; 0: none will */
     MST_LIST(struct mst_team_resource) resources; /* all that some team names, by name */
     mst_sym_list pools;                           /* Some team names each of these. */
     uint32_t pools_line;                          /* This line uses pools; it is 0 if none does. */

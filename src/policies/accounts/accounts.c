@@ -9,8 +9,6 @@
 
 enum {
     GAPS_MAX = 12,
-    RECENT_SLOTS = 1 << 14,
-    SPENT_SLOTS = 1 << 12,
     SUMS_BYTES = 22,     /* what a row usually has besides its name */
     USER_BYTES_MIN = 40, /* With the budget of a month, this limits the number of users. */
 };
@@ -30,93 +28,70 @@ struct mst_account_sums mst_team_row_total(const struct mst_team_row *team)
 
 /* ---- spending ---- */
 
-/* Each month names the same teams and models again, so most rows are found in a cache. */
-struct tally {
-    struct mst_spending sums;
-    bool counts, is_recent;      /* of the month at hand */
-    uint32_t cache[SPENT_SLOTS]; /* places in `sums.rows` */
-};
-
-static uint32_t *slot_of(struct tally *t, mst_sym team, mst_sym model)
+static void add_spent(struct mst_spending *to, const struct mst_month_account *month, mst_sym team,
+                      struct mst_model_seconds use)
 {
-    return &t->cache[(team + model * 1021) % SPENT_SLOTS];
+    struct mst_spent_row *row = mst_spending_row(to, team, use.model);
+    if (month->from_s >= to->from_s)
+        row->seconds += use.gpu_seconds;
+    if (month->until_s > to->recent_from_s)
+        row->recent_seconds += use.gpu_seconds;
 }
 
-static void add_spent(struct tally *t, mst_sym team, struct mst_model_seconds use)
+static void add_month_spending(struct mst_spending *to, const struct mst_month_account *month)
 {
-    uint32_t *slot = slot_of(t, team, use.model);
-    struct mst_spent_row *row = *slot < t->sums.rows.n ? &t->sums.rows.v[*slot] : NULL;
-    if (!row || row->team != team || row->pool != use.model) {
-        row = mst_spending_row(&t->sums, team, use.model);
-        *slot = (uint32_t)(row - t->sums.rows.v);
+    MST_EACH_ITEM (team, month->teams) {
+        double unknown = mst_team_row_total(*team).gpu_seconds;
+        MST_EACH_ITEM (use, (*team)->models) {
+            add_spent(to, month, (*team)->name, *use);
+            unknown -= use->gpu_seconds;
+        }
+        if (unknown >= 0.5) /* Less is an error of rounding. */
+            add_spent(to, month, (*team)->name,
+                      (struct mst_model_seconds){ MST_SYM_EMPTY, unknown });
     }
-    row->seconds += t->counts ? use.gpu_seconds : 0;
-    row->recent_seconds += t->is_recent ? use.gpu_seconds : 0;
 }
 
-static void add_team_spending(struct tally *t, const struct mst_team_row *team)
+/* Copies the parents of the queue, up to the top or to one that `to` has. */
+static void copy_ancestors(const struct mst_map *from, mst_sym queue, struct mst_map *to)
 {
-    double unknown = mst_team_row_total(team).gpu_seconds;
-    MST_EACH_ITEM (use, team->models) {
-        add_spent(t, team->name, *use);
-        unknown -= use->gpu_seconds;
-    }
-    if (unknown >= 0.5) /* Less is an error of rounding. */
-        add_spent(t, team->name, (struct mst_model_seconds){ MST_SYM_EMPTY, unknown });
-}
-
-static int by_name_of_team(const void *a, const void *b, void *syms)
-{
-    const struct mst_spent_row *x = a, *y = b;
-    const int order = mst_sym_compare(&x->team, &y->team, syms);
-    return order ? order : mst_sym_compare(&x->pool, &y->pool, syms);
-}
-
-/* Rows in this order spare mst_spending_write most of its sorting. */
-static void sort_rows(struct mst_syms *syms, struct mst_spending *spending)
-{
-    MST_AUTO(mst_spending) old = *spending;
-    *spending = (struct mst_spending){ .from_s = old.from_s,
-                                       .recent_from_s = old.recent_from_s,
-                                       .until_s = old.until_s };
-    mst_sort(old.rows.v, old.rows.n, sizeof(*old.rows.v), by_name_of_team, syms);
-    MST_EACH_ITEM (row, old.rows)
-        *mst_spending_row(spending, row->team, row->pool) = *row;
-}
-
-void mst_accounts_tally(const struct mst_accounts *a, const struct mst_allocation_terms *terms,
-                        struct mst_spending *out)
-{
-    struct tally t = { .sums = *out };
-    t.sums.until_s = a->until_ns / MST_NS_PER_S;
-    const int64_t last_month_s = mst_month_start(mst_month_start(t.sums.until_s) - 1);
-    t.sums.from_s = mst_period_at(terms, t.sums.until_s).from_s;
-    t.sums.recent_from_s = MST_MAX(last_month_s, a->since_ns / MST_NS_PER_S);
-    for (uint32_t i = 0; i < t.sums.rows.n; i++) {
-        struct mst_spent_row *row = &t.sums.rows.v[i];
-        row->seconds = row->recent_seconds = 0;
-        *slot_of(&t, row->team, row->pool) = i;
-    }
-    MST_EACH_ITEM (month, a->months) {
-        t.counts = (*month)->from_s >= t.sums.from_s;
-        t.is_recent = (*month)->from_s >= last_month_s;
-        /* A wrong clock under 0.12.0 may have left hours in a month that is yet to come. */
-        if ((!t.counts && !t.is_recent) || (*month)->from_s > t.sums.until_s)
-            continue;
-        MST_EACH_ITEM (team, (*month)->teams)
-            add_team_spending(&t, *team);
-    }
-    if (t.sums.rows.n > out->rows.n)
-        sort_rows(a->syms, &t.sums);
-    *out = t.sums;
+    mst_sym parent;
+    while ((parent = mst_last_parent(from, queue)) && mst_map_set(to, MST_KEY(queue), parent))
+        queue = parent;
 }
 
 struct mst_spending mst_accounts_spending(const struct mst_accounts *a,
                                           const struct mst_allocation_terms *terms)
 {
-    struct mst_spending out = {};
-    mst_accounts_tally(a, terms, &out);
+    const int64_t until_s = a->until_ns / MST_NS_PER_S;
+    struct mst_spending out = {
+        .from_s = mst_period_at(terms, until_s).from_s,
+        .recent_from_s = MST_MAX(mst_last_months_start(until_s, 2), a->since_ns / MST_NS_PER_S),
+        .until_s = until_s,
+    };
+    MST_EACH_ITEM (month, a->months) {
+        const bool matters = (*month)->until_s > MST_MIN(out.from_s, out.recent_from_s);
+        /* A wrong clock under 0.12.0 may have left hours in a month that is yet to come. */
+        if (matters && (*month)->from_s <= until_s)
+            add_month_spending(&out, *month);
+    }
+    MST_EACH_ITEM (row, out.rows)
+        copy_ancestors(&a->parents, row->team, &out.parents);
     return out;
+}
+
+/* Only the first parents are stored, so those of the latest and largest teams come first. */
+void mst_accounts_note_tree(struct mst_accounts *a, const struct mst_team_tree *tree)
+{
+    if (!mst_parents_note(&a->parents, tree))
+        return;
+    MST_AUTO(mst_map) all = a->parents;
+    a->parents = (struct mst_map){};
+    for (uint32_t i = a->months.n; i-- > 0;)
+        MST_EACH_ITEM (team, a->months.v[i]->teams)
+            copy_ancestors(&all, (*team)->name, &a->parents);
+    (void)mst_parents_note(&a->parents, tree);
+    a->parents_changed = true;
 }
 
 /* ---- rows ---- */
@@ -137,23 +112,11 @@ struct mst_month_account *mst_accounts_month(struct mst_accounts *a, int64_t uni
     return month;
 }
 
-static bool is_plain(struct mst_str name)
+static uint32_t name_bytes(struct mst_accounts *a, mst_sym name)
 {
-    for (size_t i = 0; i < name.n; i++)
-        if (name.p[i] < ' ' || name.p[i] > '~' || name.p[i] == '"' || name.p[i] == '\\')
-            return false;
-    return name.n <= MST_ACCOUNT_NAME_MAX;
-}
-
-static uint32_t row_bytes(struct mst_accounts *a, mst_sym name, bool *ret_is_plain)
-{
-    const struct mst_str text = mst_sym_str(a->syms, name);
-    *ret_is_plain = is_plain(text);
-    if (*ret_is_plain)
-        return (uint32_t)(text.n + strlen("\"\"")) + SUMS_BYTES;
     a->scratch.n = 0;
-    mst_jw_str(&(struct mst_json_writer){ .out = &a->scratch }, text);
-    return (uint32_t)a->scratch.n + SUMS_BYTES;
+    mst_jw_str(&(struct mst_json_writer){ .out = &a->scratch }, mst_sym_str(a->syms, name));
+    return (uint32_t)a->scratch.n;
 }
 
 struct mst_team_row *mst_accounts_team(struct mst_accounts *a, struct mst_month_account *month,
@@ -164,7 +127,7 @@ struct mst_team_row *mst_accounts_team(struct mst_accounts *a, struct mst_month_
         return team;
     team = mst_calloc(1, sizeof(*team));
     team->name = name;
-    team->bytes = row_bytes(a, name, &team->is_plain) + (uint32_t)strlen("{\"\":},");
+    team->bytes = name_bytes(a, name) + SUMS_BYTES + (uint32_t)strlen("{\"\":},");
     mst_vec_push(&month->teams, team);
     mst_map_set(&month->by_name, MST_KEY(name), (uintptr_t)team);
     return team;
@@ -178,9 +141,12 @@ static mst_sym shortened(struct mst_syms *syms, mst_sym name)
     return mst_sym_of(syms, mst_utf8_head(text, MST_ACCOUNT_NAME_MAX));
 }
 
-static struct mst_user_row *user_of(struct mst_accounts *a, struct mst_month_account *month,
-                                    mst_sym team_name, mst_sym name)
+struct mst_user_row *mst_accounts_user(struct mst_accounts *a, struct mst_month_account *month,
+                                       mst_sym team_name, mst_sym name)
 {
+    mst_assert(team_name != MST_SYM_NONE && name != MST_SYM_NONE && name != MST_SYM_EMPTY);
+    mst_assert(!month->closed.n);
+    month->changed = true;
     const mst_sym key[] = { team_name, shortened(a->syms, name) };
     struct mst_user_row *user = mst_map_get_ptr(&month->by_name, MST_KEY(key));
     if (user)
@@ -190,27 +156,12 @@ static struct mst_user_row *user_of(struct mst_accounts *a, struct mst_month_acc
     *user = (struct mst_user_row){
         .team = key[0], .name = key[1], .month_s = month->from_s, .of = team
     };
-    const uint32_t bytes = row_bytes(a, user->name, &user->is_plain);
-    user->bytes = MST_MAX(bytes, (uint32_t)USER_BYTES_MIN);
+    user->name_bytes = name_bytes(a, user->name);
+    user->bytes = MST_MAX(user->name_bytes + SUMS_BYTES, (uint32_t)USER_BYTES_MIN);
     team->users_bytes += user->bytes;
     mst_vec_push(&team->users, user);
     mst_map_set(&month->by_name, MST_KEY(key), (uintptr_t)user);
     return user;
-}
-
-struct mst_user_row *mst_accounts_user(struct mst_accounts *a, struct mst_month_account *month,
-                                       mst_sym team, mst_sym user)
-{
-    mst_assert(team != MST_SYM_NONE && user != MST_SYM_NONE && user != MST_SYM_EMPTY);
-    mst_assert(!month->closed.n);
-    month->changed = true;
-    if (!a->recent)
-        a->recent = mst_calloc(RECENT_SLOTS, sizeof(*a->recent));
-    struct mst_user_row **slot = &a->recent[user % RECENT_SLOTS];
-    const struct mst_user_row *last = *slot;
-    if (!last || last->name != user || last->team != team || last->month_s != month->from_s)
-        *slot = user_of(a, month, team, user);
-    return *slot;
 }
 
 struct mst_account_sums *mst_accounts_row(struct mst_accounts *a, struct mst_month_account *month,
@@ -221,12 +172,6 @@ struct mst_account_sums *mst_accounts_row(struct mst_accounts *a, struct mst_mon
     mst_assert(team != MST_SYM_NONE && !month->closed.n);
     month->changed = true;
     return &mst_accounts_team(a, month, team)->others;
-}
-
-static void forget_recent(struct mst_accounts *a)
-{
-    mst_free(a->recent);
-    a->recent = NULL;
 }
 
 /* ---- models ---- */
@@ -256,10 +201,10 @@ static bool add_if_listed(mst_models_seconds *to, struct mst_model_seconds more)
 }
 
 void mst_accounts_add_model_use(struct mst_accounts *a, struct mst_month_account *month,
-                                struct mst_team_row *team, struct mst_model_seconds use)
+                                mst_models_seconds *to, struct mst_model_seconds use)
 {
-    if (use.gpu_seconds > 0 && !add_if_listed(&team->models, use) && admits(a, month, use.model))
-        mst_vec_push(&team->models, use);
+    if (use.gpu_seconds > 0 && !add_if_listed(to, use) && admits(a, month, use.model))
+        mst_vec_push(to, use);
 }
 
 void mst_accounts_add_capacity(struct mst_accounts *a, struct mst_month_account *month,
@@ -312,17 +257,25 @@ void mst_accounts_add_gap(struct mst_accounts *a, struct mst_accounts_gap gap)
 
 /* ---- limits ---- */
 
+static void user_free(struct mst_user_row *user)
+{
+    mst_vec_done(&user->models);
+    mst_free(user);
+}
+
 static void month_free(struct mst_month_account *month)
 {
     MST_EACH_ITEM (team, month->teams) {
         MST_EACH_ITEM (user, (*team)->users)
-            mst_free(*user);
+            user_free(*user);
         mst_vec_done(&(*team)->users);
         mst_vec_done(&(*team)->models);
+        mst_vec_done(&(*team)->others_models);
         mst_free(*team);
     }
     mst_buf_done(&month->closed);
     mst_buf_done(&month->closed_details);
+    mst_buf_done(&month->closed_users);
     mst_vec_done(&month->capacity);
     mst_vec_done(&month->models);
     mst_vec_done(&month->teams);
@@ -330,11 +283,37 @@ static void month_free(struct mst_month_account *month)
     mst_free(month);
 }
 
+int64_t mst_last_months_start(int64_t unix_s, int count)
+{
+    int64_t first_s = mst_month_start(unix_s);
+    for (int i = 1; i < count; i++)
+        first_s = mst_month_start(first_s - 1);
+    return first_s;
+}
+
+static int64_t first_month_with_room(const struct mst_accounts *a, int64_t now_s)
+{
+    const int64_t certain_s = mst_last_months_start(now_s, MST_ACCOUNTS_MONTHS);
+    int64_t first_s = mst_last_months_start(now_s, MST_ACCOUNTS_MONTHS_MAX);
+    /* A month that can still grow has all its room set aside. */
+    const int64_t open_s = MST_MAX(mst_month_start(a->until_ns / MST_NS_PER_S), first_s);
+    size_t bytes = 0;
+    for (int64_t at_s = open_s; at_s <= now_s; at_s = mst_month_after(at_s))
+        bytes += MST_DETAILED_MONTH_BYTES;
+    for (uint32_t i = a->months.n; i-- > 0;) {
+        const struct mst_month_account *month = a->months.v[i];
+        if (month->from_s < open_s)
+            bytes += month->bytes;
+        if (month->from_s < certain_s && bytes > MST_ALL_MONTHS_BYTES)
+            return MST_MAX(first_s, month->until_s);
+    }
+    return first_s;
+}
+
 void mst_accounts_expire(struct mst_accounts *a, int64_t now_ns)
 {
-    int64_t first_s = mst_month_start(now_ns / MST_NS_PER_S);
-    for (int i = 1; i < MST_ACCOUNTS_MONTHS; i++)
-        first_s = mst_month_start(first_s - 1);
+    const int64_t first_s = first_month_with_room(a, now_ns / MST_NS_PER_S);
+    const int64_t old_s = mst_last_months_start(now_ns / MST_NS_PER_S, MST_ACCOUNTS_MONTHS);
     a->since_ns = MST_MAX(a->since_ns, first_s * MST_NS_PER_S);
     while (a->gaps.n && a->gaps.v[0].until_s <= first_s)
         drop_first_gap(a);
@@ -342,7 +321,10 @@ void mst_accounts_expire(struct mst_accounts *a, int64_t now_ns)
         mst_vec_push(&a->expired, a->months.v[0]->from_s);
         month_free(a->months.v[0]);
         memmove(a->months.v, a->months.v + 1, --a->months.n * sizeof(*a->months.v));
-        forget_recent(a);
+    }
+    MST_EACH_ITEM (month, a->months) {
+        if ((*month)->from_s < old_s && !(*month)->is_old)
+            (*month)->is_old = (*month)->changed = true;
     }
 }
 
@@ -372,8 +354,7 @@ static int by_use_of_team(const void *a, const void *b, void *ctx)
     return larger_first(&x->total, &y->total);
 }
 
-static void rank_users(struct mst_accounts *a, struct mst_month_account *month,
-                       struct mst_team_row *team)
+static void rank_users(struct mst_month_account *month, struct mst_team_row *team)
 {
     mst_sort(team->users.v, team->users.n, sizeof(*team->users.v), by_use_of_user, NULL);
     while (team->users.n > MST_TEAM_USERS_MAX) {
@@ -382,16 +363,15 @@ static void rank_users(struct mst_accounts *a, struct mst_month_account *month,
         mst_account_sums_add(&team->others, &user->sums);
         team->users_bytes -= user->bytes;
         mst_map_delete(&month->by_name, MST_KEY(key));
-        mst_free(user);
-        forget_recent(a);
+        user_free(user);
     }
 }
 
-static void rank_month(struct mst_accounts *a, struct mst_month_account *month)
+static void rank_month(struct mst_month_account *month)
 {
     MST_VEC(struct ranked_team) ranked = { 0 };
     MST_EACH_ITEM (team, month->teams) {
-        rank_users(a, month, *team);
+        rank_users(month, *team);
         mst_vec_push(&ranked, (struct ranked_team){ mst_team_row_total(*team), *team });
     }
     mst_sort(ranked.v, ranked.n, sizeof(*ranked.v), by_use_of_team, NULL);
@@ -404,7 +384,7 @@ void mst_accounts_rank(struct mst_accounts *a)
 {
     MST_EACH_ITEM (month, a->months)
         if ((*month)->changed)
-            rank_month(a, *month);
+            rank_month(*month);
 }
 
 void mst_accounts_done(struct mst_accounts *a)
@@ -416,5 +396,6 @@ void mst_accounts_done(struct mst_accounts *a)
     mst_vec_done(&a->expired);
     mst_map_done(&a->interrupted);
     mst_buf_done(&a->scratch);
-    forget_recent(a);
+    mst_map_done(&a->parents);
+    mst_arena_done(&a->arena);
 }

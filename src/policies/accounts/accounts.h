@@ -15,7 +15,10 @@
 #include "teams/allocation.h"
 
 enum {
-    MST_ACCOUNTS_MONTHS = 13,
+    MST_ACCOUNTS_MONTHS = 13,     /* are always kept */
+    MST_ACCOUNTS_MONTHS_MAX = 25, /* while they fit in the next figure */
+    MST_ALL_MONTHS_BYTES = 702000,
+    MST_DETAILED_MONTH_BYTES = MST_ALL_MONTHS_BYTES / MST_ACCOUNTS_MONTHS,
     MST_ACCOUNT_NAME_MAX = 63,  /* bytes, as in a label; a launcher's annotation may have more */
     MST_TEAM_USERS_MAX = 10000, /* in memory, after a ranking */
     MST_INTERRUPTED_JOBS_MAX = 500,
@@ -32,15 +35,6 @@ struct mst_account_sums {
     int64_t evictions;
 };
 
-struct mst_user_row {
-    struct mst_account_sums sums;
-    mst_sym team, name;
-    uint32_t bytes; /* what the row takes of its month's budget */
-    bool is_plain;  /* The name is short, and needs no escapes. */
-    int64_t month_s;
-    struct mst_team_row *of;
-};
-
 /* The model is the node's pool where the site has pools. */
 struct mst_model_seconds {
     mst_sym model;
@@ -48,25 +42,37 @@ struct mst_model_seconds {
 };
 typedef MST_VEC(struct mst_model_seconds) mst_models_seconds;
 
+struct mst_user_row {
+    struct mst_account_sums sums;
+    mst_sym team, name;
+    uint32_t name_bytes; /* in JSON */
+    uint32_t bytes;      /* what the row takes of its month's budget */
+    int64_t month_s;
+    struct mst_team_row *of;
+    mst_models_seconds models; /* as for a team, but they may cover less of the time */
+};
+
 /* The name MST_SYM_EMPTY stands for the teams that a stored month had no room for. */
 struct mst_team_row {
     mst_sym name;
     uint32_t bytes, users_bytes;
-    bool is_plain;                        /* as for a user */
     uint32_t rounded;                     /* how many stored numbers its total was read from */
     MST_VEC(struct mst_user_row *) users; /* the largest first, as of the last ranking */
     struct mst_account_sums others;       /* of the users without a row */
     mst_models_seconds models; /* only known ones; the rest of the total is of an unknown model */
-    int64_t waited_jobs;       /* whose first start was in the month */
-    double wait_seconds;       /* of those jobs together */
-    double lost_gpu_seconds;   /* of the pods that were evicted in the month, since their binding */
+    mst_models_seconds others_models; /* what a reader can infer of them for `others` */
+    int64_t waited_jobs;              /* whose first start was in the month */
+    double wait_seconds;              /* of those jobs together */
+    double lost_gpu_seconds; /* of the pods that were evicted in the month, since their binding */
 };
 
 struct mst_month_account {
     int64_t from_s, until_s;
     bool changed; /* since it was read or stored */
+    bool is_old;  /* It precedes the last MST_ACCOUNTS_MONTHS, and so has other keys. */
+    size_t bytes; /* as it was last read or written */
     /* The stored texts of a month that cannot change. Its teams have no users, only `others`. */
-    struct mst_buf closed, closed_details;
+    struct mst_buf closed, closed_details, closed_users;
     MST_VEC(struct mst_team_row *) teams;
     int64_t detailed_s; /* So much of its time has models, waits, losses and the capacity. */
     mst_models_seconds capacity; /* in that time; MST_SYM_EMPTY is the unknown model */
@@ -87,7 +93,10 @@ struct mst_accounts {
     MST_VEC(struct mst_accounts_gap) gaps;      /* likewise */
     struct mst_map interrupted;                 /* likewise; see mst_accounts_interrupt */
     MST_VEC(int64_t) expired;                   /* months that may still be stored */
-    struct mst_user_row **recent;               /* a cache, by the user's symbol */
+    struct mst_map parents;                     /* of queues, as in teams/allocation.h */
+    bool parents_changed;                       /* since they were read or stored */
+    const struct mst_value *weights; /* the last leader's poolWeights; NULL: they are unknown */
+    struct mst_arena arena;          /* has the weights */
     struct mst_buf scratch;
 };
 
@@ -97,9 +106,8 @@ void mst_accounts_done(struct mst_accounts *a);
 struct mst_spending mst_accounts_spending(const struct mst_accounts *a,
                                           const struct mst_allocation_terms *terms);
 
-/* Sets `out` to the same, cheaply if it has the rows of an earlier call. Those may stay, as 0. */
-void mst_accounts_tally(const struct mst_accounts *a, const struct mst_allocation_terms *terms,
-                        struct mst_spending *out);
+/* Remembers the parents of the tree's queues, and those of removed queues that have hours. */
+void mst_accounts_note_tree(struct mst_accounts *a, const struct mst_team_tree *tree);
 
 /* Field by field. */
 static inline void mst_account_sums_add(struct mst_account_sums *to,
@@ -125,9 +133,12 @@ struct mst_user_row *mst_accounts_user(struct mst_accounts *a, struct mst_month_
                                        mst_sym team, mst_sym user);
 struct mst_team_row *mst_accounts_team(struct mst_accounts *a, struct mst_month_account *month,
                                        mst_sym team);
-/* Neither adds to a total, nor to `detailed_s`. MST_SYM_NONE and MST_SYM_EMPTY are unknown. */
+/*
+ * Neither adds to a total, nor to `detailed_s`. MST_SYM_NONE and MST_SYM_EMPTY are unknown. `to`
+ * are the models of a team or user of that month.
+ */
 void mst_accounts_add_model_use(struct mst_accounts *a, struct mst_month_account *month,
-                                struct mst_team_row *team, struct mst_model_seconds use);
+                                mst_models_seconds *to, struct mst_model_seconds use);
 void mst_accounts_add_capacity(struct mst_accounts *a, struct mst_month_account *month,
                                struct mst_model_seconds capacity);
 
@@ -149,7 +160,9 @@ void mst_accounts_interrupt(struct mst_accounts *a, uint32_t job, struct mst_int
 
 /* Beyond a dozen gaps, the oldest two become one. */
 void mst_accounts_add_gap(struct mst_accounts *a, struct mst_accounts_gap gap);
-/* Drops what is older than MST_ACCOUNTS_MONTHS months, of which the present one is the last. */
+/* Returns when the first of `count` months begins, of which that of `unix_s` is the last. */
+int64_t mst_last_months_start(int64_t unix_s, int count);
+/* Drops the months for which there is no room, before the accounts are continued until `now_ns`. */
 void mst_accounts_expire(struct mst_accounts *a, int64_t now_ns);
 /* Sorts the teams and users of changed months, and limits the users. O(users * log(users)). */
 void mst_accounts_rank(struct mst_accounts *a);

@@ -23,9 +23,11 @@ static void post_use(struct mst_accounts *a, const struct mst_run_entry *e,
     user->sums.gpu_seconds += gpu_seconds;
     user->sums.jobs += enters && e->is_job;
     user->sums.carried += enters && e->is_job;
-    if (e->model != MST_SYM_NONE && e->model != MST_SYM_EMPTY)
-        mst_accounts_add_model_use(a, month, user->of,
-                                   (struct mst_model_seconds){ e->model, gpu_seconds });
+    if (e->model == MST_SYM_NONE || e->model == MST_SYM_EMPTY)
+        return;
+    const struct mst_model_seconds use = { e->model, gpu_seconds };
+    mst_accounts_add_model_use(a, month, &user->of->models, use);
+    mst_accounts_add_model_use(a, month, &user->models, use);
 }
 
 static void post_span(struct mst_accounts *a, const struct mst_run_entry *e, int64_t from_ns)

@@ -83,6 +83,8 @@ static void add_allocations(const struct mst_share *s, struct mst_share_report *
     const struct mst_allocation_state *state = mst_team_store_allocations(s->store);
     const struct mst_allocation_use *uses = mst_allocation_uses(tree, state, arena);
     report->period = state->period;
+    report->weights =
+        tree->weighs_hours ? mst_weights_copy(state->terms.pool_weights, arena) : nullptr;
     report->counted_s = state->spending.until_s;
     for (uint32_t team = 0; team < report->queues.n; team++) {
         report->queues.v[team].spent_s = uses[team].seconds;

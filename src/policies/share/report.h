@@ -48,6 +48,7 @@ struct mst_share_report {
     MST_LIST(struct mst_share_resource) resources;
     MST_LIST(struct mst_share_queue) queues; /* by team, so the cluster is first; none: no tree */
     struct mst_period period;                /* of allocations; zero if no queue has one */
+    const struct mst_value *weights; /* the poolWeights, with which `spent_s` counts; or NULL */
     int64_t counted_s; /* until when `spent_s` counts; 0: the accounts are not known */
 };
 /* Empty if queues are off. `team` is valid until the next event. */

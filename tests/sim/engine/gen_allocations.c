@@ -56,6 +56,14 @@ static int64_t used_s(struct sim_world *w, const struct mst_value *spending, int
     return sum;
 }
 
+/* The hours of a removed queue stay with its last parent. Only q0 to q3 can have one. */
+static int last_parent(struct sim_world *w, const struct mst_value *spending, int queue)
+{
+    const struct mst_value *parent =
+        mst_value_member(mst_value_get(spending, "parents"), sim_name(&w->event, 'q', queue));
+    return parent ? sim_index(mst_value_str(parent)) : SIM_CLUSTER;
+}
+
 void sim_allocations_apply(struct sim_world *w)
 {
     struct sim_spending *all = &w->queues.spending;
@@ -67,10 +75,10 @@ void sim_allocations_apply(struct sim_world *w)
     const struct mst_value *spending = all->seen.n ? sim_parse(w, all->seen) : nullptr;
     all->spent = 0;
     for (int i = 0; i < SIM_CLUSTER; i++) { /* A parent follows its children. */
+        used[i] += spending ? used_s(w, spending, i) : 0;
+        used[v[i].live ? v[i].parent : last_parent(w, spending, i)] += used[i];
         if (!v[i].live)
             continue;
-        used[i] += spending ? used_s(w, spending, i) : 0;
-        used[v[i].parent] += used[i];
         const bool spent = spending && !v[i].implicit && all->allocation_s[i] != SIM_NONE &&
                            used[i] >= all->allocation_s[i];
         all->spent |= (unsigned)spent << i;
