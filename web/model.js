@@ -34,13 +34,15 @@
  *   A brief one lacks some remedies. The page adds when it was computed, and the cause that the job's row had then.
  *
  * @typedef {{usage: number, guarantee: number, borrowed?: number, share?: number, limit?: number}} QueueAmounts
- * @typedef {{gpuHours: number, used?: number, left?: number, countedUntil?: string, runsOut?: string, renews?: string,
- *   spent: boolean, whenSpent: "GoLast" | "Close"}} Allocation
+ * @typedef {{limitedBy: string, used?: number, left?: number, countedUntil?: string, runsOut?: string, renews?: string,
+ *   spent: boolean, whenSpent: "GoLast" | "Close"}} Hours what the allocations on a queue's path leave to it
  * @typedef {{
  *   name: string, depth: number, closed: boolean, implicit: boolean, runningJobs: number, pendingJobs: number,
- *   reclaimedPods: number, resources: Record<string, QueueAmounts>, allocation?: Allocation,
+ *   reclaimedPods: number, resources: Record<string, QueueAmounts>, parent?: string,
+ *   allocation?: {gpuHours: number}, hours?: Hours,
  * }} Queue
- * @typedef {{error?: string, capacity: Amounts, queues: Queue[]}} Queues `muster top queues -o json`
+ * @typedef {{error?: string, capacity: Amounts, queues: Queue[], poolWeights?: Record<string, number>}} Queues
+ *   `muster top queues -o json`
  * @typedef {{namespace: string, job: string, gpus?: number, expectedStart?: string, startsInSeconds?: number,
  *   after?: string[]}} Start
  * @typedef {{basis: "none" | "declared" | "finishedJobs" | "ages", finishedJobs: number, items: Start[]}} Forecast

@@ -52,29 +52,46 @@ function utcDate(time) {
   return time.slice(0, "yyyy-mm-dd".length);
 }
 
-/** @param {string} name @param {Allocation} allocation */
-function allocationRow(name, { gpuHours, used, left, runsOut, spent, whenSpent }) {
-  /** @param {number | undefined} hours @param {string} style */
-  const cell = (hours, style = "") => el("td", `number ${style}`, hours === undefined ? "unknown" : formatNumber(hours));
-  const meter = used === undefined || !gpuHours ? ""
-    : queueMeter({ usage: used, guarantee: gpuHours }, Math.max(used, gpuHours));
-  const end = spent ? el("td", "bad", `spent: ${WHEN_SPENT[whenSpent]}`) : el("td", "date", runsOut ? utcDate(runsOut) : NOTHING);
-  return el("tr", "", el("td", "", name), el("td", "wide", meter), cell(used), cell(left), cell(gpuHours, "wide"), end,
-    el("td", "wide", WHEN_SPENT[whenSpent]));
+/** @param {Queue} queue @param {Hours} hours @param {number} depth below the topmost queue that has a row */
+function allocationRow({ name, allocation }, { used, left, runsOut, spent, whenSpent, limitedBy }, depth) {
+  /** @param {number | undefined} hours */
+  const cell = (hours) => el("td", "number", hours === undefined ? "unknown" : formatNumber(hours));
+  const own = allocation?.gpuHours;
+  const meter = used === undefined || !own ? "" : queueMeter({ usage: used, guarantee: own }, Math.max(used, own));
+  const end = spent ? el("td", "bad", `spent: ${WHEN_SPENT[whenSpent]}`)
+    : el("td", "", el("span", "date", runsOut ? utcDate(runsOut) : NOTHING));
+  if (limitedBy !== name) end.append(el("span", "dim", ` (limited by ${limitedBy})`));
+  const title = el("td", depth ? "child" : "", name);
+  if (depth) title.style.paddingLeft = `${INDENT_PX * depth}px`;
+  return el("tr", "", title, el("td", "wide", meter), cell(used), cell(left),
+    el("td", "number wide", own === undefined ? NOTHING : formatNumber(own)), end, el("td", "wide", WHEN_SPENT[whenSpent]));
 }
 
-/** @param {Queue[]} queues */
-function renderAllocations(queues) {
-  const all = queues.flatMap(({ name, allocation }) => (allocation ? [{ name, allocation }] : []));
+/** @param {Queues} teams */
+function renderAllocations({ queues, poolWeights = {} }) {
+  /** @type {Map<string | undefined, number>} */
+  const depths = new Map();
+  const all = queues.flatMap((queue) => {
+    if (!queue.hours) return [];
+    const depth = (depths.get(queue.parent) ?? -1) + 1;
+    depths.set(queue.name, depth);
+    return [{ queue, hours: queue.hours, depth }];
+  });
   byId("allocations").hidden = !all.length;
   if (!all.length) return;
-  update(byId("allocation-rows"), all.map(({ name, allocation }) => allocationRow(name, allocation)));
-  const { countedUntil } = all[0].allocation;
-  const renews = all.map(({ allocation }) => allocation.renews).find(Boolean);
-  const source = countedUntil
-    ? `Counted until ${countedUntil.replace("T", " ").slice(0, "yyyy-mm-dd hh:mm".length)} UTC. Dates assume the recent rate.`
-    : "The scheduler's accounts are unknown, so no allocation counts as spent.";
-  update(byId("allocations-note"), [new Text(renews ? `They renew on ${utcDate(renews)}. ${source}` : source)]);
+  update(byId("allocation-rows"), all.map(({ queue, hours, depth }) => allocationRow(queue, hours, depth)));
+  const { countedUntil } = all[0].hours;
+  const renews = all.map(({ hours }) => hours.renews).find(Boolean);
+  const weights = Object.entries(poolWeights).map(([pool, weight]) => `${weight} on ${pool}, `).join("");
+  const notes = [
+    renews && `They renew on ${utcDate(renews)}.`,
+    countedUntil
+      ? `Counted until ${countedUntil.replace("T", " ").slice(0, "yyyy-mm-dd hh:mm".length)} UTC. Dates assume the ` +
+        "recent or a higher present rate, and a dash means that the hours last until they renew."
+      : "The scheduler's accounts are unknown, so no allocation counts as spent.",
+    weights && `These hours are weighted: an hour counts as ${weights}and otherwise as 1.`,
+  ];
+  update(byId("allocations-note"), [new Text(notes.filter(Boolean).join(" "))]);
 }
 
 /** @param {Model} model */
@@ -82,7 +99,7 @@ function renderQueues(model) {
   const teams = model.status.teamQueues;
   byId("queues").hidden = !teams;
   if (!teams) return;
-  renderAllocations(teams.queues);
+  renderAllocations(teams);
   const resource = queueResource(model, teams);
   const shown = [resource, ...Object.keys(teams.capacity).filter((name) => name.startsWith(`${resource}@`))];
   const scale = teams.queues.flatMap((queue) => shown.map((name) => queueAmounts(queue, name)))

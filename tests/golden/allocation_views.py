@@ -47,7 +47,7 @@ class Top(unittest.TestCase):
     def test_the_table_has_the_hours_and_the_dates(self):
         shown = rows(Cluster(nodes(4), monthly(TEAMS, spending(USED, {"b": 20}))).run("top", "queues"))
         self.assertEqual(shown[-6:], [
-            f"GPU hours as of {date()}, and when they run out at the recent rate",
+            f"GPU hours as of {date()}, and when they run out at the recent or a higher present rate",
             "QUEUE ALLOCATION USED LEFT RUNS-OUT RENEWS WHEN-SPENT",
             "c 0.00 0.00 0.00 spent - gets spare GPUs last",
             "lab 1000.00 220.50 779.50 - 2027-04-01 gets spare GPUs last",

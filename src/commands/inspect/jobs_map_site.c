@@ -54,6 +54,8 @@ static struct mst_published_job for_tenant(const struct mst_job_row *row,
 /* The hours creep, and so are left out. */
 static uint64_t allocations_digest(const struct mst_share_report *report)
 {
+    MST_AUTO(mst_arena) arena = {};
+    const uint64_t weights = mst_hash_text(mst_weights_text(report->weights, &arena));
     uint64_t sum = 0;
     MST_EACH_ITEM (q, report->queues) {
         const struct mst_team *team = q->team;
@@ -61,7 +63,7 @@ static uint64_t allocations_digest(const struct mst_share_report *report)
             continue;
         const int64_t facts[] = { team->allocation_s.value, team->spent, team->closes_when_spent,
                                   report->period.until_s, report->counted_s > 0 };
-        sum += mst_hash_mix(mst_hash_text(q->name), mst_hash(facts, sizeof(facts)));
+        sum += weights + mst_hash_mix(mst_hash_text(q->name), mst_hash(facts, sizeof(facts)));
     }
     return sum;
 }

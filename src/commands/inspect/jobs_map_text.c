@@ -18,13 +18,6 @@ struct printer {
     struct mst_buf *out;
 };
 
-static const char *time_text(struct printer *p, int64_t unix_s)
-{
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_time_print(unix_s, 0, &text);
-    return mst_arena_str(&p->list.arena, mst_buf_span(&text)).p;
-}
-
 static void put(struct printer *p, struct mst_str text)
 {
     mst_styled(p->out, false, MST_STYLE_PLAIN, text);
@@ -194,9 +187,11 @@ static void print_hours(struct printer *p)
         mst_buf_text(p->out, "\nThe scheduler has not stored this month's GPU hours.\n");
         return;
     }
-    mst_buf_printf(p->out, "\nYour team's use this month, from %s to %s\n",
-                   time_text(p, MST_MAX(month_s, accounts->since_ns / MST_NS_PER_S)),
-                   time_text(p, accounts->until_ns / MST_NS_PER_S));
+    mst_buf_printf(
+        p->out, "\nYour team's use this month%s, from %s to %s\n",
+        p->map->queues.report.weights ? ", without weights" : "",
+        mst_time_text(MST_MAX(month_s, accounts->since_ns / MST_NS_PER_S), &p->list.arena).p,
+        mst_time_text(accounts->until_ns / MST_NS_PER_S, &p->list.arena).p);
     struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns), .gap = 2 };
     MST_EACH_ITEM (queue, p->map->queues.report.queues) {
         if (!queue->team->leaf)
@@ -212,7 +207,8 @@ static void print_hours(struct printer *p)
     MST_EACH_ITEM (gap, accounts->gaps)
         if (gap->until_s > month_s)
             mst_buf_printf(p->out, "Jobs that ended from %s to %s are missing.\n",
-                           time_text(p, gap->from_s), time_text(p, gap->until_s));
+                           mst_time_text(gap->from_s, &p->list.arena).p,
+                           mst_time_text(gap->until_s, &p->list.arena).p);
 }
 
 static void print_teams(struct printer *p)
@@ -264,8 +260,8 @@ void mst_jobs_map_print(const struct mst_jobs_map *map, uint32_t count, struct m
                    "jobs.\n"
                    "After %s it is out of date: that pod has then stopped, or cannot write "
                    "here.\n\n",
-                   MST_ARG(map->ns), time_text(&p, map->head.at_s),
-                   time_text(&p, map->head.expires_s));
+                   MST_ARG(map->ns), mst_time_text(map->head.at_s, &p.list.arena).p,
+                   mst_time_text(map->head.expires_s, &p.list.arena).p);
     print_jobs(&p);
     print_teams(&p);
     if (map->free_gpus.n) {

@@ -10,6 +10,7 @@
 #include "cluster/job_queue.h"
 #include "codec/doc.h"
 #include "engine/engine.h"
+#include "view/allocation_print.h"
 
 #define INVALID "its definition has an error, which an administrator must correct"
 
@@ -125,12 +126,17 @@ static void put_amounts(const struct mst_share_amounts *a, struct mst_json_write
     mst_jw_object_end(w);
 }
 
+static void put_used(const struct mst_share_queue *q, struct mst_json_writer *w)
+{
+    put_unless(w, "used", (int64_t)MST_MIN(q->spent_s + 0.5, (double)USED_MAX_S), 0);
+}
+
 static void put_allocation(const struct mst_share_report *report, const struct mst_share_queue *q,
                            struct mst_json_writer *w)
 {
     mst_jw_put_object(w, "allocation");
     put_unless(w, "seconds", q->team->allocation_s.value, 0);
-    put_unless(w, "used", (int64_t)MST_MIN(q->spent_s + 0.5, (double)USED_MAX_S), 0);
+    put_used(q, w);
     put_unless(w, "spent", q->team->spent, 0);
     put_unless(w, "closes", q->team->closes_when_spent, 0);
     put_unless(w, "runsOut", q->runs_out_s, 0);
@@ -161,6 +167,8 @@ static void put_queue(const struct mst_share_report *report, const struct mst_sh
     put_unless(w, "counted", q->counted_jobs, 0);
     if (team->allocation_s.set)
         put_allocation(report, q, w);
+    else if (mst_queue_hours_left(report, q).team != MST_TEAM_ROOT)
+        put_used(q, w);
     mst_jw_put_array(w, "amounts");
     for (uint32_t r = 0; r < report->resources.n; r++)
         put_amounts(&q->amounts[r], w);
@@ -175,6 +183,7 @@ void mst_namespace_queues_write(const struct mst_queues_view *view, struct mst_j
     mst_jw_put_text(w, "reclaim", mst_reclaim_mode_name(view->reclaim));
     put_unless(w, "protectCovered", view->protects_covered, 1);
     put_unless(w, "evicts", mst_evicts_for_reason(view->evictions, MST_EVICTED_RECLAIM), 1);
+    mst_weights_json(&view->report, w);
     mst_jw_put_array(w, "resources");
     MST_EACH_ITEM (resource, view->report.resources) {
         mst_jw_object_begin(w);
@@ -294,6 +303,7 @@ static void add_queue(struct reader *r, const struct mst_value *v, struct mst_sh
     q->running_jobs = (uint32_t)up_to(r, v, "running", UINT32_MAX);
     q->pending_jobs = (uint32_t)up_to(r, v, "pending", UINT32_MAX);
     q->counted_jobs = (uint32_t)up_to(r, v, "counted", UINT32_MAX);
+    q->spent_s = (double)up_to(r, v, "used", INT64_MAX);
     const struct mst_value *allocation = mst_value_get(v, "allocation");
     if (allocation)
         read_allocation(r, allocation, team, report);
@@ -336,6 +346,7 @@ bool mst_namespace_queues_read(const struct mst_value *value, struct mst_arena *
     struct reader r = { .arena = arena };
     struct mst_queues_view view = { 0 };
     read_settings(&r, value, &view);
+    view.report.weights = mst_weights_copy(mst_value_get(value, "poolWeights"), arena);
     view.report.resources.v = MST_NEW_N(arena, struct mst_share_resource, resources->n + 1);
     MST_EACH_ELEMENT (item, resources)
         view.report.resources.v[view.report.resources.n++] =

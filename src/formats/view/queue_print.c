@@ -358,6 +358,7 @@ void mst_queues_json(const struct mst_queues_view *view, struct mst_json_writer 
         mst_jw_put_bool(w, "protectCovered", view->protects_covered);
     mst_jw_put_nonempty(w, "error", report->error);
     mst_jw_put_nonempty(w, "warning", view->warning);
+    mst_weights_json(report, w);
     mst_jw_put_object(w, "capacity");
     for (uint32_t r = 0; r < report->resources.n; r++)
         put_amount(w, report->resources.v[r].name.p, report->resources.v[r].name,
