@@ -73,12 +73,12 @@ class Models(unittest.TestCase):
                 ["(unknown)", "-", "1788.00", "49.3%", "-", "-"], ["h100", "-", "984.00", "27.2%", "-", "-"],
                 ["a100", "-", "852.00", "23.5%", "-", "-"]])
             self.assertEqual(output(server.flag, "--by", "month,team,model", "-S", "2026-04", "-o", "csv").split(), [
-                "month,team,model,jobs,gpuHours,share,meanWaitSeconds,evictions,unfinishedGPUHours,lostGPUHours",
-                "2026-04,b,a100,,480,0.666667,,,,", "2026-04,a,h100,,240,0.333333,,,,"])
+                "month,team,model,jobs,gpuHours,share,meanWaitSeconds,evictions,unfinishedGPUHours,lostGPUHours,"
+                "weightedGPUHours", "2026-04,b,a100,,480,0.666667,,,,,", "2026-04,a,h100,,240,0.333333,,,,,"])
             self.assertRegex(run(server.flag, "--by", "model").stderr,
                              "only 50% of their time in 2026-03.\n.*no models, waits or lost hours in 2026-02.\n")
-            for flags in ["--by", "model,user"], ["--by", "model", "-u", "ann"]:
-                self.assertIn("know models by team, but not by user", run(server.flag, *flags).stderr)
+            self.assertEqual(totals("model gpuHours", server.flag, "--by", "model", "-u", "ann"),
+                             ["(unknown) 2160", "h100 240"])
 
     def test_the_accounts_have_waits_and_losses_by_team_and_month(self):
         keys = "meanWaitSeconds lostGPUHours"
@@ -184,7 +184,8 @@ class Page(unittest.TestCase):
         with site() as server:
             page = report(server.flag, "-u", "ann")
         self.assertEqual(page.rows("TEAM GPU-HOURS MEAN-WAIT LOST"), ["a 2400.00 - -"])
-        self.assertIn("models by team, but not by user", page.text)
+        self.assertEqual(page.rows("MODEL GPU-HOURS")[:2], ["(unknown) 2160.00", "h100 240.00"])
+        self.assertIn("are of an unknown one for their user", page.text)
 
     def test_mistakes(self):
         Path("bad.yaml").write_text("- {name: a, allocation: -1}\n")
@@ -206,7 +207,7 @@ class Allocations(unittest.TestCase):
             whole = report(server.flag).rows(self.COLUMNS)
             # dept has used 3936 hours in the 41 days since March began, so the rest lasts for 56 days.
             self.assertEqual(whole, ["dept 10000.00 4608.00 5392.00 2026-06-06", "a 3000.00 3384.00 0.00 spent",
-                                     "b - 1224.00 - -"])
+                                     "b - 1224.00 5392.00 2026-06-06"])
             self.assertEqual(report(server.flag, "-S", "2026-04", "-u", "bob").rows(self.COLUMNS), whole)
             self.assertEqual(report(server.flag, "--team", "b").rows(self.COLUMNS), whole[::2])
             self.assertEqual(report(server.flag, "-E", "2026-03").rows("QUEUE USED"),

@@ -92,6 +92,36 @@ test("the shared view has what is left of each allocation, also on a phone", asy
   assert.equal(await page.locator("#allocation-rows").getByText("unknown").count(), 6);
 });
 
+test("the teams of a spent department have nothing left, and weighted hours are called so", async (t) => {
+  const queues = [{ name: "department", allocation: 5000, whenSpent: "Close" },
+    { name: "a", parent: "department", allocation: 20000 }, { name: "b", parent: "department" }];
+  const map = (name, data) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "kube-system" }, data });
+  const year = new Date().getUTCFullYear();
+  const from = Date.UTC(year) / 1000;
+  const [since, poolWeights, seconds] = [`${year}-01-01T00:00:00Z`, { H100: 2.5 }, 2400 * 3600];
+  const texts = (data) => Object.fromEntries(Object.entries(data).map(([key, value]) => [key, JSON.stringify(value)]));
+  const { flags } = await cluster(t, node("m"), map("muster-queues", texts({ "queues.yaml": queues })),
+    map("muster-queue-usage", texts({ args: { source: "ConfigMap", poolWeights },
+      "spending.json": { from, recentFrom: from - 86400, until: from, teams: { a: { H100: [seconds, seconds] } } } })),
+    map("muster-accounts", texts({
+      "accounts.json": { version: 1, since, until: since, gaps: [], interrupted: [], weights: poolWeights },
+      [`${year}-01`]: { a: { ann: [seconds, 1, 0, 0] } },
+      [`${year}-01.details`]: { seconds: 0, models: ["H100"], capacity: [], teams: { a: [0, 0, 0, 1, seconds] } } })));
+  const { url } = await serve(t, ...flags, "--shared");
+  const spent = "spent: starts no new jobs";
+  for (const width of [390, 1280]) {
+    const page = await open(t, url, { viewport: { width, height: 835 } });
+    assert.deepEqual((await rowsOf(page, "#allocations thead", "#allocation-rows"))
+      .map((row) => [row.Queue, row.Used, row.Left, row["Runs out"]].join("|")), [`department|6,000|0|${spent}`,
+      `a|6,000|0|${spent} (limited by department)`, `b|0|0|${spent} (limited by department)`]);
+    await see(page, "#allocations-note", "weighted: an hour counts as 2.5 on H100, and otherwise as 1.");
+    const [total] = await rowsOf(page, "#account-table thead", "#account-rows");
+    assert.deepEqual([total["GPU hours"], total.Weighted], ["2,400", "6,000"]);
+    assert.ok(await page.locator("#allocations .scroll").evaluate((box) => box.scrollWidth <= box.clientWidth));
+    await page.screenshot({ path: `build/ui/department-${width}.png`, fullPage: true });
+  }
+});
+
 test("a slow explanation is called slow, and the page goes on", async (t) => {
   const objects = [node("a"), gang("train", 2)];
   const page = await open(t, (await serve(t, "-f", manifest(...objects))).url);

@@ -21,9 +21,10 @@ struct mst_accounting_period {
 };
 
 struct mst_accounting_query {
-    const char *ns, *job;      /* NULL: all */
-    const char *users, *teams; /* separated by commas; NULL: all */
-    uint32_t results;          /* a bit for each wanted mst_trace_result; 0: all */
+    const char *ns, *job;             /* NULL: all */
+    const char *users, *teams;        /* separated by commas; NULL: all */
+    const struct mst_team_tree *tree; /* With it, `teams` also selects those below; may be NULL. */
+    uint32_t results;                 /* a bit for each wanted mst_trace_result; 0: all */
     struct mst_accounting_period period;
     bool by_month, by_team, by_user, by_model;
 };
@@ -53,8 +54,9 @@ struct mst_accounted_total {
     uint32_t jobs, jobs_with_wait, evictions;
     uint32_t jobs_showing_evictions;
     double gpu_seconds, waits_s, lost_gpu_seconds;
-    bool lacks_losses;        /* More may be lost. */
-    double whole_gpu_seconds; /* what `gpu_seconds` is a share of */
+    double weighted_gpu_seconds; /* only from the accounts */
+    bool lacks_losses;           /* More may be lost. */
+    double whole_gpu_seconds;    /* what `gpu_seconds` is a share of */
     uint32_t unfinished_jobs;
     double unfinished_gpu_seconds;
     int64_t unfinished_until_ms; /* the latest time that those jobs are known to have run */
@@ -67,6 +69,7 @@ struct mst_accounting {
     const struct mst_trace *trace;
     const struct mst_accounts *accounts; /* If these are the source, the trace is empty. */
     bool has_others;             /* Users or teams that the query tells apart share a row. */
+    bool lacks_users_models;     /* Some hours have a model only for their team. */
     bool only_own_teams;         /* The accounts are a namespace's copy. */
     const char *why_no_accounts; /* a sentence for the notes, or NULL */
     int64_t now_s;               /* of the cluster that has the accounts */
@@ -96,7 +99,7 @@ struct mst_accounting mst_accounting_of(const struct mst_trace *trace,
 bool mst_period_has_whole_months(struct mst_accounting_period period);
 /*
  * The query wants totals of whole months, and selects only by user and team. The accounts know
- * models, waits and losses only by team, and jobs and evictions not by model.
+ * waits and losses only by team, and jobs and evictions not by model.
  */
 struct mst_accounting mst_accounting_of_accounts(const struct mst_accounts *accounts,
                                                  const struct mst_accounting_query *query);

@@ -16,6 +16,7 @@ struct printer {
     struct mst_sheet *sheet;
     bool table, narrow;
     struct mst_buf *notes;
+    bool has_rows; /* The report takes only the notes. */
 };
 
 typedef void row_writer(struct mst_sheet *sheet, const struct mst_sheet_cell *cells, size_t count);
@@ -100,6 +101,7 @@ static void put_total(const struct printer *p, const struct mst_accounted_total 
 {
     const struct mst_accounting_query *query = &p->a->query;
     const bool overall = total == &p->a->total, stored = p->a->accounts;
+    const struct mst_value *weights = stored ? p->a->accounts->weights : nullptr;
     const bool lacks_waits = stored && (query->by_user || !p->a->total.jobs_with_wait);
     const struct mst_accounted_figures figures = mst_accounted_figures_of(p->a, total);
     const struct mst_str month = mst_month_text(total->month_ms / 1000, &p->sheet->scratch);
@@ -119,6 +121,9 @@ static void put_total(const struct printer *p, const struct mst_accounted_total 
           .hidden = p->narrow || (stored && p->table) },
         { "LOST", "lostGPUHours", MST_SHEET_HOURS, .number = figures.lost_gpu_hours,
           .hidden = p->narrow },
+        { "WEIGHTED", "weightedGPUHours", MST_SHEET_HOURS,
+          .number = if_known(weights, total->weighted_gpu_seconds / 3600),
+          .hidden = p->table && !(weights && weights->n) },
     };
     put(p->sheet, cells, MST_COUNT(cells));
 }
@@ -207,13 +212,6 @@ static void note_unfinished(const struct printer *p)
     note(p, text.p);
 }
 
-static const char *time_text(const struct printer *p, int64_t unix_s)
-{
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_time_print(unix_s, 0, &text);
-    return mst_arena_str(&p->sheet->scratch, mst_buf_span(&text)).p;
-}
-
 #define NOTE(p, ...) note((p), mst_arena_printf(&(p)->sheet->scratch, __VA_ARGS__).p)
 
 /* Release 0.12.0 kept no details, and a rollback to it leaves part of a month without them. */
@@ -244,7 +242,8 @@ static void note_accounts(const struct printer *p)
     const struct mst_accounting_period period = p->a->query.period;
     const int64_t until_s = accounts->until_ns / MST_NS_PER_S;
     NOTE(p, "From the scheduler's accounts of all namespaces, which run from %s to %s.",
-         time_text(p, accounts->since_ns / MST_NS_PER_S), time_text(p, until_s));
+         mst_time_text(accounts->since_ns / MST_NS_PER_S, &p->sheet->scratch).p,
+         mst_time_text(until_s, &p->sheet->scratch).p);
     if (period.from_ms != INT64_MIN && period.from_ms < accounts->since_ns / MST_NS_PER_MS)
         note(p, "They lack the time before that; -f takes muster's log, and -f cluster the jobs "
                 "that still exist.");
@@ -255,10 +254,17 @@ static void note_accounts(const struct printer *p)
     MST_EACH_ITEM (gap, accounts->gaps)
         if (gap->until_s * 1000 > period.from_ms && gap->from_s * 1000 < period.until_ms)
             NOTE(p, "Warning: they were not kept from %s to %s, and lack what ended in that time.",
-                 time_text(p, gap->from_s), time_text(p, gap->until_s));
+                 mst_time_text(gap->from_s, &p->sheet->scratch).p,
+                 mst_time_text(gap->until_s, &p->sheet->scratch).p);
     const bool has_details = p->a->total.jobs_with_wait || p->a->total.lost_gpu_seconds > 0;
     if (p->a->query.by_model || (has_details && !p->a->query.by_user))
         note_details(p);
+    const struct mst_str weights = mst_weights_text(accounts->weights, &p->sheet->scratch);
+    if (weights.n && p->has_rows)
+        NOTE(p, "Allocations go by the weighted hours, in which %s.", weights.p);
+    if (p->a->lacks_users_models && (p->a->query.by_model || (weights.n && p->has_rows)))
+        note(p, "Some hours have a model for their team, but are of an unknown one for their user, "
+                "because a release before 0.14.0 counted them or their month had no room.");
     if (p->a->has_others)
         note(p, "A month has room for 1,000 users, so the smallest of a team share the "
                 "row " MST_ACCOUNTING_OTHERS ". It can include hours of those who have a row.");
@@ -305,8 +311,12 @@ static void put_json(const struct printer *p)
     put_total(p, &p->a->total, mst_sheet_add);
     if (p->a->accounts) {
         mst_jw_put_object(w, "accounts");
-        mst_jw_put_text(w, "since", time_text(p, p->a->accounts->since_ns / MST_NS_PER_S));
-        mst_jw_put_text(w, "until", time_text(p, p->a->accounts->until_ns / MST_NS_PER_S));
+        mst_jw_put_text(
+            w, "since",
+            mst_time_text(p->a->accounts->since_ns / MST_NS_PER_S, &p->sheet->scratch).p);
+        mst_jw_put_text(
+            w, "until",
+            mst_time_text(p->a->accounts->until_ns / MST_NS_PER_S, &p->sheet->scratch).p);
         mst_jw_object_end(w);
     }
     mst_jw_put_array(w, "notes");
@@ -340,7 +350,7 @@ void mst_accounting_print(const struct mst_accounting *accounting, mst_sheet_for
                                   .lacks_zones = accounting->trace->lacks_zones,
                                   .writer = { .out = out, .indent = 2 } };
     const bool table = format == MST_SHEET_TABLE;
-    const struct printer p = { accounting, &sheet, table, table && !wide, ret_notes };
+    const struct printer p = { accounting, &sheet, table, table && !wide, ret_notes, true };
     if (format == MST_SHEET_JSON) {
         put_json(&p);
         return;

@@ -5,6 +5,7 @@
  * jobs, as the scheduler counts them, so only --until changes them and --team selects the rows.
  */
 #include <math.h>
+#include <stdlib.h>
 #include <strings.h>
 
 #include "analysis/job_teams.h"
@@ -22,20 +23,24 @@ struct section {
 
 /* ---- the hours ---- */
 
+/* The spending has other symbols than the tree. */
 static void take_spending(struct section *s, const struct mst_spending *spending,
                           const struct mst_syms *syms)
 {
-    struct mst_syms *own = s->tree->syms;
-    struct mst_spending *to = &s->state.spending;
-    *to = (struct mst_spending){ spending->from_s, spending->recent_from_s,
-                                 .until_s = spending->until_s };
-    MST_EACH_ITEM (row, spending->rows) {
-        struct mst_spent_row *copy =
-            mst_spending_row(to, mst_sym_of(own, mst_sym_str(syms, row->team)),
-                             mst_sym_of(own, mst_sym_str(syms, row->pool)));
-        copy->seconds = row->seconds;
-        copy->recent_seconds = row->recent_seconds;
-    }
+    MST_AUTO(mst_buf) text = {};
+    mst_spending_write(syms, spending, &text);
+    mst_spending_read(s->tree->syms, mst_buf_span(&text), &s->state.spending);
+}
+
+/* Only the scheduler knows what the teams hold, which matters if the report reaches the present. */
+static void take_held(struct section *s, const struct mst_spending *published)
+{
+    const int64_t apart_s =
+        published ? llabs(published->until_s - s->state.spending.until_s) : INT64_MAX;
+    if (apart_s > MST_ACCOUNTS_SILENCE_NS / MST_NS_PER_S)
+        return;
+    MST_EACH_ITEM (row, published->rows)
+        mst_spending_row(&s->state.spending, row->team, row->pool)->held_gpus = row->held_gpus;
 }
 
 static void count_accounts(struct section *s)
@@ -144,20 +149,42 @@ static bool is_shown(const struct section *s, uint32_t team)
     return allocated && selected;
 }
 
-static void add_row(const struct section *s, const struct mst_team *team,
-                    struct mst_allocation_use use, struct mst_report_table *table)
+static struct mst_hours_left own_outlook(const struct section *s, uint32_t at,
+                                         struct mst_allocation_use use)
 {
+    const struct mst_team *team = &s->tree->teams.v[at];
+    const double left_s = (double)team->allocation_s.value - use.seconds;
+    if (!team->allocation_s.set)
+        return (struct mst_hours_left){};
+    return (struct mst_hours_left){ at, left_s <= 0, team->closes_when_spent, MST_MAX(left_s, 0.0),
+                                    mst_allocation_end(team, use, &s->state) };
+}
+
+struct standing {
+    uint32_t team;
+    double used_s;
+    struct mst_hours_left outlook;
+};
+
+static void add_row(const struct section *s, struct standing of, bool names_limits,
+                    struct mst_report_table *table)
+{
+    const struct mst_team *team = &s->tree->teams.v[of.team];
     const double given = team->allocation_s.set ? (double)team->allocation_s.value : (double)NAN;
-    const bool spent = use.seconds >= given;
-    const double part = given > 0 ? use.seconds / given : (double)NAN;
-    const int64_t end_s = spent ? 0 : mst_allocation_end(team, use, &s->state);
-    const char *outlook = spent ? "spent" : team->allocation_s.set ? "no" : "";
+    const bool spent = of.used_s >= given, has_limit = of.outlook.team != MST_TEAM_ROOT;
+    const double part = given > 0 ? of.used_s / given : (double)NAN;
+    const char *end = of.outlook.spent ? "spent" : has_limit ? "no" : "";
+    const uint32_t limit = of.outlook.team == of.team ? MST_TEAM_ROOT : of.outlook.team;
     const struct mst_sheet_cell cells[] = {
         { "QUEUE", .text = mst_sym_str(s->tree->syms, team->name) },
-        { "RUNS-OUT", .text = mst_str_of(end_s ? mst_report_day(s->r, end_s) : outlook) },
+        { "RUNS-OUT",
+          .text = mst_str_of(of.outlook.end_s ? mst_report_day(s->r, of.outlook.end_s) : end) },
+        { "LIMITED-BY", .text = mst_sym_str(s->tree->syms, s->tree->teams.v[limit].name),
+          .hidden = !names_limits },
         { "ALLOCATION", .type = MST_SHEET_HOURS, .number = given / 3600 },
-        { "USED", .type = MST_SHEET_HOURS, .number = use.seconds / 3600 },
-        { "LEFT", .type = MST_SHEET_HOURS, .number = spent ? 0 : (given - use.seconds) / 3600 },
+        { "USED", .type = MST_SHEET_HOURS, .number = of.used_s / 3600 },
+        { "LEFT", .type = MST_SHEET_HOURS,
+          .number = has_limit ? of.outlook.left_s / 3600 : (double)NAN },
         { "USE", .type = MST_SHEET_SHARE, .number = part },
     };
     mst_report_table_add(table, cells, MST_COUNT(cells),
@@ -168,12 +195,25 @@ static void add_table(const struct section *s)
 {
     struct mst_report_table table = {};
     const struct mst_allocation_use *uses = mst_allocation_uses(s->tree, &s->state, s->r->arena);
+    struct mst_hours_left *outlooks =
+        MST_NEW_N(s->r->arena, struct mst_hours_left, s->tree->teams.n);
+    bool names_limits = false;
+    for (uint32_t team = MST_TEAM_ROOT + 1; team < s->tree->teams.n; team++) {
+        outlooks[team] = mst_hours_left_below(outlooks[s->tree->teams.v[team].parent],
+                                              own_outlook(s, team, uses[team]));
+        const uint32_t binds = outlooks[team].team;
+        names_limits |= binds != MST_TEAM_ROOT && binds != team && is_shown(s, team);
+    }
     for (uint32_t team = MST_TEAM_ROOT + 1; team < s->tree->teams.n; team++)
         if (is_shown(s, team))
-            add_row(s, &s->tree->teams.v[team], uses[team], &table);
+            add_row(s, (struct standing){ team, uses[team].seconds, outlooks[team] }, names_limits,
+                    &table);
     if (!table.rows.n)
         mst_report_note(s->r, "No queue of these teams has an allocation.");
     mst_report_table_finish(&table, s->r->out);
+    if (names_limits)
+        mst_report_note(s->r, "LIMITED-BY is a queue above whose allocation runs out first. LEFT "
+                              "and RUNS-OUT allow for it.");
 }
 
 static void note_unused_weights(const struct section *s)
@@ -204,13 +244,10 @@ static void note_unused_weights(const struct section *s)
 static void note_weights(const struct section *s)
 {
     const struct mst_allocation_terms *terms = &s->state.terms;
-    MST_AUTO(mst_buf) list = {};
     if (!terms->pool_weights || !terms->pool_weights->n)
         return;
-    MST_EACH_MEMBER (pool, terms->pool_weights)
-        mst_buf_printf(&list, "%s%g on %.*s", list.n ? ", " : "",
-                       mst_pool_weight(terms, mst_value_str(pool)), MST_ARG(mst_value_str(pool)));
-    MST_REPORT_NOTE(s->r, "In USED, an hour counts as %.*s, and otherwise as 1.", MST_ARG(list));
+    MST_REPORT_NOTE(s->r, "These hours are weighted, unlike those of the other sections: %s.",
+                    mst_weights_text(terms->pool_weights, s->r->arena).p);
     double unknown_s = 0;
     MST_EACH_ITEM (row, s->state.spending.rows)
         if (!is_known(mst_sym_str(s->tree->syms, row->pool)))
@@ -254,9 +291,11 @@ static void add_allocations(const struct mst_report *r, const struct mst_report_
         count_accounts(&s);
     else
         count_history(&s, begins_s);
+    take_held(&s, queues->published);
     MST_REPORT_NOTE(r,
                     "The period is from %s to %s. USED has the GPU hours of all jobs from its "
-                    "beginning to %s%s, and RUNS-OUT assumes the recent rate. The allocations "
+                    "beginning to %s%s, and RUNS-OUT assumes the recent or a higher present rate. "
+                    "The allocations "
                     "are those that the queues have now.",
                     mst_report_day(r, period.from_s), mst_report_day(r, period.until_s - 1),
                     mst_report_day(r, last_s),

@@ -246,10 +246,8 @@ static void add_users(const struct mst_report *r, const struct mst_accounting *t
 static void add_sections(const struct mst_report *r, const struct mst_report_queues *queues)
 {
     const struct mst_accounting *teams = r->teams;
-    const bool has_models = !teams->accounts || !r->all.users;
     struct mst_accounting_query by_model = r->all, by_user = r->all;
-    by_model.by_model = has_models;
-    by_model.by_team = !has_models;
+    by_model.by_model = true;
     by_user.by_user = !teams->only_own_teams;
     by_user.by_team = teams->only_own_teams;
     MST_AUTO(mst_accounting) of_models = mst_accounting_again(teams, &by_model);
@@ -278,10 +276,7 @@ static void add_sections(const struct mst_report *r, const struct mst_report_que
         return;
     add_teams(r);
     mst_report_heading(r, "GPU models");
-    if (has_models)
-        add_models(r, &of_models);
-    else
-        mst_report_note(r, "The accounts know models by team, but not by user.");
+    add_models(r, &of_models);
     mst_buf_text(r->out, "</section>\n");
     if (by_user.by_user && (teams->accounts || teams->trace->users.list.n))
         add_users(r, &of_users);

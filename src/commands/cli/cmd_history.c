@@ -213,6 +213,8 @@ static int answer_from_history(const struct request *r, struct mst_accounting_qu
     const struct mst_args *args = r->args;
     MST_AUTO(mst_trace) trace = { 0 };
     int code = read_history(args, r->live, r->queues->pool_label, &query, &trace);
+    if (code == MST_EXIT_FAILED && why_no_accounts) /* A viewer may read only the accounts. */
+        mst_print_error("%s\n", why_no_accounts);
     if (!code && trace.lacks_zones) /* The table shows such dates as they are written. */
         code = read_period(args, false, &query.period);
     if (!code)
@@ -235,9 +237,6 @@ static const char *beyond_accounts(const struct mst_args *args,
     if (mst_args_has(args, "user-label"))
         return "The scheduler's accounts have its own choice of users, so with --user-label this "
                "comes from the cluster's objects.";
-    if (query->by_model && (query->by_user || query->users))
-        return "The scheduler's accounts know models by team, but not by user, so this comes from "
-               "the cluster's objects.";
     if (!mst_period_has_whole_months(query->period))
         return "The scheduler's accounts have only whole months of UTC, such as --since 2026-03, "
                "so this comes from the cluster's objects.";
@@ -307,6 +306,7 @@ static int run(const struct mst_args *args)
         code = mst_report_queues_fetch(&live, args, reads_cluster(args), &queues);
     if (code)
         return code;
+    query.tree = queues.queues.tree;
     if (mst_accounting_wants_totals(&query) && !mst_args_has(args, "trace"))
         return answer_totals(&r, query);
     return answer_from_history(&r, query, NULL);
