@@ -230,6 +230,13 @@ bool mst_live_asks_what_if(const struct mst_args *args)
     return adds_objects(args) || mst_args_has(args, "queues") || mst_args_has(args, "reclaim");
 }
 
+bool mst_live_tries_settings(const struct mst_live *live, const struct mst_args *args)
+{
+    /* The publisher's --config has the installed settings. */
+    return !live->publishes && !live->confined &&
+           (mst_args_has(args, "config") || mst_args_has(args, "queues"));
+}
+
 /*
  * Each list of Events scans all of them, so there is only one. A selector cannot express "or". So
  * it leaves out the most frequent reasons that nothing reads, and mst_event_is_wanted the others.
@@ -292,7 +299,7 @@ static unsigned purposes_of(const struct mst_live *live, const struct mst_args *
     purposes |= live->shows_holds ? HOLDS : 0U;
     purposes |= live->diagnoses ? DIAGNOSIS : 0U;
     purposes |= live->wants_history ? HISTORY : 0U;
-    purposes |= live->shows_accounts ? ACCOUNTS : 0U;
+    purposes |= live->shows_accounts || mst_live_tries_settings(live, args) ? ACCOUNTS : 0U;
     purposes |= live->publishes ? PUBLISHING : 0U;
     return purposes | (adds_objects(args) ? ADDITIONS : 0U);
 }

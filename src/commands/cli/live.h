@@ -80,6 +80,8 @@ void mst_live_done(struct mst_live *live);
 
 /* Whether the flags add objects to the cluster, or change its queues. */
 bool mst_live_asks_what_if(const struct mst_args *args);
+/* Returns whether the allocations may differ from the scheduler's. Its accounts are then read. */
+bool mst_live_tries_settings(const struct mst_live *live, const struct mst_args *args);
 
 /* By MST_NAMESPACE_FLAGS; without one of them the context's, or all when no cluster was read. */
 struct mst_ns_scope mst_scope_of(const struct mst_live *live, const struct mst_args *args);

@@ -3,10 +3,12 @@
  */
 #include "cli/setup_queues.h"
 
+#include "accounts/accounts_format.h"
 #include "api/names.h"
 #include "api/queue_objects.h"
 #include "api/unmodelled.h"
 #include "cli/config_edit.h"
+#include "cli/stored_accounts.h"
 #include "config/chart_values.h"
 #include "config/queue_args.h"
 #include "diagnosis/facts.h"
@@ -295,6 +297,53 @@ static int configure(struct mst_setup *setup, const struct mst_args *args)
     return MST_EXIT_OK;
 }
 
+/* ---- the hours ---- */
+
+static bool has_spending_like(const struct mst_scenario *scenario,
+                              const struct mst_scenario_doc *usage,
+                              const struct mst_spending *wanted)
+{
+    MST_AUTO(mst_spending) given = {};
+    const struct mst_value *text =
+        mst_value_member(usage->object.u.foreign.spec, MST_STR(MST_QUEUE_SPENDING_KEY));
+    mst_spending_read(scenario->syms, mst_value_text(text, ""), &given);
+    return given.from_s == wanted->from_s &&
+           wanted->until_s - given.until_s <= MST_ACCOUNTS_SILENCE_NS / MST_NS_PER_S;
+}
+
+/*
+ * A leader publishes a spending only while it has allocations, and only for its own period. So for
+ * other settings, this derives what the leader would then publish.
+ */
+static void derive_spending(struct mst_setup *setup)
+{
+    MST_AUTO(mst_arena) arena = {};
+    MST_AUTO(mst_accounts) accounts = { .syms = setup->syms };
+    struct mst_scenario *scenario = &setup->scenario;
+    const struct mst_queue_args args = mst_config_queues(&setup->config);
+    struct mst_err err; /* The last count then stays in force. */
+    if (!setup->live.snapshot || args.source == MST_TEAMS_OFF)
+        return;
+    const struct mst_value *stored =
+        mst_listed_accounts(setup->live.snapshot, scenario->scheduler_namespace, &arena);
+    if (mst_accounts_read(stored, INT64_MAX, &accounts, &err) || !accounts.since_ns)
+        return;
+    MST_AUTO(mst_spending) spending = mst_accounts_spending(&accounts, &args.allocations);
+    const struct mst_scenario_doc *usage = mst_queue_map_find(scenario, MST_QUEUE_USAGE_NAME);
+    if (usage &&
+        (usage->origin == MST_DOC_WRITTEN || has_spending_like(scenario, usage, &spending)))
+        return;
+    const struct mst_object *object =
+        mst_queue_usage_with(scenario, &setup->config, &spending, &scenario->arena);
+    if (usage)
+        scenario->docs.v[usage - scenario->docs.v].object = *object;
+    else
+        mst_vec_push(&scenario->docs,
+                     (struct mst_scenario_doc){ *object, MST_DOC_LISTED, .delete_ns = MST_NEVER,
+                                                .run_ns = MST_NEVER, .next = UINT32_MAX,
+                                                .implied = true });
+}
+
 int mst_setup_queues_apply(struct mst_setup *setup, const struct mst_args *args)
 {
     const int code = configure(setup, args);
@@ -302,7 +351,10 @@ int mst_setup_queues_apply(struct mst_setup *setup, const struct mst_args *args)
         return mst_usage_error(
             args->command, "flag --queues: %s uses pools; name their node label with --pool-label",
             mst_setup_queues_file(args));
-    if (!code)
-        setup->scenario.queue_kind = mst_team_source_kind(mst_config_queues(&setup->config).source);
-    return code;
+    if (code)
+        return code;
+    setup->scenario.queue_kind = mst_team_source_kind(mst_config_queues(&setup->config).source);
+    if (mst_live_tries_settings(&setup->live, args))
+        derive_spending(setup);
+    return MST_EXIT_OK;
 }

@@ -10,6 +10,7 @@
 #include "api/names.h"
 #include "cli/live_get.h"
 #include "cli/published_maps.h"
+#include "codec/doc.h"
 
 struct fetching {
     struct mst_live *live;
@@ -107,6 +108,36 @@ bool mst_stored_accounts_get(struct mst_live *live, struct mst_str ns,
     out->accounts.syms = mst_syms_new();
     out->lack = take(&f, ns, &out->accounts);
     return !out->lack;
+}
+
+/* A tenant can create a ConfigMap of that name, so the namespace decides. */
+static const struct mst_value *find_in(struct mst_str page, struct mst_str ns,
+                                       struct mst_arena *arena)
+{
+    const struct mst_value *list;
+    struct mst_err err; /* The load has reported it. */
+    if (mst_json_parse(page, NULL, arena, NULL, &list, &err))
+        return NULL;
+    const struct mst_value *items = mst_value_at(list, "items");
+    if (!items || items->type != MST_ARRAY)
+        return NULL;
+    MST_EACH_ELEMENT (item, items)
+        if (mst_str_is(mst_value_text(item, "metadata.name"), MST_ACCOUNTS_NAME) &&
+            mst_str_eq(mst_value_text(item, "metadata.namespace"), ns))
+            return item;
+    return NULL;
+}
+
+const struct mst_value *mst_listed_accounts(const struct mst_snapshot *snapshot, struct mst_str ns,
+                                            struct mst_arena *arena)
+{
+    const struct mst_value *config_map = nullptr;
+    uint32_t count;
+    const struct mst_snapshot_document *pages = mst_snapshot_documents(snapshot, &count);
+    for (uint32_t i = 0; i < count && !config_map; i++)
+        if (mst_str_has_prefix(pages[i].label, "cluster/configmaps"))
+            config_map = find_in(pages[i].text, ns, arena);
+    return config_map;
 }
 
 void mst_stored_accounts_done(struct mst_stored_accounts *stored)

@@ -1,5 +1,5 @@
 /*
- * stored_accounts.h - finds the scheduler's accounts in a cluster, and reads them without any list.
+ * stored_accounts.h - finds the scheduler's accounts in a cluster, and reads them.
  */
 #ifndef MST_STORED_ACCOUNTS_H
 #define MST_STORED_ACCOUNTS_H
@@ -25,6 +25,9 @@ int mst_stored_accounts_fetch(struct mst_live *live, const struct mst_args *args
 /* For a connected `live` and the scheduler's namespace. Prints nothing, and returns success. */
 bool mst_stored_accounts_get(struct mst_live *live, struct mst_str ns,
                              struct mst_stored_accounts *out);
+/* Returns that ConfigMap if a command has listed it with the cluster, or else NULL. */
+const struct mst_value *mst_listed_accounts(const struct mst_snapshot *snapshot, struct mst_str ns,
+                                            struct mst_arena *arena);
 void mst_stored_accounts_done(struct mst_stored_accounts *stored);
 
 #endif

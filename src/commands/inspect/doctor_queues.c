@@ -1,7 +1,10 @@
 /*
  * doctor_queues.c - settings of team queues that have no effect, and accelerators that none counts.
  */
+#include "accounts/accounts.h"
+#include "api/queue_objects.h"
 #include "api/unmodelled.h"
+#include "base/time_text.h"
 #include "cluster/job_queue.h"
 #include "dra/cards.h"
 #include "effects/job_log.h"
@@ -10,6 +13,7 @@
 #include "manifest/queue_maps.h"
 #include "share/ledger.h"
 #include "share/report.h"
+#include "teams/document.h"
 
 /* The pods with accelerators that other schedulers have in the namespaces of one queue. */
 struct bypass {
@@ -170,19 +174,72 @@ static void check_ignored(struct doctor *d, const struct mst_team_tree *tree)
                             MST_STR("docs/other-schedulers.md says what carries over, and how") });
 }
 
-static void check_accounts(struct doctor *d, const struct mst_team_tree *tree)
+static void check_accounts(struct doctor *d, const struct mst_team_tree *tree,
+                           const struct mst_spending *spending)
 {
-    const struct mst_allocation_state *state =
-        mst_team_store_allocations(mst_share_store(d->run->engine));
-    if (!tree->has_allocations || state->spending.until_s)
+    const int64_t age_s = d->run->server.scenario->start_s - spending->until_s;
+    if (!tree->has_allocations || age_s <= 2 * MST_ACCOUNTS_SILENCE_NS / MST_NS_PER_S)
         return;
-    mst_findings_add(
-        d->out, (struct mst_finding){
-                    MST_FINDING_WARNING, "queue-accounts", MST_STR("team queues"),
-                    MST_STR("queues have allocations, but the scheduler's accounts are unknown, so "
-                            "none counts as spent"),
-                    MST_STR("unless the allocations are new, see the leader's log and "
-                            "docs/monitoring.md#the-accounts-are-unknown") });
+    struct mst_finding finding = { MST_FINDING_WARNING, "queue-accounts", MST_STR("team queues"),
+                                   MST_STR("queues have allocations, but the scheduler's accounts "
+                                           "are unknown, so none counts as spent"),
+                                   MST_STR(
+                                       "unless the allocations are new, see the leader's log and "
+                                       "docs/monitoring.md#the-accounts-are-unknown") };
+    if (spending->until_s)
+        finding.message =
+            TEXT(d, "the allocations were last counted at %s, so later hours spend none of them",
+                 mst_time_text(spending->until_s, &d->out->arena).p);
+    mst_findings_add(d->out, finding);
+}
+
+static void report_vanished(struct doctor *d, const struct mst_team_tree *tree,
+                            const struct mst_team_tree *installed, uint32_t team, double seconds)
+{
+    const struct mst_team *teams = installed->teams.v;
+    uint32_t heir = teams[team].parent;
+    while (heir != MST_TEAM_ROOT && mst_team_find(tree, teams[heir].name) == MST_TEAM_NONE)
+        heir = teams[heir].parent;
+    const char *fate =
+        heir == MST_TEAM_ROOT
+            ? "count against no allocation"
+            : TEXT(d, "count only for %s and the queues above it", text_of(d, teams[heir].name)).p;
+    const struct mst_str message =
+        TEXT(d, "it is not in the new list, so its %.2f %sGPU hours of this period %s",
+             seconds / 3600, tree->weighs_hours ? "weighted " : "", fate);
+    mst_findings_add(d->out,
+                     (struct mst_finding){
+                         MST_FINDING_WARNING, "queue-accounts",
+                         TEXT(d, "queue %s", text_of(d, teams[team].name)), message,
+                         MST_STR("a renamed queue begins at zero, so keep its name until the next "
+                                 "period, or lower its allocation by those hours") });
+}
+
+/* The leader keeps a copy of the queues in force, which new settings do not replace. */
+static void check_vanished(struct doctor *d, const struct mst_team_tree *tree,
+                           const struct mst_allocation_state *state)
+{
+    MST_AUTO(mst_diags) ignored = {};
+    const struct mst_scenario_doc *usage =
+        mst_queue_map_find(d->run->server.scenario, MST_QUEUE_USAGE_NAME);
+    if (!usage || !state->spending.rows.n)
+        return;
+    const struct mst_str text = mst_value_text(mst_value_member(usage->object.u.foreign.spec,
+                                                                MST_STR(MST_QUEUES_VALID_KEY)),
+                                               "");
+    struct mst_team_tree *installed =
+        text.n ? mst_team_document_read_leniently(tree->syms, text, &ignored) : nullptr;
+    if (!installed)
+        return;
+    const struct mst_allocation_use *uses = mst_allocation_uses(installed, state, &d->out->arena);
+    for (uint32_t team = MST_TEAM_ROOT + 1; team < installed->teams.n; team++) {
+        double own_s = uses[team].seconds; /* The queues below take their hours along. */
+        MST_EACH_CHILD_TEAM (child, installed, team)
+            own_s -= uses[child].seconds;
+        if (own_s >= 1 && mst_team_find(tree, installed->teams.v[team].name) == MST_TEAM_NONE)
+            report_vanished(d, tree, installed, team, own_s);
+    }
+    mst_team_tree_free(installed);
 }
 
 void mst_doctor_check_amounts(struct doctor *d)
@@ -197,7 +254,10 @@ void mst_doctor_check_amounts(struct doctor *d)
         return;
     check_namespaces(d, l->tree);
     check_ignored(d, l->tree);
-    check_accounts(d, l->tree);
+    const struct mst_allocation_state *state =
+        mst_team_store_allocations(mst_share_store(d->run->engine));
+    check_accounts(d, l->tree, &state->spending);
+    check_vanished(d, l->tree, state);
     check_users(d, l);
     check_bypasses(d, l);
 }
