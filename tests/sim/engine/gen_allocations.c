@@ -3,7 +3,7 @@
  *
  * The leader's own accounts give the spending (check_accounts.c). The model then closes a spent
  * queue or lowers its priority, and all other checks judge the scheduler by those edited queues.
- * Unlike an edit, an allocation takes no guarantee away, and holds only jobs that begin to use GPUs.
+ * Unlike an edit, an allocation takes no guarantee away, and holds only new use of GPUs.
  */
 #include "codec/doc.h"
 #include "holds.h"
