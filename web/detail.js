@@ -65,7 +65,7 @@ function causeBlock({ layer, text, reported, forecast }) {
 }
 
 /** @param {View} view @param {Gang} gang @param {Explanation} explanation */
-function explanationParts(view, gang, { text, cause, rules, data, brief, madeAt = Date.now() }) {
+function explanationParts(view, gang, { text, cause, rules, data, brief, awaitsForecast, madeAt = Date.now() }) {
   const fixes = data.fixes.filter(({ kind }) => kind !== "nothingNeeded");
   const root = view.gangs.find(({ id }) => id === gang.rootId);
   /** @type {Node[]} */
@@ -81,6 +81,7 @@ function explanationParts(view, gang, { text, cause, rules, data, brief, madeAt 
     parts.push(el("h3", "", fixes.length > 1 ? "What would help (any one)" : "What would help"),
       el("ol", "", ...fixes.map(remedyItem)));
   }
+  if (awaitsForecast) parts.push(keyed("forecast", el("p", "dim", "This job awaits the next forecast, which will give its place, its start and the remedies.")));
   if (brief) parts.push(keyed("brief", el("p", "dim", "Looking for more ways to start sooner\u2026")));
   const age = Date.now() - madeAt;
   if (age >= OLD_EXPLANATION_MS) parts.splice(1, 0, keyed("age", el("p", "dim", `As of ${formatWait(age)} ago`)));

@@ -30,7 +30,7 @@
  * @typedef {{key: string, domain: string, queued: number, missing: number}} Nearest
  * @typedef {{text: string, cause: Cause, rules: string[], nearest: Nearest[], data: Named & {
  *   kind: string, advice?: string, fixes: Fix[], facts?: {evidence?: string[]},
- * }, brief?: boolean, madeAt?: number, rowCause?: string}} Explanation `data` is a line of `muster explain -o json`.
+ * }, brief?: boolean, awaitsForecast?: boolean, madeAt?: number, rowCause?: string}} Explanation `data` is a line of `muster explain -o json`.
  *   A brief one lacks some remedies. The page adds when it was computed, and the cause that the job's row had then.
  *
  * @typedef {{usage: number, guarantee: number, borrowed?: number, share?: number, limit?: number}} QueueAmounts
@@ -107,7 +107,7 @@
 
 const COMPOSITE = "CompositePodGroup";
 /** Those of `muster jobs`, and that of a job which a simulation has ended. */
-const STATES = ["Failing", "Partial", "Waiting", "Suspended", "Starting", "Running", "Ending", "Ended"];
+const STATES = ["Failing", "Partial", "Waiting", "Evicted", "Suspended", "Starting", "Running", "Ending", "Ended"];
 
 /** "job/vision/train", as the commands take it. @param {JobName} named */
 function jobId({ namespace, job }) {

@@ -63,7 +63,7 @@ expect 1 'flag --record: ' simulate -f $fits --record "$work/no/such/dir"
 expect 2 'invalid argument "x/"; allowed: pod/NAME' explain -f $fits x/
 expect 2 'no pod "x" in namespace "blue"' explain -f $fits pod/x -n blue
 expect 0 'PodGroup default/train (4 pods at once): scheduled' explain -f $fits podgroup/train
-expect 0 'nothing is pending' explain -f $fits
+expect 0 'podgroup/train fits now' explain -f $fits
 expect 3 '"kind":"PodGroup"' explain -f examples/gang-too-big -o json
 expect 2 'invalid argument "fish"; allowed: bash, zsh' completion fish
 expect 0 '"kind": "List"' simulate -f $fits -o json

@@ -277,7 +277,7 @@ says 3 claimTemplate status
 claims other >in.yaml
 finds 3 'create the ResourceClaimTemplate'
 claims one-gpu >in.yaml
-says 0 'nothing is pending' explain
+says 0 'job/a fits now' explain
 
 # ---- an empty input ----
 

@@ -298,7 +298,7 @@ class Evidence(unittest.TestCase):
             member["metadata"]["labels"] = {"pod-group.scheduling.sigs.k8s.io/name": "j",
                                             "pod-group.scheduling.sigs.k8s.io/min-available": "2"}
         members[1]["metadata"]["deletionTimestamp"] = at(2)
-        self.says([node(), *members], "with 1 live; 1 terminating",
+        self.says([node(), *members], "1 of at least 2 members are left; 1 terminating",
                   words=("explain", "-n", "lab", "job/j"), code=0)
 
     def test_selector_that_is_as_near_to_several_values(self):

@@ -80,7 +80,7 @@ class Assumptions(Case):
         for o in staged, job("a", schedulerName="kai-scheduler"), pod("a", schedulerName="kai-scheduler"):
             assert "0 blockers" in run(o, command="doctor", flags=[])
             assert "0 blockers" in run(o, command="doctor")
-            assert "nothing is pending" in run(o, command="explain")
+            assert run(o, command="explain").endswith("/a fits now\n")
             for command in "doctor", "explain":
                 assert "no node has the resource nvidia.com/gpu" in run(o, command=command, flags=["--nodes", "1:cpu=9"], code=3)
 
@@ -141,7 +141,7 @@ class Messages(Case):
         assert "job/a-" in text and "bbbb" not in text
 
     def test_flags_of_other_commands(self):
-        assert run(job("a"), command="explain", flags=[*NODES, "-o", "table"]) == "nothing is pending\n"
+        assert run(job("a"), command="explain", flags=[*NODES, "-o", "table"]) == "job/a fits now\n"
         assert "flag --v:" in call("scheduler", "--log-format=json", "--verbosity=11", code=2)
 
     def test_foreign_queues(self):

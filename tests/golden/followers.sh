@@ -184,7 +184,7 @@ absent Broken
 absent GangIncomplete
 # A new scheduler finds the placeholders in the leader's condition.
 "$MUSTER" simulate -f in.yaml --no-expand --until 2m -o yaml >dump.yaml 2>out || test $? = 3
-expect 3 ' Scheduled ' status -f dump.yaml # The pod other waits.
+expect 3 ' Running ' status -f dump.yaml # The pod other waits.
 expect 0 '0 blockers' doctor -f dump.yaml
 { cat dump.yaml && workers 1m; } >in.yaml
 raw 3 'pods: 3 bound, 1 pending'

@@ -79,7 +79,7 @@ class Views(unittest.TestCase):
         self.assertEqual(data(*status, "--config", self.file(config(ROW)))["groups"][0]["domains"],
                          [{"key": ROW, "count": 2, "unlabelledNodes": 0}])
         self.assertRegex(muster("status", "-o", "wide", "-f", self.file(*PLAIN, *gang("a", {"n0": 1}))),
-                         "NODES +MESSAGE\n")
+                         "NODES +CAUSE\n")
 
     def test_status_of_a_tree(self) -> None:
         ref = {"workloadName": "w", "templateName": "t"}

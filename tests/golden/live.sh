@@ -68,10 +68,10 @@ same() {
 }
 
 # What the objects say.
-expect 3 'default     train     gang       4         4       0         0         4   Pending' status
+expect 3 'default     train     gang       4         4       0         0         4   Waiting' status
 expect 3 'Missing' status
 expect 3 '2 pods without a group wait for a node: 1 held by scheduling gates, 1 not attempted yet' status
-expect 3 'team-a      serve     basic      -         3       3         0         0   Scheduled' status -A
+expect 3 'team-a      serve     basic      -         3       3         0         0   Running' status -A
 expect 3 'team-a      half    gang       3         1' status --context team
 expect 0 'no PodGroups' status -n nowhere
 expect 3 '1 of at least 3 members are there' status -n team-a -o json

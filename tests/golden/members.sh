@@ -211,12 +211,12 @@ for form in native labels; do
         sed '/minCount/s/}$/, status: {conditions: [{type: PodGroupInitiallyScheduled, status: "True", reason: Scheduled, message: "", lastTransitionTime: "2026-05-31T00:00:00Z"}]}}/' >in.yaml
     name=$([ $form = native ] && echo g || echo labels:g)
     expect 0 "1 of at least 3 members are left; $GONE" status -f in.yaml
-    check "$form: status counts one" grep -Eq 'gang +3 +1 +1 +1 +0 +Degraded' out
+    check "$form: status counts one" grep -Eq 'gang +3 +1 +1 +1 +0 +Partial +[0-9]+s +Degraded:' out
     expect 0 '"lost": 1' status -f in.yaml -o json
     "$MUSTER" doctor -f in.yaml -o json >out
     check "$form: doctor counts one" grep -qF 'only 1 of its 3 required pods has a node' out
     check "$form: doctor lists the rest" grep -qF "0 Pending, 1 Running, 0 Succeeded, 0 Failed; $GONE" out
-    expect 0 "below its minimum with 1 live; $GONE" explain "podgroup/$name" -f in.yaml
+    expect 0 "1 of at least 3 members are left; $GONE" explain "podgroup/$name" -f in.yaml
     expect 0 "1 of at least 3 members are left; $GONE" simulate -f in.yaml --until 10s
     expect 0 '1 of 3 required members are live' simulate -f in.yaml --until 2m
     check "$form: simulate counts one" grep -Eq 'gang +3 +1/1 +Broken' out

@@ -14,6 +14,7 @@ from returning import (DISRUPTED, FILLER_TEAMS, FINALIZER, as_set, filling, plai
 from timeline import HOUR, Case, Run, job, main, node, nodes, pod, team
 from timeline_dumps import ask, dump, exact, whole_dump
 
+PREEMPTED = "preempted at 2026-06-01T01:00:00Z"
 AWAITS = "waiting for the evicted pods of its Job to end"
 SAVED = HOUR + 1200
 
@@ -46,7 +47,7 @@ class Predecessors(Case):
                               (plain("a/work", 2, grace=1200), 2, "job/work")):
             run = self.saving(o, size)
             for text in dump(run, HOUR + 300), text_of(whole_dump(run, HOUR + 300)):
-                self.assertRegex(ask(text, "jobs", "-n", "a"), rf"{name} .* Waiting .* 15m  {AWAITS}\n")
+                self.assertRegex(ask(text, "jobs", "-n", "a"), rf"{name} .* Waiting .* 15m  {PREEMPTED}; {AWAITS}\n")
                 answer = ask(text, "explain", "-n", "a", name)
                 self.assertRegex(answer, rf": {AWAITS}\n  cause    it fits, but .* old checkpoint\n")
                 self.assertIn("in about 15m, at 2026-06-01T01:20:00Z, when its evicted pods have ended", answer)
@@ -55,7 +56,7 @@ class Predecessors(Case):
 
     def test_a_job_without_room_is_told_that_instead(self):
         text = dump(Run(nodes(2), plain("a/work", 2, grace=1200), urgent()), HOUR + 300)
-        self.assertRegex(ask(text, "jobs", "-n", "a"), r"job/work .* 10h15m  not enough nvidia.com/gpu\n")
+        self.assertRegex(ask(text, "jobs", "-n", "a"), rf"job/work .* 10h15m  {PREEMPTED}; not enough nvidia.com/gpu\n")
 
     def test_with_the_rights_of_one_namespace(self):
         items = json.loads(dump(self.saving(plain("a/work", grace=1200)), HOUR + 300))["items"]

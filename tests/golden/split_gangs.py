@@ -102,7 +102,7 @@ class Hidden(Case):
     def test_spare_workers_do_not_hide_the_loss_of_rank_zero(self):
         run = Run(nodes(1, delete=100), nodes(3, 1), indexed(), until=105)
         text = ask(dump(run, 105), "status", "-A")
-        assert re.search(r"labels:j .* Degraded .* such as rank 0", text) and not TREE.search(text), text
+        assert re.search(r"labels:j .* Partial .* Degraded: .* such as rank 0", text) and not TREE.search(text), text
 
 
 class Shown(Case):

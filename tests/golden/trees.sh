@@ -59,13 +59,15 @@ expect 3 'PodGroup b fails' simulate -f tree.yaml --nodes 3:cpu=1 --explain
 expect 2 'no CompositePodGroup "a"' explain -f tree.yaml --nodes 3:cpu=1 cpg/a
 
 expect 3 'create the CompositePodGroup default/root' explain -f below.yaml --nodes 5:cpu=1
-expect 3 'there is no CompositePodGroup of this name' status -f below.yaml
+expect 3 'Missing: the CompositePodGroup root does not exist' status -f below.yaml
+expect 3 'there is no CompositePodGroup of this name' status -f below.yaml -o json
 
 { composite root '' 3 && cat below.yaml; } >short.yaml
 expect 3 'create 1 more child group of root (it has 2 of 3)' explain -f short.yaml --nodes 9:cpu=1
 leaf c root 2 1 >>short.yaml
 expect 3 'create 1 more pod like default/c-1' explain -f short.yaml --nodes 9:cpu=1
-expect 3 '2 of at least 3 child groups are complete' status -f short.yaml
+expect 3 'Incomplete: c has only 1 of its 2 required pods' status -f short.yaml
+expect 3 '2 of at least 3 child groups are complete' status -f short.yaml -o json
 
 { composite root mid 2 && cat below.yaml; } >cycle.yaml
 expect 3 'cycle detected in hierarchy: mid -> root -> mid' simulate -f cycle.yaml --nodes 5:cpu=1

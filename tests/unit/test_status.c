@@ -52,7 +52,7 @@ static void test_status_words(struct mst_test *t)
               IN("a", "q", "g", "", "") },
         { "Degraded", "1 of at least 2 members are left",
           GROUP_AT("a", "g", "2", "") "---\n" IN("a", "p", "g", ON("n1"), RUNS) },
-        { "Incomplete", "1 of at least 2 members are there",
+        { "Incomplete", "it has only 1 of its 2 required pods",
           GROUP_AT("a", "g", "2", "") "---\n" IN("a", "p", "g", "", "") },
         { "Gated", "scheduling gates hold every member",
           GROUP_AT("a", "g", "2", "") "---\n" IN("a", "p", "g", GATED, "") },
@@ -70,7 +70,7 @@ static void test_status_words(struct mst_test *t)
                    "") "---\n" IN("a", "p", "g", "",
                                   CONDITION("PodScheduled", "Unschedulable", "says the pod")) },
         { "Empty", "no pod names it", GROUP_AT("a", "g", "1", "") },
-        { "Missing", "there is no PodGroup of this name", IN("a", "p", "g", "", "") },
+        { "Missing", "the PodGroup g does not exist", IN("a", "p", "g", "", "") },
         /* Members that ran to their end do not count. */
         { "Empty", "no member is left",
           GROUP_AT("a", "g", "1", "") "---\n" IN("a", "p", "g", ON("n1"),
@@ -82,9 +82,10 @@ static void test_status_words(struct mst_test *t)
         t_case(t, cases[i].state);
         collect(&f, &list, NULL, cases[i].text);
         t_int(t, list.groups.n, 1);
-        t_text(t, list.groups.v[0].state, cases[i].state);
-        t_str(t, list.groups.v[0].message.n ? list.groups.v[0].message : MST_STR(""),
-              cases[i].message);
+        const struct mst_group *group = list.groups.v[0]->group;
+        const struct mst_str cause = mst_cause_sentence(&group->cause, &list.arena);
+        t_text(t, mst_group_phase_name(group->phase), cases[i].state);
+        t_str(t, cause.n ? cause : MST_STR(""), cases[i].message);
         mst_status_done(&list);
         fixture_done(&f);
     }
@@ -107,15 +108,15 @@ static void test_status_counts(struct mst_test *t)
     struct mst_status_list list;
     collect(&f, &list, NULL, WORLD);
     t_int(t, list.groups.n, 2);
-    t_str(t, list.groups.v[0].name, "one");
-    const struct mst_group_status *two = &list.groups.v[1];
+    t_str(t, list.groups.v[0]->group->name, "one");
+    const struct mst_group *two = list.groups.v[1]->group;
     t_str(t, two->ns, "b");
     t_int(t, mst_gang_present(&two->gang), 4);
     t_int(t, two->gang.in[MST_STATE_LIVE], 3);
     t_int(t, two->gang.running, 2);
     t_int(t, mst_gang_pending(&two->gang), 1);
-    t_int(t, two->nodes.n, 2);
-    t_str(t, mst_sym_str(f.syms, two->nodes.v[0]), "n1");
+    t_int(t, list.groups.v[1]->nodes.n, 2);
+    t_str(t, mst_sym_str(f.syms, list.groups.v[1]->nodes.v[0]), "n1");
     t_int(t, list.lone_gated, 1);
     t_int(t, list.lone_untried, 1); /* l4 is not there yet */
     t_int(t, list.lone_unschedulable, 0);
@@ -138,9 +139,9 @@ static void test_status_prints(struct mst_test *t)
     mst_status_print(&list, MST_SIM_START_S, false, false, &out);
     t_str(t, mst_buf_span(&out),
           "NAMESPACE   NAME   POLICY   MIN   MEMBERS   BOUND   RUNNING   PENDING   STATE     AGE   "
-          "MESSAGE\n"
-          "a           one    gang       1         1       0         0         1   Gated      3h   "
-          "scheduling gates hold every member\n"
+          "CAUSE\n"
+          "a           one    gang       1         1       0         0         1   Waiting    3h   "
+          "Gated: scheduling gates hold every member\n"
           "b           two    gang       2         4       3         2         1   Partial    3h   "
           "-\n"
           "\n"
@@ -166,7 +167,7 @@ static void test_status_json(struct mst_test *t)
     t_str(
         t, mst_buf_span(&out),
         "{\n  \"groups\": [\n    {\n      \"namespace\": \"a\",\n      \"name\": \"one\",\n"
-        "      \"state\": \"Gated\",\n"
+        "      \"state\": \"Gated\",\n      \"jobState\": \"Waiting\",\n"
         "      \"message\": \"scheduling gates hold every member\",\n      \"layer\": \"gates\",\n"
         "      \"policy\": \"gang\",\n      \"minCount\": 1,\n      \"priority\": 0,\n"
         "      \"ageSeconds\": 10800,\n      \"members\": 1,\n      \"bound\": 0,\n"

@@ -31,8 +31,7 @@ static int show(struct mst_status_list *list, const struct mst_setup *setup,
         args->words.n ? 0 : mst_workload_notes_beside(list->diagnosis, &filter, NULL);
     for (uint32_t i = 0; i < list->blocked.n; i++) {
         const struct mst_hold *hold = list->blocked.v[i];
-        incomplete += !hold->deliberate &&
-                      !(hold->passes && mst_str_has_prefix(hold->short_cause, MST_CAUSE_RESTART));
+        incomplete += !hold->deliberate && !(hold->passes && hold->why == MST_WHY_RESTARTING);
     }
     const int code = print(list, args, setup->scenario.start_s);
     mst_status_done(list);

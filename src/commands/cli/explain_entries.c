@@ -59,7 +59,7 @@ static void explain_one(struct mst_explaining *x, struct mst_ref entity)
         mst_note_leaving(&x->diagnosis, entity.row, &arena, &e);
     if (x->target.workload && !x->shown && !e.situation.pending)
         mst_note_later_stage(&x->diagnosis, running_members(x), &arena, &e);
-    const bool merged = x->merges && mst_str_is(e.short_cause, MST_CAUSE_REPLICAS);
+    const bool merged = x->merges && e.why.kind == MST_WHY_REPLICAS;
     if (merged &&
         !mst_map_set(&x->deadlocks,
                      mst_arena_printf(&x->arena, "%.*s/%.*s", MST_ARG(e.ns), MST_ARG(e.cause)), 0))
@@ -187,7 +187,12 @@ void mst_explaining_jobs(struct mst_explaining *x)
         for (uint32_t p = mst_tree_first_pod(cluster, row); p != MST_ROW_NONE;
              p = mst_tree_next_pod(cluster, row, p))
             pending |= cluster->pods.v[p].placeholder && mst_pod_lacks_node(&cluster->pods.v[p]);
-        if (pending || (!x->target.any && group->known))
+        const struct mst_group *standing = mst_group_of_row(&x->diagnosis, row);
+        const bool is_unwell =
+            standing && !mst_hold_of_entity(&x->diagnosis, mst_group_ref(cluster, row)) &&
+            (standing->impaired || mst_group_is_evicted_job(&x->diagnosis, standing));
+        pending |= is_unwell && standing->state == MST_JOB_FAILING;
+        if (pending || is_unwell || (!x->target.any && group->known))
             explain_one(x, mst_group_ref(cluster, row));
         x->pending += pending;
     }
@@ -246,9 +251,9 @@ int mst_explaining_from_events(struct mst_explaining *x)
     if (hold && !x->jobs.rows.n) /* A job that has failed has no row. */
         explain_hold(x, hold);
     MST_EACH_ITEM (row, x->jobs.rows) {
-        const bool pending = row->state > MST_JOB_ENDING && row->state != MST_JOB_SUSPENDED;
+        const bool pending = row->state > MST_JOB_ENDING && row->state < MST_JOB_SUSPENDED;
         struct mst_explanation e;
-        if (!pending && x->target.any)
+        if (!pending && x->target.any && row->state != MST_JOB_EVICTED)
             continue;
         mst_job_row_explain(&x->jobs, row, &e);
         mst_explaining_print(x, &e, &x->how);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "cli/explain_internal.h"
+#include "manifest/job_names.h"
 #include "view/explain_print.h"
 #include "view/table.h"
 
@@ -121,8 +122,39 @@ void mst_explaining_print(struct mst_explaining *x, const struct mst_explanation
     mst_explaining_end_entry(x);
 }
 
+/* Names the jobs of the files that the attempt has started. Returns whether there are any. */
+static bool say_fitting(struct mst_explaining *x)
+{
+    constexpr uint32_t NAMED_MAX = 10;
+    const struct mst_apiserver *server = &x->run.server;
+    MST_AUTO(mst_map) seen = {};
+    uint32_t jobs = 0;
+    for (uint32_t i = 0; i < server->served.n; i++) {
+        const struct mst_served *served = &server->served.v[i];
+        const struct mst_pod *pod = &served->object.u.pod;
+        if (served->object.kind != MST_KIND_POD || !served->live || served->came_bound ||
+            pod->spec.node_name <= MST_SYM_EMPTY)
+            continue;
+        const struct mst_str ns = mst_sym_str(server->syms, pod->meta.namespace_);
+        const uint32_t row =
+            mst_cluster_pod(x->diagnosis.cluster, pod->meta.namespace_, pod->meta.name);
+        const struct mst_str job =
+            mst_job_qualified(mst_job_row_name(&x->run, pod, row, &x->arena), ns, &x->arena);
+        if (!mst_scope_has(&x->scope, ns) || !mst_map_set(&seen, job, 0) || ++jobs > NAMED_MAX)
+            continue;
+        mst_styled(&x->out, false, MST_STYLE_PLAIN, job);
+        mst_buf_text(&x->out, " fits now\n");
+    }
+    if (jobs > NAMED_MAX)
+        mst_buf_printf(&x->out, "and so do%s %u more\n", jobs == NAMED_MAX + 1 ? "es" : "",
+                       jobs - NAMED_MAX);
+    return jobs > 0;
+}
+
 void mst_explaining_say_nothing(struct mst_explaining *x)
 {
+    if (say_fitting(x))
+        return;
     if (x->scope.all)
         mst_buf_text(&x->out, "nothing is pending\n");
     else

@@ -17,10 +17,6 @@
 #include "manifest/stalls.h"
 #include "sim/run.h"
 
-/* This is the short cause of pods whose claim has a Warning instead of a volume. */
-#define MST_CAUSE_VOLUME "its volume cannot be provisioned"
-/* The prefix for a gang whose nodes are held until its lost pods are replaced. */
-#define MST_CAUSE_RESTART "restarting"
 #define MST_WAIT_IS_UNKNOWN "it is unknown whether waiting helps, since "
 
 struct mst_hold {
@@ -30,6 +26,7 @@ struct mst_hold {
     uint32_t workload;             /* or MST_WORKLOAD_NONE */
     struct mst_str group;          /* the foreign gang that it is about; may be absent */
     struct mst_str cause, short_cause, advice;
+    mst_why why;                       /* set only if it restarts or was evicted */
     const char *check;                 /* doctor's name for a failure; NULL for other causes */
     struct mst_str queue;              /* may be absent */
     struct mst_str reporter, reported; /* what the cluster says; may be absent */
@@ -106,6 +103,7 @@ struct mst_diagnosis {
     struct mst_map hold_by_key;
     uint32_t *hold_by_pod;         /* + 1 */
     struct mst_tally *tallies;     /* by group row; NULL: not counted yet */
+    struct mst_groups *groups;     /* see groups.h; NULL: likewise */
     struct mst_suspects *suspects; /* It is a list with one entry for each device asked about. */
     struct mst_suspects *system_pods;
     struct mst_map failures; /* from "ns/job" to a list */
@@ -227,8 +225,5 @@ struct mst_str mst_shown_refusal(const struct mst_diagnosis *d, struct mst_str m
 /* Returns the newest Event in which an autoscaler refuses a node to a pending member, or NULL. */
 const struct mst_failure_event *mst_refused_scale_up(const struct mst_diagnosis *d,
                                                      struct mst_ref entity);
-
-/* Returns the message of a condition Healthy with the reason Broken, or an absent span. */
-struct mst_str mst_breakage_in(const mst_conditions *conditions);
 
 #endif

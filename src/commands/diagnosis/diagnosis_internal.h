@@ -69,9 +69,6 @@ void mst_note_team_wait(struct mst_diagnosis *d, struct mst_ref entity, struct m
 /* Returns what doctor finds wrong with the queue label of the explained job, or NULL. */
 const struct mst_marker_finding *mst_ignored_queue_label(struct mst_diagnosis *d,
                                                          const struct mst_explanation *e);
-/* Adds that a gang has run and lost members, if the cluster reports so (restarting.c). */
-void mst_note_broken(const struct mst_diagnosis *d, uint32_t root, struct mst_arena *arena,
-                     struct mst_explanation *e);
 
 /* Returns since when a gang restarts that still lacks a drained or failed node, or 0. */
 int64_t mst_node_lost_s(const struct mst_diagnosis *d, struct mst_ref entity);
@@ -99,11 +96,28 @@ void mst_note_ahead(const struct mst_diagnosis *d, struct mst_arena *arena,
 /* Returns a pod that the remedy takes for running and only the run has placed, if any. */
 struct mst_str mst_first_only_placed(const struct mst_diagnosis *d, const struct mst_fix *fix);
 
+/* ---- groups.c and standing.c ---- */
+
+struct mst_group;
+void mst_groups_forget(struct mst_diagnosis *d);
+/* Sets the state and causes of a group whose children have theirs. */
+void mst_group_judge(struct mst_diagnosis *d, struct mst_group *group, bool cyclic);
+/* For a group with fewer members than its minimum. `name` is absent if it is the subject. */
+struct mst_cause mst_group_lack(const struct mst_group *group, struct mst_str name);
+/* Returns the preemption or release that the conditions of a group or pod record, if any. */
+struct mst_cause mst_eviction_in(const mst_conditions *conditions);
+/* Adds that the tree is impaired or was evicted, which is its cause if no pod waits. */
+void mst_note_standing(const struct mst_group *group, struct mst_arena *arena,
+                       struct mst_explanation *e);
+
 /* ---- start.c ---- */
 
 /* Returns the waiting jobs that would take new capacity before that one. */
 mst_jobs_ahead mst_find_ahead(struct mst_diagnosis *d, const struct mst_start *own,
                               struct mst_arena *arena);
+/* Says so in the cause if the job starts at once, but without some of its pods. */
+void mst_note_start_in_part(const struct mst_diagnosis *d, const struct mst_start *start,
+                            struct mst_arena *arena, struct mst_explanation *e);
 void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, struct mst_arena *arena,
                     struct mst_explanation *e);
 

@@ -65,13 +65,11 @@ struct mst_str mst_eviction_text(const struct mst_failure_event *event, struct m
 {
     if (!event)
         return MST_STR_NONE;
-    MST_AUTO(mst_buf) at = { 0 };
-    if (event->at_s)
-        mst_time_print(event->at_s, 0, &at);
-    else
-        mst_buf_text(&at, "an unknown time");
-    return mst_arena_printf(arena, "at %.*s: %s", MST_ARG(at),
-                            mst_evidence_quote(MST_STR(""), event->message, arena).p);
+    const struct mst_cause cause = { .kind = MST_WHY_EVICTED,
+                                     .at_s = event->at_s,
+                                     .detail =
+                                         mst_evidence_quote(MST_STR(""), event->message, arena) };
+    return mst_cause_occasion(&cause, arena);
 }
 
 /* The scheduler knows a TrainJob only by its JobSet, and a RayJob only by its RayCluster. */
@@ -146,14 +144,15 @@ static struct mst_str hint_of_pods(const struct mst_diagnosis *d, mst_served_pod
 }
 
 struct mst_str mst_past_eviction_of(const struct mst_diagnosis *d, mst_served_pods pods,
-                                    struct mst_arena *arena)
+                                    const struct mst_cause *marked, struct mst_arena *arena)
 {
-    if (!pods.n)
-        return MST_STR_NONE;
-    const struct mst_failure_event *event = event_of_owner(d, pods.v[0]);
-    if (!event)
+    const struct mst_failure_event *event = pods.n ? event_of_owner(d, pods.v[0]) : nullptr;
+    if (!event && pods.n)
         event = mst_last_eviction(d, mst_diagnosis_workload_of(d, pods.v[0]));
-    return event ? mst_eviction_text(event, arena) : hint_of_pods(d, pods, arena);
+    if (event) /* Only an Event names the preemptor. */
+        return mst_eviction_text(event, arena);
+    return marked && marked->kind ? mst_cause_occasion(marked, arena)
+                                  : hint_of_pods(d, pods, arena);
 }
 
 void mst_note_leaving(const struct mst_diagnosis *d, uint32_t pod, struct mst_arena *arena,

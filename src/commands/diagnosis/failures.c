@@ -142,7 +142,7 @@ static const struct mst_job_failure *failure_of_hold(struct mst_diagnosis *d,
 static void add_failure(struct mst_diagnosis *d, struct mst_hold *hold)
 {
     const struct mst_job_failure *f = failure_of_hold(d, hold);
-    if (!f || !f->recent || mst_str_is(hold->short_cause, "evicted"))
+    if (!f || !f->recent || hold->why == MST_WHY_EVICTED)
         return;
     hold->check = "failed-pods";
     hold->passes = !f->repeats;

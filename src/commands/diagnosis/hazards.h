@@ -44,6 +44,7 @@ struct mst_hazards {
     struct mst_exposure exposure;
     struct mst_str pod;      /* its name, if no guarantee covers its requests */
     struct mst_str teammate; /* exposure.teammates.first, as "job/NS/NAME"; absent: its own job */
+    struct mst_str heir;     /* likewise, exposure.heirs.first */
     struct mst_outranking outranking;
     struct mst_closure closure;
     int64_t passed_limit_ns;            /* the length of a time limit that has passed, or 0 */

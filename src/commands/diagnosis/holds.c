@@ -185,6 +185,7 @@ bool mst_hold_claim(struct mst_hold *hold, mst_layer layer)
         return false;
     hold->layer = layer;
     hold->check = NULL;
+    hold->why = MST_WHY_NONE;
     hold->awaited.n = 0;
     hold->advice = hold->queue = hold->reporter = hold->reported = MST_STR_NONE;
     hold->deliberate = hold->dormant = hold->passes = hold->schedulable = false;
@@ -248,6 +249,7 @@ static void forget(struct mst_diagnosis *d)
     }
     mst_vec_done(&d->holds);
     mst_sums_close(d);
+    mst_groups_forget(d);
     mst_map_done(&d->hold_by_key);
     mst_map_done(&d->failures);
     mst_map_done(&d->published.devices);

@@ -595,6 +595,7 @@ static bool check_evicted(struct mst_diagnosis *d, uint32_t workload, const stru
     hold->uncreated = wanted_pods(plan) - MST_MIN(census->present, census->stored);
     const bool saves = census->excused && plan->sets.v[0].job;
     hold->passes = saves || d->options.now_s - last->at_s < BACKOFF_AND_GRACE_S;
+    hold->why = MST_WHY_EVICTED;
     hold->short_cause = MST_STR("evicted");
     hold->cause = TEXT(d, "evicted at %.*s: %s", MST_ARG(at),
                        mst_evidence_quote(MST_STR(""), last->message, &d->arena).p);

@@ -90,7 +90,8 @@ static void follow_volume(const struct walk *w, const struct mst_pod *pod,
     const struct mst_failure_event *r = mst_trouble_of(w->d, kind, &claim->u.meta);
     if (r && (s->layer == MST_LAYER_PLACEMENT || s->layer == MST_LAYER_SCHEDULER)) {
         APPEND(w->arena, w->e->cause, "; %s", mst_report_text(r, w->arena).p);
-        w->e->short_cause = MST_STR(MST_CAUSE_VOLUME);
+        w->e->why.kind = MST_WHY_NO_VOLUME;
+        w->e->short_cause = MST_STR("its volume cannot be provisioned");
         s->advice =
             mst_arena_printf(w->arena,
                              "the claim %.*s gets no volume: correct what its message names, "

@@ -1,13 +1,11 @@
 /*
  * restarting.c - gangs and services whose nodes are held until their lost pods are replaced.
  */
-#include "api/conditions.h"
 #include "base/time_text.h"
 #include "cluster/movable.h"
 #include "cluster/split.h"
 #include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
-#include "effects/stored_text.h"
 #include "manifest/job_names.h"
 #include "restart/restart.h"
 #include "view/held_print.h"
@@ -59,7 +57,8 @@ static void add_hold(struct mst_diagnosis *d, const struct mst_cluster *c,
     hold->group = held->service ? MST_STR_NONE : held->name;
     hold->uncreated = held->pods - pending;
     hold->passes = hold->has_forecast = true;
-    hold->short_cause = MST_STR(MST_CAUSE_RESTART);
+    hold->why = MST_WHY_RESTARTING;
+    hold->short_cause = MST_STR("restarting");
     hold->cause = TEXT(d, "restarting: %s", mst_restart_text(held, &d->arena).p);
     hold->advice = MST_STR("wait for its controller to replace the lost pods");
 }
@@ -92,33 +91,6 @@ void mst_find_restarting(struct mst_diagnosis *d)
     for (uint32_t i = 0; i < d->held.n; i++)
         if (d->held.v[i].kind == MST_HOLDING_RESTART && !d->held.v[i].early)
             add_hold(d, d->cluster, &d->held.v[i]);
-}
-
-struct mst_str mst_breakage_in(const mst_conditions *conditions)
-{
-    const struct mst_condition *health = mst_condition_find(conditions, MST_COND_HEALTHY);
-    const bool broken = health && mst_str_is(health->reason, "Broken");
-    return broken ? mst_without_losses(health->message) : MST_STR_NONE;
-}
-
-void mst_note_broken(const struct mst_diagnosis *d, uint32_t root, struct mst_arena *arena,
-                     struct mst_explanation *e)
-{
-    const struct mst_cluster *c = d->cluster;
-    const struct mst_group_row *g = &c->groups.v[root];
-    const struct mst_served *group =
-        mst_apiserver_find(d->server,
-                           g->composite ? MST_KIND_COMPOSITE_POD_GROUP : MST_KIND_POD_GROUP, e->ns,
-                           g->name);
-    struct mst_str why = group ? mst_breakage_in(&group->object.u.group.conditions) : MST_STR_NONE;
-    MST_EACH_TREE_POD (row, c, root) {
-        const struct mst_object *pod =
-            mst_facts_object(&d->facts, mst_facts_find(&d->facts, g->ns, c->pods.v[row].name));
-        if (pod && !why.n)
-            why = mst_breakage_in(&pod->u.pod.status.conditions);
-    }
-    if (why.n)
-        APPEND(arena, e->cause, "; the gang ran and is Broken: %.*s", MST_ARG(why));
 }
 
 int64_t mst_node_lost_s(const struct mst_diagnosis *d, struct mst_ref entity)

@@ -144,6 +144,8 @@ static void add_exposure(struct mst_risk_facts *sum, const struct mst_hazards *p
     }
     sum->most_exposed += pod->exposure.kind == job->kind;
     job->borrows |= pod->exposure.borrows;
+    if (!sum->hazards.heir.n)
+        sum->hazards.heir = pod->heir;
 }
 
 /* Any team is more of a threat than the teammates alone. */
@@ -311,5 +313,5 @@ void mst_note_risk(struct mst_diagnosis *d, mst_served_pods pods,
     const struct mst_risk_facts facts = mst_risk_facts_of(d, pods, published);
     s->risk = mst_risk_describe(&facts, d->options.now_s, arena);
     if (!s->evicted.n)
-        s->evicted = mst_past_eviction_of(d, pods, arena);
+        s->evicted = mst_past_eviction_of(d, pods, nullptr, arena);
 }

@@ -43,9 +43,10 @@ struct mst_risk_facts mst_risk_facts_of(struct mst_diagnosis *d, mst_served_pods
 #define MST_RISK_UNKNOWN "risk unknown"
 struct mst_risk mst_risk_describe(const struct mst_risk_facts *facts, int64_t now_s,
                                   struct mst_arena *arena);
-/* evictions.c: returns what the Events, or else a job's pods, show of its last eviction. */
+/* evictions.c: returns what the Events, or else its group's `marked` or its pods, show of a job's
+ * last eviction. `marked` may be NULL. */
 struct mst_str mst_past_eviction_of(const struct mst_diagnosis *d, mst_served_pods pods,
-                                    struct mst_arena *arena);
+                                    const struct mst_cause *marked, struct mst_arena *arena);
 /* evictions.c: adds the eviction of a terminating pod, which has no risks left. */
 void mst_note_leaving(const struct mst_diagnosis *d, uint32_t pod, struct mst_arena *arena,
                       struct mst_explanation *e);

@@ -1,6 +1,7 @@
 /*
  * start.c - gives an explanation the job's start from the forecast, and words its waits by that.
  */
+#include "cluster/tree.h"
 #include "diagnosis/diagnosis_internal.h"
 #include "forecast/start_text.h"
 
@@ -233,6 +234,32 @@ static bool overlooks_obstacle(const struct mst_diagnosis *d, const struct mst_s
     return starts_at_once(d, start) && !start->after.n && !fits && !e->situation.evicts.n;
 }
 
+void mst_note_start_in_part(const struct mst_diagnosis *d, const struct mst_start *start,
+                            struct mst_arena *arena, struct mst_explanation *e)
+{
+    const struct mst_cluster *c = d->cluster;
+    const struct mst_ref job = mst_start_entity(start, c);
+    if (!mst_ref_is_group(job) || job.row == MST_ROW_NONE || !starts_at_once(d, start) ||
+        e->feasible || e->situation.layer != MST_LAYER_PLACEMENT || e->situation.evicts.n ||
+        !mst_tree_satisfied(c, job.row, nullptr, nullptr))
+        return;
+    struct mst_cause part = { .kind = MST_WHY_IN_PART, .detail = e->short_cause };
+    MST_EACH_TREE_POD (pod, c, job.row) {
+        part.have += !c->pods.v[pod].placeholder && mst_member_is_live(c, pod);
+        part.need += !c->pods.v[pod].placeholder && mst_member_counts(c, &c->pods.v[pod]);
+    }
+    if (part.have >= part.need)
+        return;
+    if (e->why.kind == MST_WHY_ROOM && !e->never_fits)
+        part.object = e->why.object;
+    const struct mst_str rest = e->cause;
+    e->why = part;
+    e->short_cause = mst_cause_brief(&part, arena);
+    part.object = MST_STR_NONE;
+    part.detail = rest;
+    e->cause = mst_cause_sentence(&part, arena);
+}
+
 static struct mst_expected_start expected_start(const struct mst_diagnosis *d,
                                                 const struct mst_start *start,
                                                 struct mst_arena *arena)
@@ -271,6 +298,10 @@ void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, stru
     const bool throttled = s->layer == MST_LAYER_QUOTA;
     if (s->layer < MST_LAYER_TEAM_QUEUE && !throttled && !s->evicts.n && !start->timers.backoff_s)
         return;
+    if (e->why.kind == MST_WHY_IN_PART) { /* The start is not that of the pods that wait. */
+        s->start = expected_start(d, start, arena);
+        return;
+    }
     if (!throttled && overlooks_obstacle(d, start, e)) {
         s->start.text = MST_STR(NO_ESTIMATE "the forecast does not cover this cause");
         return;
@@ -281,9 +312,9 @@ void mst_note_start(struct mst_diagnosis *d, const struct mst_start *start, stru
                                      s->advice.n ? "; then " : "", MST_ARG(s->advice));
     }
     if (start->at_ns == MST_NEVER) {
-        s->start.text =
-            mst_arena_printf(arena, NO_ESTIMATE "%s",
-                             mst_no_start_text(d->starts, start, e->short_cause, arena).p);
+        const struct mst_str why = mst_no_start_text(d->starts, start, e->short_cause, arena);
+        if (why.n)
+            s->start.text = mst_arena_printf(arena, NO_ESTIMATE "%s", why.p);
         return;
     }
     const struct mst_str basis = mst_basis_text(d->starts, start->basis, arena);

@@ -10,6 +10,7 @@
 /* Unix times; 0: there is none. */
 struct mst_job_timers {
     int64_t deadline_s, backoff_s;
+    bool owes_pods; /* It is a Job with fewer pods than it asks for. */
 };
 
 /* Returns when the workload's own activeDeadlineSeconds fail it, or 0. */

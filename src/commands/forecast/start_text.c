@@ -191,10 +191,11 @@ struct mst_str mst_no_start_words(const struct mst_starts *starts, const struct 
                                               arena)
                                     .p);
     case MST_NO_START_LACKS_PODS:
-        return mst_arena_printf(arena, "some of its pods do not exist%s",
-                                mst_str_has_prefix(start->job, "job/")
-                                    ? "; a Job replaces lost pods after a back-off of up to 10m"
-                                    : "");
+        return MST_STR("some of its pods do not exist; a Job replaces lost pods after a back-off "
+                       "of up to 10m");
+    case MST_NO_START_NOT_ROOM:
+        return cause.n ? mst_arena_printf(arena, "it does not wait for other jobs%s", detail)
+                       : MST_STR_NONE;
     case MST_NO_START_OBSTACLES:
         return mst_arena_printf(arena, "it cannot start while %.*s", MST_ARG(cause));
     case MST_NO_START_OWN_PODS:

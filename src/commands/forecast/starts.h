@@ -152,7 +152,8 @@ typedef enum {
     MST_NO_START_UNKNOWN,    /* Nothing tells how long some running jobs take. */
     MST_NO_START_HELD,       /* Something else keeps it waiting. */
     MST_NO_START_DEADLINE,   /* The job's own deadline ends it first. */
-    MST_NO_START_LACKS_PODS, /* fewer than its minimum */
+    MST_NO_START_LACKS_PODS, /* Its Job has yet to create some. */
+    MST_NO_START_NOT_ROOM,   /* Its cause has nothing to do with other jobs. */
     MST_NO_START_OBSTACLES,  /* cordons or stuck jobs, which the cause names */
     MST_NO_START_OWN_PODS,   /* see follows_itself */
 } mst_no_start;

@@ -1,6 +1,7 @@
 /*
  * doctor_groups.c - doctor's checks of groups: existence, agreement and members.
  */
+#include "adapters/adapters.h"
 #include "adapters/inference.h"
 #include "adapters/waits.h"
 #include "api/refusal.h"
@@ -62,7 +63,8 @@ static void check_agreement(struct doctor *d, struct subject *s, const struct ms
         blocker(d, s, "mixed-priority",
                 TEXT(d, "has priority %d, but its pod %s has %d", g->priority, priority->name.p,
                      priority->priority),
-                MST_STR("give the group and all of its pods the same priorityClassName"));
+                MST_STR("give the group and all of its pods the same priorityClassName: that of "
+                        "the higher priority, unless the job is to lose it"));
     if (s->other)
         blocker(d, s, "mixed-scheduler",
                 TEXT(d, "pod %.*s names the scheduler %s, but %.*s names %s",
@@ -168,11 +170,18 @@ static void check_min_count(struct doctor *d, struct subject *s, const struct ms
                      g->all_count));
 }
 
-static void report_empty(struct doctor *d, struct subject *s, const struct mst_group_row *g)
+/* Whether a failure of its job has a finding. */
+static bool is_stuck(struct doctor *d, const struct subject *s)
 {
-    if (s->in_use || (g->adapted && root_of(d, s)->in_use))
+    const struct mst_hold *hold = mst_hold_of_entity(&d->diagnosis, s->ref);
+    return hold && hold->check && !mst_hold_bound(hold);
+}
+
+static void report_empty(struct doctor *d, struct subject *s, bool adapted)
+{
+    if (s->in_use || (adapted && root_of(d, s)->in_use))
         return;
-    if (g->adapted)
+    if (adapted)
         warning(d, s, "empty-group", MST_STR("no pod names it"),
                 MST_STR("check the events of its workload, unless that is suspended or finished"));
     else
@@ -181,47 +190,61 @@ static void report_empty(struct doctor *d, struct subject *s, const struct mst_g
                         "workload is suspended"));
 }
 
-/* A Job counts a deleted pod against its backoffLimit. */
-static bool of_job(const struct mst_pod *pod)
+/* Returns whether the gang runs below its minimum, for which this finding stands. */
+static bool check_impairment(struct doctor *d, struct subject *s, const struct mst_group *group)
 {
-    for (uint32_t i = 0; i < pod->meta.owners.n; i++)
-        if (mst_str_is(pod->meta.owners.v[i].kind, "Job") &&
-            mst_str_is(pod->meta.owners.v[i].api_version, "batch/v1"))
-            return true;
-    return false;
+    const struct mst_cause *c = &group->impairment;
+    struct mst_arena *arena = &d->out->arena;
+    const uint32_t live = group->gang.in[MST_STATE_LIVE];
+    const struct mst_str advice = mst_group_advice(group, arena);
+    if (c->kind == MST_WHY_NOT_READY)
+        blocker(d, s, "unready-gang", mst_cause_brief(c, arena), advice);
+    else if (c->kind == MST_WHY_RAISED && c->have < c->need)
+        warning(d, s, "min-count", mst_cause_sentence(c, arena), advice);
+    else if (!c->kind || c->kind == MST_WHY_RAISED || group->composite)
+        return false;
+    else
+        blocker(d, s, "broken-gang",
+                group->quorum_bound >= mst_group_minimum(group)
+                    ? mst_cause_sentence(c, arena)
+                    : TEXT(d, "only %u of its %lld required pods %s a node, holding %s", live,
+                           (long long)group->object->u.group.spec.min_count,
+                           live == 1 ? "has" : "have", held_by(d, s->ref.row)),
+                TEXT(d, "%.*s: %s", MST_ARG(advice), explain_command(d, s)));
+    return true;
 }
 
-static void check_members(struct doctor *d, struct subject *s, const struct mst_group_row *g)
+/* Returns whether the group lacks members for a reason that has, or needs, no other finding. */
+static bool check_standing(struct doctor *d, struct subject *s, const struct mst_group *group)
 {
-    struct mst_gang *gang = &s->gang;
-    const uint32_t *n = gang->in, present = mst_gang_present(gang);
-    const bool restarts = mst_restart_of(&d->diagnosis, mst_sym_str(d->cluster->syms, g->ns),
-                                         d->cluster->groups.v[root_of(d, s)->ref.row].name);
-    if (!(present + n[MST_STATE_TERMINATING] + n[MST_STATE_LOST] + mst_gang_finished(gang))) {
-        if (!is_held(d, s))
-            report_empty(d, s, g);
-        return;
-    }
-    mst_gang_credit(&d->gangs, gang, g->created, g->declared_min_count);
-    MST_EACH_TREE_POD (pod, d->cluster, s->ref.row) {
-        const struct mst_pod_row *p = &d->cluster->pods.v[pod]; /* of a snapshot: nominated */
-        gang->held += p->placeholder && (p->assumed || p->nominated != MST_SYM_NONE);
-    }
     const struct mst_hold *hold = mst_hold_of_entity(&d->diagnosis, s->ref);
-    const bool stuck = hold && hold->check && !mst_hold_bound(hold);
-    if (!restarts && !stuck && mst_gang_is_degraded(gang, g->declared_min_count))
-        blocker(d, s, "broken-gang",
-                TEXT(d, "only %u of its %lld required pods %s a node, holding %s",
-                     n[MST_STATE_LIVE], (long long)g->declared_min_count,
-                     n[MST_STATE_LIVE] == 1 ? "has" : "have", held_by(d, s->ref.row)),
-                TEXT(d, "%s so that they restart together, or complete it: %s",
-                     of_job(s->gang.newest)
-                         ? "suspend its job until the pods are gone, and resume it"
-                         : "delete its pods",
-                     explain_command(d, s)));
-    else if (!restarts && !s->unseen && g->all_count > g->scheduled_count &&
-             g->all_count < g->min_count && present < g->min_count &&
-             !d->cluster->groups.v[root_of(d, s)->ref.row].tree.ready)
+    const struct mst_group *root = &d->diagnosis.groups->all.v[group->root];
+    const struct mst_str eviction = mst_cause_sentence(&group->eviction, &d->out->arena);
+    const bool tells_eviction =
+        eviction.n && group == root && !(hold && hold->why == MST_WHY_EVICTED);
+    if (tells_eviction &&
+        (hold || mst_gang_present(&group->gang))) /* Another finding says what it waits for. */
+        report(d, s, (struct mst_finding){ MST_FINDING_INFO, "evicted", .message = eviction });
+    else if (tells_eviction)
+        warning(d, s, "evicted", eviction, MST_STR(MST_ADVICE_EVICTED));
+    if (group->cause.kind == MST_WHY_NO_PODS && !group->composite && !is_held(d, s))
+        report_empty(d, s, mst_name_is_adapted(group->name));
+    if (mst_restart_of(&d->diagnosis, root->ns, root->name))
+        return true;
+    return !is_stuck(d, s) && check_impairment(d, s, group);
+}
+
+static void check_members(struct doctor *d, struct subject *s, const struct mst_group_row *g,
+                          bool explained)
+{
+    const struct mst_gang *gang = &s->gang;
+    const uint32_t *n = gang->in, present = mst_gang_present(gang);
+    const bool stuck = is_stuck(d, s);
+    if (!(present + n[MST_STATE_TERMINATING] + n[MST_STATE_LOST] + mst_gang_finished(gang)))
+        return;
+    if (!explained && !s->unseen && g->all_count > g->scheduled_count &&
+        g->all_count < g->min_count && present < g->min_count &&
+        !d->cluster->groups.v[root_of(d, s)->ref.row].tree.ready)
         check_min_count(d, s, g);
     const struct mst_job_failure *last =
         gang->newest && !stuck ? mst_recent_failure(&d->diagnosis, &gang->newest->meta) : NULL;
@@ -269,9 +292,11 @@ void mst_doctor_check_group(struct doctor *d, struct subject *s)
         check_agreement(d, s, g);
         check_lowered(d, s, g);
     }
+    const struct mst_group *group = mst_group_of_row(&d->diagnosis, s->ref.row);
+    const bool explained = group && check_standing(d, s, group);
     if (!g->composite)
-        check_members(d, s, g);
-    else if (g->tree.child_count < g->min_count)
+        check_members(d, s, g, explained);
+    else if (!explained && g->tree.child_count < g->min_count)
         blocker(d, s, "min-count",
                 TEXT(d, "has only %u of its %lld required child groups", g->tree.child_count,
                      (long long)g->min_count),

@@ -8,9 +8,8 @@
 
 #include "cluster/split.h"
 #include "cluster/tree.h"
-#include "diagnosis/diagnosis.h"
+#include "diagnosis/groups.h"
 #include "inspect/doctor.h"
-#include "inspect/gangs.h"
 
 /* A group or a standalone pod. */
 struct subject {

@@ -109,10 +109,9 @@ void mst_forecast_list_print(const struct mst_forecast_list *list, bool wide, bo
                              struct mst_buf *out)
 {
     struct mst_column columns[] = {
-        { "NAMESPACE", false, 0 }, { "JOB", false, 0 },   { "TEAM", false, 0 },
-        { "GPUS", true, 0 },       { "WAITED", true, 0 }, { "STARTS IN", true, 0 },
-        { "AT", false, 0 },        { "PODS", true, 0 },   { "PRIORITY", true, 0 },
-        { "NOTE", false, 0 },
+        { "NAMESPACE", false, 0 }, { "JOB", false, 0 },  { "TEAM", false, 0 }, { "GPUS", true, 0 },
+        { "TIME", true, 0 },       { "START", true, 0 }, { "AT", false, 0 },   { "PODS", true, 0 },
+        { "PRIORITY", true, 0 },   { "NOTE", false, 0 },
     };
     struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
     if (!list->jobs.n) {

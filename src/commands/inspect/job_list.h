@@ -2,7 +2,8 @@
  * job_list.h - one row for each unfinished job, whether it runs or waits.
  *
  * A job is the outermost owner of its pods, or else their root group, or else a pod. Services and
- * daemons have a row only while they wait or use accelerators.
+ * daemons have a row only while they wait or use accelerators. A group that was evicted whole keeps
+ * its row, since nothing else tells its owner.
  *
  * Owns: the rows and their texts. Borrows the diagnosis.
  */
@@ -10,21 +11,10 @@
 #define MST_JOB_LIST_H
 
 #include "codec/json.h"
-#include "diagnosis/diagnosis.h"
+#include "diagnosis/groups.h"
 #include "inspect/label_query.h"
 #include "inspect/scope.h"
 #include "inspect/start_event.h"
-
-/* The table is sorted in this order. */
-typedef enum {
-    MST_JOB_RUNNING,
-    MST_JOB_ENDING,   /* All its pods terminate. */
-    MST_JOB_STARTING, /* Its pods have nodes, but some containers do not run yet. */
-    MST_JOB_FAILING,
-    MST_JOB_PARTIAL, /* Some pods run, and others wait or are missing. */
-    MST_JOB_WAITING,
-    MST_JOB_SUSPENDED,
-} mst_job_state;
 
 struct mst_job_row {
     struct mst_str ns, job, user;
@@ -42,15 +32,16 @@ struct mst_job_row {
     bool blocked;                     /* A layer before the team queues gives the cause. */
     bool throttled;                   /* see mst_hold_only_throttles */
     bool node_fault;                  /* The state rests on a lost or faulty node or device. */
-    bool broken;                      /* The scheduler has marked its gang so. */
+    bool impaired;                    /* So is a gang of it (groups.h), which gives the cause. */
     bool risk_unknown;                /* It runs, and neither nodes nor answers tell its risk. */
     bool outdated;                    /* The published answers do not cover its present pods. */
-    bool cards_unknown;               /* Then its claims have no size either. */
-    struct mst_ref entity;            /* what starts next; its row may be MST_ROW_NONE */
+    bool cards_unknown;    /* Then, or without their template, its claims have no size. */
+    struct mst_ref entity; /* what starts next; its row may be MST_ROW_NONE */
     struct mst_prospect prospect;
     struct mst_str sentence;    /* the long form of a cause that a trial has found */
     struct mst_str note;        /* on what occasion the job starts, or why it has no time */
     struct mst_str tenant_note; /* With `publishes`: the forecast's note for the job's namespace. */
+    struct mst_cause eviction;  /* as in struct mst_group */
     struct mst_risk risk;
     struct mst_str evicted; /* as in struct mst_situation */
 };
@@ -131,6 +122,8 @@ void mst_job_list_read_events(struct mst_job_list *list);
 void mst_job_list_align_places(struct mst_job_list *list);
 /* For a published start: the job still waits, so a time before `now_s` becomes unknown. */
 void mst_job_row_drop_passed_start(struct mst_job_row *row, int64_t now_s);
+/* Returns what the next function sets `evicted` to. */
+struct mst_str mst_job_row_evicted(struct mst_job_list *list, const struct mst_job_row *row);
 /* Sets `risk` and `evicted` of each row. See mst_risk_facts_of for the cost. */
 void mst_job_list_add_risks(struct mst_job_list *list);
 /* Returns the object whose Events describe a waiting pod: its workload, its PodGroup or itself. */
@@ -144,7 +137,8 @@ void mst_job_row_explain(struct mst_job_list *list, const struct mst_job_row *ro
 
 /* ---- job_list_print.c ---- */
 
-const char *mst_job_state_name(mst_job_state state);
+/* Returns the cell CAUSE. */
+struct mst_str mst_job_row_cause(const struct mst_job_row *row, struct mst_arena *arena);
 /* Returns the least certain basis of a start. */
 mst_basis mst_job_list_basis(const struct mst_job_list *list);
 /* Returns the size of the whole job, in units of MST_CARD. */

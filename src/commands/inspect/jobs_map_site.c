@@ -20,10 +20,12 @@ static struct mst_risk_facts risk_for_tenant(const struct mst_published_job *job
 {
     MST_AUTO(mst_arena) arena = { 0 };
     struct mst_risk_facts risk = job->risk;
-    const struct mst_str teammate = risk.hazards.teammate;
-    if (teammate.n && !mst_map_has(names, mst_arena_printf(&arena, "%.*s %.*s", MST_ARG(job->ns),
-                                                           MST_ARG(teammate))))
-        risk.hazards.teammate = MST_STR(STRANGER);
+    struct mst_str *const teammates[] = { &risk.hazards.teammate, &risk.hazards.heir };
+    for (size_t i = 0; i < MST_COUNT(teammates); i++)
+        if (teammates[i]->n &&
+            !mst_map_has(names, mst_arena_printf(&arena, "%.*s %.*s", MST_ARG(job->ns),
+                                                 MST_ARG(*teammates[i]))))
+            *teammates[i] = MST_STR(STRANGER);
     if (risk.eviction.for_job.n && !mst_str_eq(risk.eviction.for_ns, job->ns)) {
         risk.eviction.for_job = MST_STR(STRANGER);
         risk.eviction.for_ns = MST_STR_NONE;

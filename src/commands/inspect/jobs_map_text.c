@@ -43,7 +43,7 @@ static void add_row(struct printer *p, struct mst_published_job job)
 
 static void print_omitted(struct printer *p)
 {
-    uint32_t counts[MST_JOB_SUSPENDED + 1] = { 0 };
+    uint32_t counts[MST_JOB_EVICTED + 1] = { 0 };
     const char *joint = ": ";
     if (p->list.rows.n == p->map->jobs.n)
         return;
@@ -51,7 +51,7 @@ static void print_omitted(struct printer *p)
         counts[p->map->jobs.v[i].state]++;
     mst_buf_printf(p->out, "There is no room for %u of the %u jobs",
                    p->map->jobs.n - p->list.rows.n, p->map->jobs.n);
-    for (mst_job_state state = MST_JOB_RUNNING; state <= MST_JOB_SUSPENDED; state++) {
+    for (mst_job_state state = MST_JOB_RUNNING; state <= MST_JOB_EVICTED; state++) {
         if (!counts[state])
             continue;
         mst_buf_printf(p->out, "%s%u %s", joint, counts[state], mst_job_state_name(state));

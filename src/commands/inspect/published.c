@@ -82,6 +82,7 @@ static void put_hazards(struct mst_json_writer *w, const struct mst_hazards *h)
     put_flag(w, "untilExpiry", h->exposure.until_expiry);
     mst_jw_put_nonempty(w, "exposedPod", h->pod);
     mst_jw_put_nonempty(w, "teammate", h->teammate);
+    mst_jw_put_nonempty(w, "heir", h->heir);
     put_number(w, "teammates", h->exposure.teammates.count);
     mst_jw_put_nonempty(w, "outrankedBy", mst_str_of(OUTRANKERS[h->outranking.by]));
     put_number(w, "priority", h->outranking.priority);
@@ -126,6 +127,7 @@ static void put_row(struct mst_json_writer *w, const struct mst_published_row *r
     mst_jw_put_nonempty(w, "ownCause", row->cause);
     mst_jw_put_nonempty(w, "ownNote", row->note);
     mst_jw_put_nonempty(w, "lastEviction", row->evicted);
+    put_number(w, "preempted", row->preempted_s);
 }
 
 void mst_published_job_write(const struct mst_published_job *job, bool with_row,
@@ -136,7 +138,9 @@ void mst_published_job_write(const struct mst_published_job *job, bool with_row,
     mst_jw_put_str(w, "job", job->job);
     mst_jw_put_str(w, "owner", job->owner);
     mst_jw_put_str(w, "pods", job->pods);
-    mst_jw_put_text(w, "state", mst_job_state_name(job->state));
+    const bool gone = job->state == MST_JOB_EVICTED; /* Earlier releases refuse that name. */
+    mst_jw_put_text(w, "state", mst_job_state_name(gone ? MST_JOB_ENDING : job->state));
+    put_flag(w, "gone", gone);
     put_flag(w, "nodeFault", job->node_fault);
     if (with_row || job->node_fault) {
         put_number(w, "running", job->running);
@@ -331,6 +335,8 @@ static mst_strs names(struct reader *r, const char *key)
 static mst_job_state state_of(struct reader *r)
 {
     const struct mst_str name = text(r, "state");
+    if (flag(r, "gone"))
+        return MST_JOB_EVICTED;
     for (mst_job_state state = MST_JOB_RUNNING; state <= MST_JOB_SUSPENDED; state++)
         if (mst_str_is(name, mst_job_state_name(state)))
             return state;
@@ -369,6 +375,7 @@ static struct mst_hazards read_hazards(struct reader *r)
     h.exposure.until_expiry = flag(r, "untilExpiry");
     h.pod = text(r, "exposedPod");
     h.teammate = text(r, "teammate");
+    h.heir = text(r, "heir");
     h.exposure.teammates.count = count(r, "teammates");
     h.outranking.by = (mst_outranked)CHOICE(r, "outrankedBy", OUTRANKERS);
     h.outranking.priority = (int32_t)number_between(r, "priority", INT32_MIN, INT32_MAX);
@@ -439,6 +446,7 @@ static void read_row(struct reader *r, struct mst_published_row *row)
     row->cause = text(r, "ownCause");
     row->note = text(r, "ownNote");
     row->evicted = text(r, "lastEviction");
+    row->preempted_s = number(r, "preempted", SECONDS_MAX);
 }
 
 /* Reads what stands beside the namespaces. If the result is usable, `namespaces` is an object. */

@@ -39,6 +39,7 @@ struct mst_published_row {
     mst_strs nodes;
     struct mst_str cause, note; /* Each is set only if the job's own field lacks it. */
     struct mst_str evicted;
+    int64_t preempted_s; /* see `eviction` */
 };
 
 struct mst_published_job {

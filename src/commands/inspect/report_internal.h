@@ -6,7 +6,7 @@
 
 #include "adapters/listing.h"
 #include "backlog/holdings.h"
-#include "inspect/gangs.h"
+#include "diagnosis/gangs.h"
 #include "inspect/report.h"
 #include "view/forest.h"
 #include "view/table.h"

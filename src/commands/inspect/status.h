@@ -1,17 +1,13 @@
 /*
  * status.h - how PodGroups and lone pods stand: what the objects say, nothing attempted.
  *
- * Owns:       one entry per group. Borrows scenario and symbols.
- * Invariants: groups are sorted by namespace and name; a pod is counted in its group and its
- *             ancestors, or as a lone one; finished pods count only for a native group.
+ * Owns: what it adds to the groups of the diagnosis. Borrows scenario and symbols.
  */
 #ifndef MST_STATUS_H
 #define MST_STATUS_H
 
-#include "api/availability.h"
-#include "diagnosis/diagnosis.h"
+#include "diagnosis/groups.h"
 #include "inspect/forecast_list.h"
-#include "inspect/gangs.h"
 #include "inspect/scope.h"
 #include "sim/apiserver.h"
 #include "view/forest.h"
@@ -19,30 +15,14 @@
 #include "view/queue_print.h"
 #include "view/table.h"
 
+/* What status adds to a group. */
 struct mst_group_status {
-    const struct mst_object *object; /* NULL: pods or groups name it, but it is not there */
-    struct mst_str ns, name;
-    bool composite;
-    bool selected;        /* The job of the scope has pods in this group or below. */
-    bool yielded;         /* a pod that names it belongs to an adapted gang instead */
-    bool lacks_role;      /* as in struct mst_listed_group */
-    int64_t gang_min;     /* See mst_gang_jobs_min. */
-    struct mst_gang gang; /* its pods, at any depth */
-    uint32_t children;
-    /* What counts towards its minimum: pods, or child groups that reach their own. */
-    uint32_t quorum_present, quorum_bound;
-    MST_VEC(mst_sym) nodes;       /* of its live members, each once, by name */
-    const struct mst_pod *waiter; /* its first member without a node */
-    const char *health;           /* of a gang that has started, else NULL */
-    struct mst_str health_message;
-    struct mst_str expected_start; /* RFC 3339; absent without a forecast */
-    const char *state;
-    mst_style style;
-    struct mst_str message;
-    struct mst_str node_reasons;    /* the message of a member that every node rejected */
-    struct mst_str hold, notes;     /* as in struct mst_adapted_root */
-    const struct mst_hold *blocker; /* the first layer before placement that blocks it, or NULL */
-
+    const struct mst_group *group;
+    bool shown;
+    int64_t gang_min;                   /* See mst_gang_jobs_min. */
+    MST_VEC(mst_sym) nodes;             /* of its live members, each once, by name */
+    struct mst_str expected_start;      /* RFC 3339; absent without a forecast */
+    struct mst_str node_reasons;        /* the message of a member that every node rejected */
     MST_VEC(uint32_t) accelerator_rows; /* Live members use accelerators on these nodes. */
     struct mst_extent extent;
 };
@@ -70,8 +50,9 @@ struct mst_status_list {
     struct mst_syms *syms;
     const struct mst_scenario *scenario;
     struct mst_arena arena;
-    struct mst_apis apis;
-    MST_VEC(struct mst_group_status) groups;
+    const struct mst_groups *census;
+    struct mst_group_status *all;               /* by index of the census */
+    MST_LIST(struct mst_group_status *) groups; /* those of the scope, by namespace and name */
     MST_VEC(struct mst_queue_status) queues;
     struct mst_queues_view teams;             /* only with a run */
     MST_VEC(const struct mst_hold *) blocked; /* jobs, except those that only have gates */
@@ -79,7 +60,6 @@ struct mst_status_list {
     struct mst_forecast_list forecast;        /* only if the diagnosis forecasts */
     struct mst_diagnosis *diagnosis;
     struct mst_status_source *source;  /* what the list has made for itself, or NULL */
-    const struct mst_forest_row *rows; /* the groups in tree order */
     MST_VEC(struct mst_lone_job) lone; /* It leaves out those of `blocked`. */
     uint32_t lone_unschedulable, lone_gated, lone_untried; /* pods without group and node */
     uint32_t pending;                                      /* pods, those of groups included */

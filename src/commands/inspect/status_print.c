@@ -10,7 +10,7 @@
 
 enum { PODS_PER_QUEUE = 10 };
 
-static const char *policy_of(const struct mst_group_status *group)
+static const char *policy_of(const struct mst_group *group)
 {
     if (!group->object)
         return "";
@@ -23,7 +23,7 @@ static const char *policy_of(const struct mst_group_status *group)
     return "";
 }
 
-static int64_t age_of(const struct mst_group_status *group, int64_t now_s)
+static int64_t age_of(const struct mst_group *group, int64_t now_s)
 {
     const struct mst_time *created = &group->object->u.meta.created;
     return created->set ? now_s - created->unix_s : 0;
@@ -31,7 +31,7 @@ static int64_t age_of(const struct mst_group_status *group, int64_t now_s)
 
 /* ---- the table ---- */
 
-static void add_age(struct mst_table *table, const struct mst_group_status *group, int64_t now_s)
+static void add_age(struct mst_table *table, const struct mst_group *group, int64_t now_s)
 {
     MST_AUTO(mst_buf) age = { 0 };
     if (group->object)
@@ -64,9 +64,10 @@ static void add_extent(const struct mst_syms *syms, const struct mst_extent *e,
               table);
 }
 
-static void add_wide(struct mst_status_list *list, const struct mst_group_status *group,
+static void add_wide(struct mst_status_list *list, const struct mst_group_status *status,
                      struct mst_table *table)
 {
+    const struct mst_group *group = status->group;
     const struct mst_group_spec *spec = group->object ? &group->object->u.group.spec : NULL;
     MST_AUTO(mst_buf) from = { 0 };
     if (spec && spec->priority.set)
@@ -78,17 +79,48 @@ static void add_wide(struct mst_status_list *list, const struct mst_group_status
         mst_buf_printf(&from, "%.*s/%.*s", MST_ARG(spec->workload_name),
                        MST_ARG(spec->workload_template));
     mst_table_add(table, MST_STYLE_PLAIN, mst_buf_span(&from));
-    add_names(list->syms, group->nodes.v, group->nodes.n, MST_STYLE_PLAIN, table);
+    add_names(list->syms, status->nodes.v, status->nodes.n, MST_STYLE_PLAIN, table);
     if (list->levels)
-        add_extent(list->syms, &group->extent, table);
+        add_extent(list->syms, &status->extent, table);
+}
+
+/* A scheduler's message may wrap another, and may leave it to a pod's to name a resource. */
+static struct mst_str core_of(struct mst_str message, struct mst_str node_reasons)
+{
+    const struct mst_str core = mst_report_short(message);
+    const bool only_counts = mst_str_has_prefix(core, "minCount (") ||
+                             mst_str_has_prefix(core, "scheduling policy's minimum");
+    return only_counts && node_reasons.n ? mst_report_short(node_reasons) : core;
+}
+
+/* The phase begins the cause, where it says more than the state and the cause do. */
+static struct mst_str cause_cell(struct mst_status_list *list,
+                                 const struct mst_group_status *status, bool wide)
+{
+    const struct mst_group *group = status->group;
+    struct mst_arena *arena = &list->arena;
+    const char *phase = mst_group_phase_name(group->phase);
+    struct mst_str text = mst_cause_sentence(&group->cause, arena);
+    if (group->cause.kind == MST_WHY_REPORTED && !wide)
+        text = core_of(text, status->node_reasons);
+    if (group->eviction.kind && group->eviction.kind == group->cause.kind)
+        return wide ? text : mst_cause_brief(&group->eviction, arena);
+    if (group->eviction.kind)
+        text = mst_arena_printf(arena, "%s%s%.*s", mst_cause_brief(&group->eviction, arena).p,
+                                text.n ? "; " : "", MST_ARG(text));
+    if (group->phase == MST_PHASE_SCHEDULED || group->phase == MST_PHASE_PENDING ||
+        strcmp(phase, mst_job_state_name(group->state)) == 0)
+        return text;
+    return mst_arena_printf(arena, "%s%s%.*s", phase, text.n ? ": " : "", MST_ARG(text));
 }
 
 static void add_group(struct mst_status_list *list, const struct mst_forest_row *row, int64_t now_s,
                       bool wide, struct mst_table *table)
 {
-    const struct mst_group_status *group = &list->groups.v[row->item];
+    const struct mst_group_status *status = &list->all[row->item];
+    const struct mst_group *group = status->group;
     const bool gang = group->object && group->object->u.group.spec.policy == MST_POLICY_GANG;
-    const int64_t min = gang ? group->object->u.group.spec.min_count : group->gang_min;
+    const int64_t min = gang ? group->object->u.group.spec.min_count : status->gang_min;
     const struct mst_str name =
         mst_group_cell(list->scenario, group->composite, group->ns, group->name, &list->arena);
     mst_table_add(table, MST_STYLE_PLAIN, group->ns);
@@ -102,16 +134,13 @@ static void add_group(struct mst_status_list *list, const struct mst_forest_row 
     mst_table_addf(table, MST_STYLE_PLAIN, "%u", group->gang.in[MST_STATE_LIVE]);
     mst_table_addf(table, MST_STYLE_PLAIN, "%u", group->gang.running);
     mst_table_addf(table, MST_STYLE_PLAIN, "%u", mst_gang_pending(&group->gang));
-    mst_table_add(table, group->style, mst_str_of(group->state));
+    mst_table_add(table, mst_job_state_style(group->state),
+                  mst_str_of(mst_job_state_name(group->state)));
     add_age(table, group, now_s);
     if (wide)
-        add_wide(list, group, table);
-    struct mst_str cause = mst_report_short(group->message);
-    if (group->node_reasons.n && (mst_str_has_prefix(cause, "minCount (") ||
-                                  mst_str_has_prefix(cause, "scheduling policy's minimum")))
-        cause = mst_report_short(group->node_reasons);
+        add_wide(list, status, table);
     mst_table_add(table, MST_STYLE_PLAIN,
-                  mst_job_words(list->scenario, group->ns, wide ? group->message : cause,
+                  mst_job_words(list->scenario, group->ns, cause_cell(list, status, wide),
                                 &list->arena));
 }
 
@@ -119,10 +148,10 @@ static void print_groups(struct mst_status_list *list, int64_t now_s, bool wide,
                          struct mst_buf *out)
 {
     static const struct mst_column narrow[] = {
-        { "NAMESPACE", false, 0 }, { "NAME", false, 0 },     { "POLICY", false, 0 },
-        { "MIN", true, 0 },        { "MEMBERS", true, 0 },   { "BOUND", true, 0 },
-        { "RUNNING", true, 0 },    { "PENDING", true, 0 },   { "STATE", false, 0 },
-        { "AGE", true, 0 },        { "MESSAGE", false, 80 },
+        { "NAMESPACE", false, 0 }, { "NAME", false, 0 },   { "POLICY", false, 0 },
+        { "MIN", true, 0 },        { "MEMBERS", true, 0 }, { "BOUND", true, 0 },
+        { "RUNNING", true, 0 },    { "PENDING", true, 0 }, { "STATE", false, 0 },
+        { "AGE", true, 0 },        { "CAUSE", false, 80 },
     };
     struct mst_column all[] = {
         { "NAMESPACE", false, 0 }, { "NAME", false, 0 },    { "POLICY", false, 0 },
@@ -130,16 +159,17 @@ static void print_groups(struct mst_status_list *list, int64_t now_s, bool wide,
         { "RUNNING", true, 0 },    { "PENDING", true, 0 },  { "STATE", false, 0 },
         { "AGE", true, 0 },        { "PRIORITY", true, 0 }, { "WORKLOAD", false, 0 },
         { "NODES", false, 0 },     { "DOMAINS", false, 0 }, { "MODELS", false, 0 },
-        { "MESSAGE", false, 0 },
+        { "CAUSE", false, 0 },
     };
     struct mst_table table = { .columns = wide ? all : narrow,
                                .column_count = wide ? MST_COUNT(all) : MST_COUNT(narrow) };
-    if (wide && !list->levels) { /* MESSAGE takes the place of DOMAINS and MODELS. */
+    if (wide && !list->levels) { /* CAUSE takes the place of DOMAINS and MODELS. */
         table.column_count -= 2;
         all[table.column_count - 1] = all[MST_COUNT(all) - 1];
     }
-    for (uint32_t i = 0; i < list->groups.n; i++)
-        add_group(list, &list->rows[i], now_s, wide, &table);
+    for (uint32_t i = 0; i < list->census->all.n; i++)
+        if (list->all[list->census->rows[i].item].shown)
+            add_group(list, &list->census->rows[i], now_s, wide, &table);
     uint32_t held = 0; /* An adapted gang has no group while it has no pod. */
     MST_EACH_ITEM (hold, list->blocked)
         held += mst_restart_of(list->diagnosis, (*hold)->ns, (*hold)->group) != NULL;
@@ -277,7 +307,7 @@ void mst_status_print(struct mst_status_list *list, int64_t now_s, bool wide, bo
 {
     print_groups(list, now_s, wide, colours, out);
     for (uint32_t i = 0, n = 0; i < list->groups.n && wide; i++) {
-        const struct mst_group_status *group = &list->groups.v[i];
+        const struct mst_group *group = list->groups.v[i]->group;
         if (group->notes.n && mst_gang_present(&group->gang))
             mst_job_words_add(list->scenario, group->ns,
                               mst_arena_printf(&list->arena, "%s%.*s/%.*s: %.*s\n", n++ ? "" : "\n",
@@ -326,9 +356,27 @@ static void spec_json(const struct mst_pod_group *group, struct mst_json_writer 
     mst_jw_put_nonempty(w, "template", spec->workload_template);
 }
 
-static void group_json(struct mst_status_list *list, const struct mst_group_status *group,
+/* Programs compare these two messages, which speak of the group as `name` has it. */
+static struct mst_str message_of(const struct mst_group *group, struct mst_arena *arena)
+{
+    if (group->cause.kind == MST_WHY_MISSING_GROUP && !group->object)
+        return mst_arena_printf(arena, "there is no %sPodGroup of this name",
+                                group->composite ? "Composite" : "");
+    if (group->cause.kind != MST_WHY_TOO_FEW)
+        return mst_cause_sentence(&group->cause, arena);
+    return mst_gang_with_absent(&group->gang,
+                                mst_arena_printf(arena, "%u of at least %lld %s",
+                                                 group->quorum_present,
+                                                 (long long)mst_group_minimum(group),
+                                                 group->composite ? "child groups are complete"
+                                                                  : "members are there"),
+                                arena);
+}
+
+static void group_json(struct mst_status_list *list, const struct mst_group_status *status,
                        int64_t now_s, struct mst_json_writer *w)
 {
+    const struct mst_group *group = status->group;
     mst_jw_object_begin(w);
     mst_jw_put_nonempty(w, "namespace", group->ns);
     mst_jw_put_nonempty(w, "name", group->name);
@@ -337,11 +385,14 @@ static void group_json(struct mst_status_list *list, const struct mst_group_stat
                                    group->composite ? MST_KIND_COMPOSITE_POD_GROUP
                                                     : MST_KIND_POD_GROUP,
                                    group->ns, group->name));
-    mst_jw_put_nonempty(w, "state", mst_str_of(group->state));
-    mst_jw_put_nonempty(w, "message", group->message);
+    mst_jw_put_nonempty(w, "state", mst_str_of(mst_group_phase_name(group->phase)));
+    mst_jw_put_text(w, "jobState", mst_job_state_name(group->state));
+    mst_jw_put_nonempty(w, "message", message_of(group, &list->arena));
+    if (group->eviction.kind)
+        mst_jw_put_str(w, "evicted", mst_cause_occasion(&group->eviction, &list->arena));
     if (group->blocker)
         mst_jw_put_nonempty(w, "layer", mst_str_of(mst_layer_name(group->blocker->layer)));
-    mst_jw_put_nonempty(w, "expectedStart", group->expected_start);
+    mst_jw_put_nonempty(w, "expectedStart", status->expected_start);
     if (group->health) {
         mst_jw_put_nonempty(w, "health", mst_str_of(group->health));
         mst_jw_put_nonempty(w, "healthMessage", group->health_message);
@@ -364,10 +415,10 @@ static void group_json(struct mst_status_list *list, const struct mst_group_stat
     mst_jw_put_int(w, "terminating", group->gang.in[MST_STATE_TERMINATING]);
     mst_jw_put_int(w, "lost", group->gang.in[MST_STATE_LOST]);
     mst_jw_put_array(w, "nodes");
-    for (uint32_t i = 0; i < group->nodes.n; i++)
-        mst_jw_str(w, mst_sym_str(list->syms, group->nodes.v[i]));
+    for (uint32_t i = 0; i < status->nodes.n; i++)
+        mst_jw_str(w, mst_sym_str(list->syms, status->nodes.v[i]));
     mst_jw_array_end(w);
-    mst_extent_json(&group->extent, list->syms, w);
+    mst_extent_json(&status->extent, list->syms, w);
     mst_jw_object_end(w);
 }
 
@@ -377,8 +428,8 @@ static void groups_json(struct mst_status_list *list, bool composite, int64_t no
     mst_jw_key(w, composite ? "compositeGroups" : "groups");
     mst_jw_array_begin(w);
     for (uint32_t i = 0; i < list->groups.n; i++)
-        if (list->groups.v[i].composite == composite)
-            group_json(list, &list->groups.v[i], now_s, w);
+        if (list->groups.v[i]->group->composite == composite)
+            group_json(list, list->groups.v[i], now_s, w);
     mst_jw_array_end(w);
 }
 

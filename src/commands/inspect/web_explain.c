@@ -189,6 +189,15 @@ void mst_web_explanation_json(struct mst_diagnosis *d, struct mst_web_subject su
         mst_diagnosis_renew_trials(d);
         mst_diagnosis_find_deciding(d, subject.entity, &arena, &e);
     }
+    /* Between two forecasts, the line of waiting jobs is unknown, and a remedy would ignore it. */
+    const bool awaits_forecast = !d->options.forecasts && !d->options.simulation && !e.never_fits &&
+                                 e.situation.pending && mst_why_is_room(e.why.kind);
+    if (awaits_forecast) {
+        e.fixes.n = 0;
+        e.situation.advice = MST_STR_NONE;
+        e.situation.start.text = MST_STR("not known yet: the job awaits the next forecast, which "
+                                         "will give its place, its start and the remedies");
+    }
     const struct cause cause =
         cause_of(&e, subject.hold ? subject.hold : mst_hold_of_entity(d, subject.entity));
     mst_job_explanation_print(&e, &(struct mst_job_printing){ .scenario = scenario }, &text);
@@ -196,6 +205,8 @@ void mst_web_explanation_json(struct mst_diagnosis *d, struct mst_web_subject su
     mst_jw_put_str(w, "text", mst_buf_span(&text));
     if (d->lists_many && e.situation.pending)
         mst_jw_put_bool(w, "brief", true);
+    if (awaits_forecast)
+        mst_jw_put_bool(w, "awaitsForecast", true);
     mst_jw_key(w, "cause");
     write_cause(d, &cause, w);
     nearest_json(&e, w);

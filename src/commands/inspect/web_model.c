@@ -212,7 +212,7 @@ static void annotations_json(struct mst_status_list *list, const struct mst_obje
 static void labels_json(struct mst_status_list *list, struct mst_json_writer *w)
 {
     mst_jw_put_object(w, "labels");
-    MST_EACH_ITEM (group, list->groups) {
+    MST_EACH_ITEM (group, list->census->all) {
         const struct mst_str kind = mst_str_of(group->composite ? "CompositePodGroup" : "PodGroup");
         const struct mst_str label =
             mst_job_group_label(list->scenario, group->composite, group->ns, group->name);
@@ -235,7 +235,7 @@ static void status_json(const struct mst_web_model *m, struct mst_diagnosis *dia
     mst_jw_raw(w, mst_buf_span(&json));
     mst_jw_put_object(w, "annotations");
     for (uint32_t i = 0; i < list.groups.n; i++)
-        annotations_json(&list, list.groups.v[i].object, w);
+        annotations_json(&list, list.groups.v[i]->group->object, w);
     mst_jw_object_end(w);
     labels_json(&list, w);
     mst_status_done(&list);

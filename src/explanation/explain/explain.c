@@ -7,7 +7,6 @@
 #include "backlog/suitability.h"
 #include "context/context.h"
 #include "explain/explain_internal.h"
-#include "health/health.h"
 #include "health/successes.h"
 #include "remedy/advise.h"
 #include "remedy/catalog.h"
@@ -321,23 +320,10 @@ static void begin(struct mst_trial *t, struct mst_explanation *out)
     out->queued = t->member_count;
 }
 
-/* Of an entity without queued pods. Members that are gone altogether may have succeeded. */
-static struct mst_str settled_text(const struct mst_trial *t, const struct mst_explanation *out)
+/* Of an entity without queued pods. diagnosis/groups.h tells whether such a gang is well. */
+static struct mst_str settled_text(const struct mst_explanation *out)
 {
-    const struct mst_cluster *c = t->placer.cluster;
-    const uint32_t row = t->entity.row;
-    const struct mst_str plain = out->scheduled ? MST_STR("scheduled") : MST_STR("has no pods");
-    if (!mst_ref_is_group(t->entity) || mst_tree_satisfied(c, row, NULL, NULL))
-        return plain;
-    if (out->succeeded && out->scheduled + out->succeeded >= out->min_count)
-        return plain;
-    const struct mst_member_census census = mst_members_census(c, row);
-    const uint32_t terminating = census.in[MST_STATE_TERMINATING], lost = census.in[MST_STATE_LOST];
-    if (!terminating && !lost && mst_health_of(t->engine, row) != MST_HEALTH_BROKEN)
-        return plain;
-    return mst_with_absent(mst_arena_printf(t->arena, "below its minimum with %u live",
-                                            census.in[MST_STATE_LIVE]),
-                           terminating, lost, t->arena);
+    return out->scheduled ? MST_STR("scheduled") : MST_STR("has no pods");
 }
 
 static struct mst_str state_text(const struct mst_trial *t, const struct mst_explanation *out,
@@ -345,7 +331,7 @@ static struct mst_str state_text(const struct mst_trial *t, const struct mst_exp
 {
     struct mst_queue *queue = mst_engine_queue(t->engine);
     if (!t->member_count)
-        return settled_text(t, out);
+        return settled_text(out);
     uint32_t pod = t->members[0].pod;
     for (uint32_t i = 0; i < t->member_count; i++) {
         struct mst_str held = mst_queue_gate_text(queue, t->members[i].pod, t->arena);
@@ -425,6 +411,7 @@ static bool awaits_volume(const struct mst_trial *t, struct mst_explanation *out
     if (!text.n)
         return false;
     out->cause = text;
+    out->why.kind = MST_WHY_NEW_VOLUME;
     out->short_cause = MST_STR(MST_CAUSE_NEW_VOLUME);
     return true;
 }
@@ -477,7 +464,8 @@ static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_expla
     if (whole.member_count && !out->feasible && !out->notes.n)
         out->notes =
             mst_partial_start(t.engine, whole.members[whole.member_count - 1].pod, t.arena);
-    out->state = state_text(&whole, out, now_ns);
+    if (out->why.kind != MST_WHY_MISSING_GROUP) /* The queue has only kube-scheduler's words. */
+        out->state = state_text(&whole, out, now_ns);
     if (!out->cause.n && !out->feasible && !team.verdict.stop)
         note_predecessors(&whole, out);
     if (!out->cause.n)
@@ -514,7 +502,7 @@ static void explain_aside(struct mst_trial t, const struct mst_aside *aside,
         t.member_count = popped.pod_count;
     begin(&t, out);
     const bool waits = out->scheduled < out->members;
-    out->state = out->cause = waits ? mst_aside_text(aside, t.arena) : settled_text(&t, out);
+    out->state = out->cause = waits ? mst_aside_text(aside, t.arena) : settled_text(out);
     out->short_cause = waits ? MST_STR(MST_CAUSE_SET_ASIDE) : out->state;
 }
 

@@ -14,6 +14,7 @@
 #include "explain/situation.h"
 #include "placement/search_outcome.h"
 #include "provision/request_index.h"
+#include "remedy/cause.h"
 #include "remedy/remedy.h"
 #include "share/report.h"
 
@@ -123,6 +124,7 @@ struct mst_explanation {
     bool never_fits;      /* An attempt would fail even if the job's nodes were empty. */
     mst_blame blame;      /* of `cause` */
     struct mst_str state; /* "scheduled", "waiting for ...", "unschedulable", "in backoff for 3s" */
+    struct mst_cause why; /* the first that `cause` names */
     struct mst_str cause, short_cause; /* one sentence, and a few words; `state` if none is known */
     struct mst_str message;            /* what the condition says or would say */
     struct mst_str notes;              /* what an adapter does not honour */
@@ -150,6 +152,9 @@ struct mst_explanation {
     struct mst_situation situation; /* from diagnosis/diagnosis.h, or if its team queue stops it */
 };
 
+/* Replaces the cause, its words and the state. */
+void mst_explanation_set_cause(struct mst_explanation *e, struct mst_cause why,
+                               struct mst_arena *arena);
 /* Moves the advice among the remedies if it is an alternative to them, and no step before them. */
 void mst_explain_merge_advice(struct mst_explanation *e, struct mst_arena *arena);
 

@@ -9,7 +9,13 @@
 #include "remedy/advise.h"
 #include "remedy/catalog.h"
 
-#define BY_EXTENDER "rejected by an extender"
+void mst_explanation_set_cause(struct mst_explanation *e, struct mst_cause why,
+                               struct mst_arena *arena)
+{
+    e->why = why;
+    e->state = e->cause = mst_cause_sentence(&why, arena);
+    e->short_cause = mst_cause_brief(&why, arena);
+}
 
 /* Devices that match come closer than those of the right class, and those closer than none. */
 static int closeness(const struct mst_device_finding *f)
@@ -41,21 +47,27 @@ static void find_remedies(const struct mst_trial *t, struct mst_preview *preview
     out->fix_steps = advice.steps;
     out->cause = advice.cause;
     out->short_cause = advice.short_cause;
-    if (mst_str_is(out->short_cause, MST_CAUSE_STAGES)) /* the note only guesses at it */
+    out->why = advice.why;
+    if (out->why.kind == MST_WHY_MISSING_GROUP)
+        out->state = out->cause;
+    if (out->why.kind == MST_WHY_STAGES) /* the note only guesses at it */
         out->notes = MST_STR_NONE;
 }
 
 /* Objects are missing that nothing here can stand in for, so no trial is possible. */
-static struct mst_fix structural_fix(const struct mst_trial *t)
+static struct mst_fix structural_fix(const struct mst_trial *t, struct mst_cause *ret_why)
 {
     const struct mst_group_row *g = &t->placer.cluster->groups.v[t->entity.row];
     struct mst_fix fix = { .kind = MST_FIX_TREE };
     const struct mst_str hold =
         g->hold.n ? g->hold : mst_group_unavailable(t->placer.cluster, t->entity.row, t->arena);
-    if (hold.n)
+    if (hold.n) {
+        *ret_why = (struct mst_cause){ .kind = g->hold.n ? MST_WHY_HELD : MST_WHY_UNREADABLE,
+                                       .detail = hold };
         fix.text = mst_arena_printf(t->arena, "resolve what holds the group: %s", hold.p);
-    else if (g->known || g->composite)
-        fix = mst_explain_tree_fix(t);
+    } else if (g->known || g->composite) {
+        fix = mst_explain_tree_fix(t, ret_why);
+    }
     const int64_t missing =
         g->declared_min_count - g->all_count - mst_successes_count(t->engine, t->entity.row);
     const uint32_t queued = mst_group_is_hidden(t->placer.cluster, t->entity.row)
@@ -72,6 +84,11 @@ static struct mst_fix structural_fix(const struct mst_trial *t)
             job.n ? mst_arena_printf(t->arena, "resolve what keeps %s from creating", job.p)
                   : MST_STR("create");
         const struct mst_group_row shown = mst_shown_row(c, t->entity.row);
+        if (!g->adapted)
+            *ret_why = (struct mst_cause){ .kind = MST_WHY_TOO_FEW,
+                                           .object = shown.name,
+                                           .have = shown.all_count,
+                                           .need = shown.declared_min_count };
         const struct mst_str lack =
             g->masters && shown.split
                 ? MST_STR(MST_LACKS_MASTER)
@@ -100,18 +117,23 @@ void mst_explain_fixes(const struct mst_trial *t, struct mst_preview *preview,
     struct mst_ref subject = of_group.entity;
     out->fixes.v = MST_NEW_N(t->arena, struct mst_fix, MST_FIXES_MAX);
     if (mst_ref_is_group(subject)) {
-        out->fixes.v[0] = structural_fix(&of_group);
+        struct mst_cause why = {};
+        out->fixes.v[0] = structural_fix(&of_group, &why);
+        if (why.kind && out->queued)
+            mst_explanation_set_cause(out, why, t->arena);
         out->fixes.n = out->fixes.v[0].text.n > 0;
         subject = mst_group_ref(c, mst_group_root(c, subject.row));
     }
     for (uint32_t i = 0; i < t->member_count && !out->feasible; i++)
         if (t->members[i].state == MST_MEMBER_REJECTED && t->members[i].pick.by_extender) {
-            out->cause = out->short_cause = MST_STR(BY_EXTENDER);
+            out->why.kind = MST_WHY_EXTENDER;
+            out->cause = out->short_cause = MST_STR("rejected by an extender");
             return;
         }
     const mst_kinds lacking = mst_members_lack(t->placer.fw, t->members, t->member_count);
     if (lacking && !out->feasible) { /* no edit of the pods or nodes helps */
         out->cause = mst_apis_reason(&c->apis, lacking, t->arena);
+        out->why = (struct mst_cause){ .kind = MST_WHY_UNREADABLE, .detail = out->cause };
         out->short_cause = MST_STR("unavailable API");
         return;
     }
@@ -160,14 +182,14 @@ void mst_explain_unremedied(struct mst_explanation *e)
     else if (e->feasible)
         s->advice = MST_STR("unknown: nothing in the input holds it back; if it stays pending, "
                             "check that its scheduler runs, and read its log");
-    else if (mst_str_is(e->short_cause, MST_CAUSE_CONTROL_PLANE))
+    else if (e->why.kind == MST_WHY_CONTROL_PLANE)
         s->advice = MST_STR("add a worker node, or remove or tolerate that taint (not verified)");
-    else if (mst_str_is(e->short_cause, MST_CAUSE_OTHER_POOLS))
+    else if (e->why.kind == MST_WHY_OTHER_POOLS)
         s->advice = MST_STR("have an administrator add one of those values, in full, to the "
                             "queue's pools (not verified)");
-    else if (mst_str_is(e->short_cause, MST_CAUSE_BAD_SELECTOR))
+    else if (e->why.kind == MST_WHY_BAD_SELECTOR)
         s->advice = MST_STR("correct that selector, and recreate the claim (not verified)");
-    else if (mst_str_is(e->short_cause, BY_EXTENDER))
+    else if (e->why.kind == MST_WHY_EXTENDER)
         s->advice = MST_STR("unknown: muster cannot try changes against an extender's rules; see "
                             "its reasons and its log");
     else

@@ -44,7 +44,7 @@ void mst_explain_count_pods(const struct mst_cluster *c, uint32_t group, uint32_
  */
 void mst_explain_tree(struct mst_trial *t, uint32_t *savepoint, struct mst_explanation *out);
 /* The missing composite, ancestor or children of a group. No text if none is missing. */
-struct mst_fix mst_explain_tree_fix(const struct mst_trial *t);
+struct mst_fix mst_explain_tree_fix(const struct mst_trial *t, struct mst_cause *ret_why);
 
 /* Appends "cpu 1500m" to a list. */
 void mst_explain_add_amount(const struct mst_trial *t, uint32_t r, int64_t n, struct mst_buf *out);

@@ -116,19 +116,29 @@ void mst_explain_tree(struct mst_trial *t, uint32_t *savepoint, struct mst_expla
         out->failing.message = mst_failure_text(c, &shown, t->arena);
 }
 
-struct mst_fix mst_explain_tree_fix(const struct mst_trial *t)
+struct mst_fix mst_explain_tree_fix(const struct mst_trial *t, struct mst_cause *ret_why)
 {
     const struct mst_cluster *c = t->placer.cluster;
     const struct mst_group_row *g = &c->groups.v[t->entity.row];
     struct mst_fix fix = { .kind = MST_FIX_TREE };
     if (g->known && g->tree.cyclic) {
+        *ret_why =
+            (struct mst_cause){ .kind = MST_WHY_CYCLE,
+                                .detail = mst_tree_rootless_text(c, t->entity.row, t->arena) };
         fix.text = MST_STR("recreate one CompositePodGroup of the cycle without its parent");
     } else if (!g->known || g->tree.root == MST_ROW_NONE) {
         const uint32_t missing = !g->known ? t->entity.row : c->groups.v[g->tree.top].tree.parent;
+        *ret_why =
+            (struct mst_cause){ .kind = MST_WHY_MISSING_GROUP, true, c->groups.v[missing].name };
         fix.text = mst_arena_printf(t->arena, "create the CompositePodGroup %.*s/%.*s",
                                     MST_ARG(mst_sym_str(c->syms, g->ns)),
                                     MST_ARG(c->groups.v[missing].name));
     } else if (g->composite && g->tree.child_count < g->min_count) {
+        *ret_why = (struct mst_cause){ .kind = MST_WHY_TOO_FEW,
+                                       true,
+                                       g->name,
+                                       .have = g->tree.child_count,
+                                       .need = g->min_count };
         fix.kind = MST_FIX_MEMBERS;
         fix.count = (uint32_t)(g->min_count - g->tree.child_count);
         fix.text =

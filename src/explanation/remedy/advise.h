@@ -8,6 +8,7 @@
 
 #include "cycle/preview.h"
 #include "dra/report.h"
+#include "remedy/cause.h"
 #include "remedy/remedy.h"
 
 struct mst_advice_request {
@@ -24,6 +25,7 @@ struct mst_advice_request {
 };
 
 struct mst_advice {
+    struct mst_cause why;              /* the first that `cause` names */
     struct mst_str cause, short_cause; /* empty if none is known */
     mst_fixes fixes;                   /* with space for MST_FIXES_MAX */
     bool never_fits;                   /* The job would not fit even if its nodes were empty. */

@@ -92,7 +92,8 @@ static void quote_filter(struct mst_advisor *a, const struct mst_eval *eval, uin
     s->label = "no suitable node";
     MST_EACH_ITEM (t, a->nodes->taint_sets.v[a->nodes->taint_set[row]])
         if (mst_taint_repels(a, s->member->pod, t) == MST_BLOCK_FINAL) {
-            s->label = *also ? s->label : MST_CAUSE_CONTROL_PLANE;
+            s->why = *also ? MST_WHY_NONE : MST_WHY_CONTROL_PLANE;
+            s->label = *also ? s->label : "the control plane's taint";
             why = MST_PHRASE(a, "it has the taint %s%s", mst_advisor_text(a, t->key), also);
         }
     s->obstacle = MST_PHRASE(a, "the closest node, %s, is rejected: %s",

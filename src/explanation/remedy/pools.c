@@ -36,8 +36,9 @@ bool mst_other_pools_cause(struct mst_advisor *a, const struct mst_shortfall *s)
     if (!others.n)
         return false;
     mst_sort(others.v, others.n, sizeof(*others.v), mst_sym_compare, a->syms);
+    MST_WHY(a, MST_WHY_OTHER_POOLS);
     MST_CAUSE(
-        a, MST_CAUSE_OTHER_POOLS,
+        a, "no suitable node in its queue's pools",
         "queue %s may use only the pools [%s], but the suitable nodes have [%s] in their label %s",
         mst_advisor_text(a, a->team->name), mst_quoted_pools(a->syms, a->team->pools, &a->arena).p,
         mst_quoted_pools(a->syms, others, &a->arena).p,

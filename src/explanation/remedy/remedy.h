@@ -168,18 +168,8 @@ typedef enum {
     MST_BLAME_CAPACITY, /* only that too little is free */
 } mst_blame;
 
-/* The short cause of each of several gangs of a workload that block each other. */
-#define MST_CAUSE_REPLICAS "replicas block each other"
-/* The short cause of a gang whose minimum counts pods that are created only after it runs. */
-#define MST_CAUSE_STAGES "minimum counts later pods"
-
 /* The key of the MST_FIX_DROP_FIELD that may accompany MST_FIX_OWN_QUEUE. */
 #define MST_FIELD_CLASS "priorityClassName"
-
-/* These are short causes for which there is advice, but no remedy to try. */
-#define MST_CAUSE_OTHER_POOLS "no suitable node in its queue's pools"
-#define MST_CAUSE_CONTROL_PLANE "the control plane's taint"
-#define MST_CAUSE_BAD_SELECTOR "a device selector fails"
 
 /* True for a live pod that an attempt would try to place. */
 static inline bool mst_pod_awaits_attempt(const struct mst_pod_row *p)

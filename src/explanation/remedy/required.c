@@ -7,6 +7,7 @@
 #include "remedy/remedy_internal.h"
 
 enum { NEW_MEMBERS_MAX = 10000, CLASSES_MAX = 32 };
+#define STAGES "minimum counts later pods"
 
 struct checking {
     struct mst_advisor *a;
@@ -74,14 +75,16 @@ static void check_existence(struct checking *x)
         return;
     const uint32_t similar = mst_similar_group(c, row);
     struct mst_edit edit = { MST_FIX_CREATE_GROUP, .group = row, .count = g->all_count };
-    struct mst_str cause = TEXT(x, "the PodGroup %s does not exist", g->name.p);
+    const struct mst_cause why = { .kind = MST_WHY_MISSING_GROUP, .object = g->name };
+    struct mst_str cause = mst_cause_sentence(&why, &x->a->arena);
     if (similar != MST_ROW_NONE) {
         x->had_choice = true;
         cause = TEXT(x, "%s (%s does, and lacks pods)", cause.p, c->groups.v[similar].name.p);
         if (!x->alternative)
             edit = (struct mst_edit){ MST_FIX_GROUP_NAME, .group = similar };
     }
-    require(x, edit, "missing PodGroup", cause);
+    mst_advisor_why(x->a, why);
+    require(x, edit, mst_cause_brief(&why, &x->a->arena).p, cause);
 }
 
 static void check_gates(struct checking *x)
@@ -135,10 +138,11 @@ static void check_quorum(struct checking *x, uint32_t group)
         return;
     const struct mst_str deadlock = mst_stage_deadlock(a, group);
     if (deadlock.n) {
+        MST_WHY(a, MST_WHY_STAGES);
         require(x,
                 (struct mst_edit){ MST_FIX_MIN_COUNT, .group = group, .count = g->all_count,
                                    .mistake = true, .staged = true },
-                MST_CAUSE_STAGES, deadlock);
+                STAGES, deadlock);
         return;
     }
     const int64_t missing = g->min_count - g->all_count;
@@ -155,7 +159,8 @@ static void check_quorum(struct checking *x, uint32_t group)
                                       .mistake = true };
     }
     if (mst_ordered_member(a, group) != MST_ROW_NONE) {
-        require(x, edit, MST_CAUSE_STAGES,
+        MST_WHY(a, MST_WHY_STAGES);
+        require(x, edit, STAGES,
                 TEXT(x,
                      "it needs %lld pods at once, but its StatefulSet creates each pod only after "
                      "the one before it runs",
@@ -163,10 +168,12 @@ static void check_quorum(struct checking *x, uint32_t group)
         return;
     }
     const struct mst_group_row shown = mst_shown_row(a->cluster, group);
-    require(x, edit, "too few pods",
-            TEXT(x, "%s has only %lld of its %lld required pods",
-                 mst_in_tree(&shown) ? shown.name.p : "it", (long long)(shown.min_count - missing),
-                 (long long)shown.min_count));
+    const struct mst_cause why = { .kind = MST_WHY_TOO_FEW,
+                                   .object = mst_in_tree(&shown) ? shown.name : MST_STR_NONE,
+                                   .have = shown.min_count - missing,
+                                   .need = shown.min_count };
+    mst_advisor_why(a, why);
+    require(x, edit, mst_cause_brief(&why, &a->arena).p, mst_cause_sentence(&why, &a->arena));
 }
 
 static void check_topology_key(struct checking *x, uint32_t group)

@@ -196,8 +196,10 @@ static void advise(struct mst_advisor *a, const struct mst_draft *base, bool cau
 {
     const struct mst_str refusal = mst_advisor_refusal(a);
     if (refusal.p) {
-        if (causes)
-            mst_advisor_cause(a, "invalid group", refusal);
+        if (!causes)
+            return;
+        MST_WHY(a, MST_WHY_MISTAKE);
+        mst_advisor_cause(a, "invalid group", refusal);
         return;
     }
     if (!mst_draft_is_triable(base)) { /* how much capacity it needs is unknown */
@@ -220,10 +222,12 @@ static void advise(struct mst_advisor *a, const struct mst_draft *base, bool cau
         try_without_holds(a, base);
     mst_stuck_find(a, base);
     const uint32_t deadlocked = base->n ? 0 : mst_replicas_deadlocked(a);
-    if (deadlocked && causes)
-        MST_CAUSE(a, MST_CAUSE_REPLICAS,
+    if (deadlocked && causes) {
+        MST_WHY(a, MST_WHY_REPLICAS);
+        MST_CAUSE(a, "replicas block each other",
                   "%u gangs of %.*s are each partly bound and block each other", deadlocked,
                   MST_ARG(mst_advisor_job(a, a->pending.v[0])));
+    }
     struct mst_shortfall s;
     mst_draft_diagnose(a, base, &s);
     if (causes)
@@ -243,6 +247,8 @@ static void advise_on_all_bases(struct mst_advisor *a, bool remedies)
 {
     struct mst_draft base;
     const bool has_alternative = mst_remedy_required(a, false, &base);
+    if (base.n)
+        MST_WHY(a, MST_WHY_MISTAKE);
     advise(a, &base, true, remedies);
     if (has_alternative && remedies && a->steps > 0) {
         (void)mst_remedy_required(a, true, &base);
@@ -362,6 +368,7 @@ void mst_advise(const struct mst_advice_request *r, struct mst_advice *out)
     out->blame = a.blame;
     out->steps = STEPS_MAX - a.steps;
     out->cause = mst_arena_str(r->arena, mst_buf_span(&a.cause));
+    out->why = a.why;
     out->short_cause = mst_arena_str(r->arena, a.short_cause);
     mst_whatif_done(&a.whatif);
     mst_vec_done(&a.pods);

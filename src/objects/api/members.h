@@ -2,7 +2,7 @@
  * members.h - the states of a gang's members, and which of them count towards its minimum.
  *
  * These rules hold for native and foreign gangs. cluster/members.h applies them to the engine's
- * rows, the adapters to their copies of pods, and inspect/gangs.h to API objects.
+ * rows, the adapters to their copies of pods, and diagnosis/gangs.h to API objects.
  */
 #ifndef MST_API_MEMBERS_H
 #define MST_API_MEMBERS_H

@@ -38,6 +38,7 @@ struct mst_exposure {
     bool until_expiry;              /* The time limit ends the protection, and not minRuntime. */
     int64_t until_ns;               /* An exposed pod is protected until then; 0: it is not. */
     struct mst_teammates teammates; /* for the kinds that they cause */
+    struct mst_teammates heirs; /* running borrowers that are ahead of a covered pod in the order */
 };
 
 /* Returns one entry for each row of the pods. O(pods * depth + leaves * siblings). */

@@ -179,6 +179,17 @@ int64_t mst_devices_of_pod(const struct mst_devices *d, mst_sym class_name, uint
     return count;
 }
 
+bool mst_devices_only_shares(const struct mst_devices *d, uint32_t row)
+{
+    const struct mst_pod_claims *pod = mst_pod_claims(d, row);
+    if (!pod)
+        return false;
+    MST_EACH_ITEM (use, pod->uses)
+        if (!use->extended && (!use->claim || use->claim->users.v[0] == row))
+            return false;
+    return true;
+}
+
 void mst_devices_describe(const struct mst_devices *d, const struct mst_class *klass,
                           struct mst_buf *out)
 {

@@ -1,7 +1,7 @@
 /*
  * gangs.c - see gangs.h.
  */
-#include "inspect/gangs.h"
+#include "diagnosis/gangs.h"
 
 struct mst_gang_success {
     struct mst_success success;
