@@ -123,6 +123,12 @@ variables:
     variables.parts.transformMap(at, part, at in variables.kept ||
     {{ $isPerson }} && (at in variables.newParts || part.?labels[?{{ $key }}].hasValue()),
     at in variables.kept ? string(variables.kept[at]) : variables.user)
+# A Job without labels inherits those of its template, job-name among them. After a patch, it would not get that one.
+- name: inherits
+  expression: >-
+    request.operation == "CREATE" && request.kind.group == "batch" && "/spec/template/metadata" in variables.users &&
+    object.metadata.?name.orValue("") != "" && !object.spec.?manualSelector.orValue(false) &&
+    object.metadata.?labels.orValue({}) == object.spec.template.?metadata.?labels.orValue({})
 mutations:
 - patchType: JSONPatch
   jsonPatch:
@@ -132,7 +138,11 @@ mutations:
       !variables.parts[at].?labels.hasValue() ? JSONPatch{op: "add", path: at + "/labels", value: { {{- $key }}: user}} :
       JSONPatch{op: "add", path: at + "/labels/{{ $step }}", value: user}) +
       (object.?spec.?selector.?matchLabels[?{{ $key }}].hasValue() && "/spec/template/metadata" in variables.users ?
-      [JSONPatch{op: "add", path: "/spec/selector/matchLabels/{{ $step }}", value: variables.users["/spec/template/metadata"]}] : [])
+      [JSONPatch{op: "add", path: "/spec/selector/matchLabels/{{ $step }}", value: variables.users["/spec/template/metadata"]}] : []) +
+      (variables.inherits && !object.metadata.?labels.hasValue() ?
+      [JSONPatch{op: "add", path: "/metadata/labels", value: { {{- $key }}: variables.users["/spec/template/metadata"]}}] : []) +
+      ["job-name", "batch.kubernetes.io~1job-name"].map(key, variables.inherits,
+      JSONPatch{op: "add", path: "/metadata/labels/" + key, value: object.metadata.name})
 {{- end }}
 
 {{- /* Takes the root. Prints the requirement on namespaces of each binding by its suffix. */}}

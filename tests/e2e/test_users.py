@@ -108,6 +108,26 @@ def users_apply(env) -> None:
         assert {job["user"] for job in jobs} == {NAMED}, jobs
 
 
+@test("with nameUsers, a Job without labels of its own still gets job-name and those of its template")
+def users_job_labels(env) -> None:
+    begin(env)
+    with naming(env):
+        check_job_labels(env)
+
+
+def check_job_labels(env) -> None:
+    for i, (own, given, side) in enumerate(itertools.product(
+            ({}, {"a": "b"}), ({}, {"c": "d"}, {USER: "bob"}), ("false", "true"))):
+        one = workload("Job", f"j{i}", given)
+        one["metadata"]["labels"], one["spec"]["suspend"] = own, True
+        for _ in range(2):
+            kubectl(env, ALICE, "apply", f"--server-side={side}", one=one)
+        job = stored(env, f"job/j{i}")
+        names = dict.fromkeys(("job-name", "batch.kubernetes.io/job-name"), f"j{i}")
+        inherited = names | (given if "c" in given else {USER: NAMED})
+        assert job["metadata"]["labels"] == (own or inherited) and user(job["spec"]["template"]) == NAMED, job
+
+
 @test("with nameUsers, a workload keeps its user through rollouts and edits, and an older one is left alone")
 def users_updates(env) -> None:
     begin(env)
