@@ -95,6 +95,14 @@ def check_answers(env, user):
         assert done.returncode == 0 and said in " ".join(done.stdout.split()), done
 
 
+def check_restore(env):
+    """A restore from a backup drops the owner."""
+    owners = maps(env)[env.ns]["metadata"]["ownerReferences"]
+    env.api.patch(f"/api/v1/namespaces/{env.ns}/configmaps/{NAME}", {"metadata": {"ownerReferences": None}})
+    publish_once(env)
+    assert maps(env)[env.ns]["metadata"]["ownerReferences"] == owners
+
+
 def check_role(env):
     assert all(may(env, ACCOUNT, verb, NAME, env.ns) for verb in ("create", "patch", "delete"))
     assert not any(may(env, ACCOUNT, verb, name, env.ns) for verb in ("get", "list", "create", "patch", "delete")
@@ -154,6 +162,7 @@ def jobs_map_answers(env):
         check_answers(env, user)
         env.plane.kubectl(*user.flags, "patch", "configmap", NAME, "-p", '{"data": {"jobs": "edited"}}')
         publish_once(env)
+        check_restore(env)
         env.plane.kubectl("-n", env.ns, "create", "rolebinding", "view", "--clusterrole=view",
                           f"--serviceaccount={env.ns}:researcher")
         env.plane.kubectl("-n", env.ns, "delete", "rolebinding", "researcher")
