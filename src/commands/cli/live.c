@@ -216,13 +216,18 @@ static const struct extra {
     { ADDITIONS, 0, MST_TRAINER_GROUP, { MST_TRAINER_VERSION }, "trainingruntimes", NULL },
 };
 
-static bool adds_objects(const struct mst_args *args)
+/* Unlike mst_args_has, also for a command that lacks the flag. */
+static bool is_given(const struct mst_args *args, const char *name)
 {
-    for (uint32_t i = 0; i < args->given.n; i++)
-        if (strcmp(args->given.v[i].flag->name, "filename") == 0 ||
-            strcmp(args->given.v[i].flag->name, "nodes") == 0)
+    MST_EACH_ITEM (given, args->given)
+        if (strcmp(given->flag->name, name) == 0)
             return true;
     return false;
+}
+
+static bool adds_objects(const struct mst_args *args)
+{
+    return is_given(args, "filename") || is_given(args, "nodes");
 }
 
 bool mst_live_asks_what_if(const struct mst_args *args)
@@ -234,7 +239,7 @@ bool mst_live_tries_settings(const struct mst_live *live, const struct mst_args 
 {
     /* The publisher's --config has the installed settings. */
     return !live->publishes && !live->confined &&
-           (mst_args_has(args, "config") || mst_args_has(args, "queues"));
+           (is_given(args, "config") || is_given(args, "queues"));
 }
 
 /*
