@@ -137,6 +137,19 @@ class Teammates(Case):
         for cap in {"limit": 16}, {"limit": 20}, {"maxRunningJobs": 1}:
             assert risks(self.run_with(60, **cap))["mine"]["safeFromOtherTeams"], cap
 
+    def test_a_teammate_that_no_node_can_hold_is_no_threat(self):
+        run = Run(nodes(4), pod("a/typo", cpu=6400), job("a/mine", 2, at=60), teams=TEAMS, queues=UNPROTECTED)
+        risk = risks(run)["mine"]
+        assert risk["safeFromOtherTeams"] and "typo" not in risk["text"], risk
+
+    def test_an_older_borrower_takes_the_cover_when_a_teammate_ends(self):
+        jobs = pod("a/first", run=2 * HOUR), job("a/wide", 2, at=60), pod("a/mine", at=120)
+        run = Run(nodes(4), *jobs, teams=[team("a", 16), team("b", 16)])
+        before, after = risks(run), risks(run, 3 * HOUR)
+        assert "job/a/wide borrows, but is ahead of it in its team" in before["mine"]["text"], before
+        assert "ahead of it" not in before["first"]["text"], before
+        assert (before["mine"]["borrows"], after["mine"]["borrows"]) == (False, True)
+
     def test_a_gated_teammate_counts(self):
         run = Run(nodes(4), pod("a/next", schedulingGates=[{"name": "later"}]), job("a/mine", 2, at=60), teams=TEAMS,
                   queues=UNPROTECTED)

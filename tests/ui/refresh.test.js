@@ -65,6 +65,9 @@ test("a slow forecast is renewed less often than the map", async (t) => {
     assert.equal(await count(view, "#plan-lanes i.planned"), 2);
   }
   assert.doesNotMatch(await row("newer"), /\d\/[23]/);
+  await pick(page, "newer");
+  await see(page, "#detail p", "awaits the next forecast");
+  assert.equal(await count(page, "#detail ol li"), 0);
   await pick(page, "second");
   await see(page, "#detail", "first");
 

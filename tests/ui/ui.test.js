@@ -262,7 +262,7 @@ test("a busy cluster at 1440 by 900", async (t) => {
   await t.test("each pod without a group is a job", () => {
     assert.deepEqual([row("pod/x-0").Bound, row("pod/y-0").GPUs, row("pod/z-0").GPUs], ["0/1", "16", "12"]);
     assert.equal(row("pod/z-0").Wait, "\u2013");
-    assert.equal(row("pod/z-0").Cause, "pod larger than any node");
+    assert.match(row("pod/z-0").Cause, /^pod larger than any node: at most 8 /);
   });
   await t.test("a stored pod is pending for its scheduler's reason, although it would fit", async () => {
     assert.deepEqual([row("pod/refused-0").State, row("pod/refused-0").Bound], ["Waiting", "0/1"]);

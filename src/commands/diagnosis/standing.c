@@ -206,7 +206,7 @@ static void judge_members(struct mst_diagnosis *d, struct mst_group *group)
         set(group, MST_PHASE_HELD, MST_WHY_HELD, group->hold);
     else if (!mst_gang_present(&group->gang))
         judge_empty(group);
-    else if (group->object->u.meta.deleted.set)
+    else if (group->object->u.meta.deleted.set && !mst_gang_pending(&group->gang))
         set(group, MST_PHASE_TERMINATING, MST_WHY_NONE, MST_STR_NONE);
     else if (group->lacks_role && group->quorum_present >= minimum)
         set(group, runs ? MST_PHASE_DEGRADED : MST_PHASE_INCOMPLETE, MST_WHY_LACKS_ROLE,
@@ -221,6 +221,8 @@ static void judge_members(struct mst_diagnosis *d, struct mst_group *group)
         set(group, MST_PHASE_RUNNING, MST_WHY_NONE, MST_STR_NONE);
     else
         set(group, MST_PHASE_SCHEDULED, MST_WHY_NONE, MST_STR_NONE);
+    if (group->object->u.meta.deleted.set && mst_gang_pending(&group->gang) && !group->hold.n)
+        group->phase = MST_PHASE_TERMINATING; /* Its members are still scheduled. */
 }
 
 static struct mst_cause cause_of_missing(struct mst_diagnosis *d, const struct mst_group *group)
@@ -250,7 +252,7 @@ static void judge_blocker(struct mst_diagnosis *d, struct mst_group *group)
         return;
     const bool says_more = mst_hold_bound(hold) ? group->phase == MST_PHASE_SCHEDULED
                                                 : group->phase >= MST_PHASE_INCOMPLETE;
-    if (says_more && hold->layer != MST_LAYER_GATES)
+    if ((says_more && hold->layer != MST_LAYER_GATES) || hold->layer == MST_LAYER_CLAIM_TEMPLATE)
         set(group, group->phase, MST_WHY_LAYER, hold->cause);
     /* An inferred gang without pods has no group, so the basic one of its Job stands for it. */
     if (hold->why == MST_WHY_RESTARTING)
@@ -297,8 +299,8 @@ static bool has_lost_none(const struct mst_group *group)
     if (group->phase == MST_PHASE_BROKEN)
         return mst_str_contains(group->health_message, MST_SAYS_INTACT);
     const struct mst_condition *start = start_of(group);
-    return start && start->observed_generation &&
-           start->observed_generation < group->object->u.meta.generation;
+    return start &&
+           group->object->u.meta.generation > MST_MAX(start->observed_generation, INT64_C(1));
 }
 
 static struct mst_cause impairment_of(const struct mst_group *group)

@@ -78,12 +78,14 @@ static void add_member(struct mst_status_list *list, const struct mst_group *own
         if (list->levels)
             add_accelerator_row(list, &list->all[at], pod);
     }
-    struct mst_group_status *group = &list->all[own - all];
     const struct mst_condition *refusal =
         state == MST_STATE_PENDING ? mst_pod_refusal(pod) : nullptr;
     const struct mst_str cause = refusal ? mst_without_deferral(refusal->message) : MST_STR_NONE;
-    if (!group->node_reasons.n && mst_str_has_prefix(cause, "0/"))
-        group->node_reasons = cause;
+    if (!mst_str_has_prefix(cause, "0/"))
+        return;
+    for (uint32_t at = (uint32_t)(own - all); at != MST_FOREST_NONE; at = all[at].parent)
+        if (!list->all[at].node_reasons.n)
+            list->all[at].node_reasons = cause;
 }
 
 static bool is_selected(const struct counting *c, mst_sym ns, struct mst_str pod)

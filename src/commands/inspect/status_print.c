@@ -85,9 +85,15 @@ static void add_wide(struct mst_status_list *list, const struct mst_group_status
 }
 
 /* A scheduler's message may wrap another, and may leave it to a pod's to name a resource. */
-static struct mst_str core_of(struct mst_str message, struct mst_str node_reasons)
+static struct mst_str core_of(struct mst_str message, struct mst_str node_reasons,
+                              struct mst_arena *arena)
 {
     const struct mst_str core = mst_report_short(message);
+    const bool names_no_lack =
+        mst_str_contains(core, " required pods fit") && !mst_str_contains(core, ": ");
+    if (names_no_lack && node_reasons.n)
+        return mst_arena_printf(arena, "%.*s; %.*s", MST_ARG(core),
+                                MST_ARG(mst_report_short(node_reasons)));
     const bool only_counts = mst_str_has_prefix(core, "minCount (") ||
                              mst_str_has_prefix(core, "scheduling policy's minimum");
     return only_counts && node_reasons.n ? mst_report_short(node_reasons) : core;
@@ -102,7 +108,7 @@ static struct mst_str cause_cell(struct mst_status_list *list,
     const char *phase = mst_group_phase_name(group->phase);
     struct mst_str text = mst_cause_sentence(&group->cause, arena);
     if (group->cause.kind == MST_WHY_REPORTED && !wide)
-        text = core_of(text, status->node_reasons);
+        text = core_of(text, status->node_reasons, arena);
     if (group->eviction.kind && group->eviction.kind == group->cause.kind)
         return wide ? text : mst_cause_brief(&group->eviction, arena);
     if (group->eviction.kind)

@@ -464,8 +464,7 @@ static bool explain_in_pool(struct mst_trial t, int64_t now_ns, struct mst_expla
     if (whole.member_count && !out->feasible && !out->notes.n)
         out->notes =
             mst_partial_start(t.engine, whole.members[whole.member_count - 1].pod, t.arena);
-    if (out->why.kind != MST_WHY_MISSING_GROUP) /* The queue has only kube-scheduler's words. */
-        out->state = state_text(&whole, out, now_ns);
+    out->state = state_text(&whole, out, now_ns);
     if (!out->cause.n && !out->feasible && !team.verdict.stop)
         note_predecessors(&whole, out);
     if (!out->cause.n)

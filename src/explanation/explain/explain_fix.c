@@ -48,10 +48,17 @@ static void find_remedies(const struct mst_trial *t, struct mst_preview *preview
     out->cause = advice.cause;
     out->short_cause = advice.short_cause;
     out->why = advice.why;
-    if (out->why.kind == MST_WHY_MISSING_GROUP)
-        out->state = out->cause;
     if (out->why.kind == MST_WHY_STAGES) /* the note only guesses at it */
         out->notes = MST_STR_NONE;
+}
+
+/* Whether pods name a missing group, and probably mean this one. */
+static bool is_misspelt_elsewhere(const struct mst_cluster *c, uint32_t group)
+{
+    for (uint32_t row = 0; row < c->groups.n; row++)
+        if (c->groups.v[row].live && !c->groups.v[row].known && mst_similar_group(c, row) == group)
+            return true;
+    return false;
 }
 
 /* Objects are missing that nothing here can stand in for, so no trial is possible. */
@@ -73,7 +80,8 @@ static struct mst_fix structural_fix(const struct mst_trial *t, struct mst_cause
     const uint32_t queued = mst_group_is_hidden(t->placer.cluster, t->entity.row)
                                 ? t->attempt.member_count
                                 : t->member_count;
-    if (!fix.text.p && !g->composite && !queued && missing > 0) {
+    if (!fix.text.p && !g->composite && !queued && missing > 0 &&
+        !is_misspelt_elsewhere(t->placer.cluster, t->entity.row)) {
         fix.kind = MST_FIX_MEMBERS;
         fix.count = (uint32_t)missing;
         const struct mst_cluster *c = t->placer.cluster;
