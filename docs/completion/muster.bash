@@ -35,7 +35,7 @@ _muster() {
         return
         ;;
     jobs:--state)
-        COMPREPLY=($(compgen -P "${cur%"${cur##*,}"}" -W "running ending starting failing partial waiting pending suspended" -- "${cur##*,}"))
+        COMPREPLY=($(compgen -P "${cur%"${cur##*,}"}" -W "running ending starting failing partial waiting pending suspended evicted" -- "${cur##*,}"))
         return
         ;;
     jobs:--node)

@@ -89,7 +89,7 @@ class Preemption(Case):
         given.all_say("at 2026-06-01T00:01:00Z")
         assert f"{PREEMPTED}; not enough {GPU}" in given.text("jobs")
         assert given.job()["evicted"] == given.status()["evicted"]
-        assert GPU in given.text("status")
+        assert GPU in given.text("status", "-o", "wide")
 
     def test_a_group_that_runs_again_is_not_told(self):
         given = Input([group("train", 3, **WHOLE), *pods("train", 3), *pods("train", 3, 3, at=90),
