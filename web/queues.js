@@ -45,7 +45,7 @@ function queueRow(queue, counted, scale, reclaims) {
     ...(reclaims ? [el("td", "number", jobs(queue.reclaimedPods))] : []));
 }
 
-const WHEN_SPENT = { GoLast: "gets spare GPUs last", Close: "starts no new jobs" };
+const WHEN_SPENT = { GoLast: "gets spare GPUs last", Close: "starts no new GPU jobs" };
 
 /** The periods are in UTC. @param {string} time */
 function utcDate(time) {

@@ -96,9 +96,13 @@ static void add_models(struct line *line, const struct mst_engine *engine, const
 {
     constexpr uint32_t named_max = 4;
     MST_AUTO(mst_buf) names = {};
-    for (uint32_t i = 0; i < MST_MIN(run->held.n, named_max); i++)
+    mst_models_cards models = {};
+    MST_EACH_ITEM (held, run->held)
+        mst_model_cards_add(&models, (struct model_cards){ .model = held->model });
+    for (uint32_t i = 0; i < MST_MIN(models.n, named_max); i++)
         mst_buf_printf(&names, "%s%.*s", i ? "," : "",
-                       MST_ARG(mst_sym_str(engine->syms, run->held.v[i].model)));
+                       MST_ARG(mst_sym_str(engine->syms, models.v[i].model)));
+    mst_vec_done(&models);
     add(line, MST_KSTR("model", mst_arena_str(&line->texts, mst_buf_span(&names))));
 }
 

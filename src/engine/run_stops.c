@@ -37,6 +37,23 @@ void mst_runs_note_readiness(struct mst_engine *engine, uint32_t row, const stru
         mst_map_delete(&engine->runs->ready_ns, MST_KEY(name));
 }
 
+/* Anyone can give pods a nodeName. Those that overfill their node hold nothing unless they start. */
+static bool awaits_refusal(const struct mst_cluster *c, const struct mst_pod_row *p)
+{
+    if (p->start_time.set || mst_pod_binding_time(p).set || p->node == MST_ROW_NONE)
+        return false;
+    MST_EACH_ITEM (a, mst_cluster_usage(c, p->usage)->amounts)
+        if (c->nodes.requested[a->resource][p->node] > c->nodes.allocatable[a->resource][p->node])
+            return true;
+    return false;
+}
+
+bool mst_pod_can_run(const struct mst_cluster *c, uint32_t pod)
+{
+    const struct mst_pod_row *p = &c->pods.v[pod];
+    return p->live && p->assigned && p->known_profile && !p->placeholder && !awaits_refusal(c, p);
+}
+
 bool mst_run_pod_has_stopped(const struct mst_engine *engine, uint32_t pod)
 {
     const int64_t stop_ns = mst_run_pod_stop(engine, pod);

@@ -51,7 +51,7 @@ class Top(unittest.TestCase):
             "QUEUE ALLOCATION USED LEFT RUNS-OUT RENEWS WHEN-SPENT",
             "c 0.00 0.00 0.00 spent - gets spare GPUs last",
             "lab 1000.00 220.50 779.50 - 2027-04-01 gets spare GPUs last",
-            "a 100.00 120.50 0.00 spent 2027-04-01 starts no new jobs",
+            "a 100.00 120.50 0.00 spent 2027-04-01 starts no new GPU jobs",
             "b 300.00 100.00 200.00 2027-03-19 2027-04-01 gets spare GPUs last"])
         self.assertIn("a (spent, closed) nvidia.com/gpu", "\n".join(shown))
 
@@ -76,14 +76,14 @@ class Top(unittest.TestCase):
         for counted in None, "", "{damaged":
             with self.subTest(counted):
                 cluster = Cluster(nodes(4), monthly(TEAMS, counted))
-                self.assertIn("a 100.00 unknown unknown - 2027-04-01 starts no new jobs",
+                self.assertIn("a 100.00 unknown unknown - 2027-04-01 starts no new GPU jobs",
                               rows(cluster.run("top", "queues")))
                 self.assertNotIn('"used"', cluster.run("top", "queues", "-o", "json"))
                 self.assertIn("the scheduler's accounts are unknown", cluster.run("doctor", "-A"))
 
     def test_a_cluster_without_the_schedulers_record_has_unknown_accounts(self):
         shown = Cluster(nodes(4), monthly(TEAMS, None)[:1], job("a/x", HOUR, on=[0])).run("top", "queues")
-        self.assertIn("a 100.00 unknown unknown - 2028-01-01 starts no new jobs", rows(shown))
+        self.assertIn("a 100.00 unknown unknown - 2028-01-01 starts no new GPU jobs", rows(shown))
 
     def test_a_site_without_allocations_hears_nothing_of_them(self):
         cluster = Cluster(nodes(1), monthly([team("a", 8)], spending(USED)))
@@ -95,7 +95,7 @@ class NamespaceMap(unittest.TestCase):
     def test_it_has_only_the_namespaces_queues_and_a_tenant_reads_it(self):
         with site([*nodes(4), *monthly(TEAMS, spending(USED)), *job("a/x", MINUTE)]) as server:
             own = {"lab 1000.00 220.50 779.50 - 2027-04-01 gets spare GPUs last",
-                   "a 100.00 120.50 0.00 spent 2027-04-01 starts no new jobs"}
+                   "a 100.00 120.50 0.00 spent 2027-04-01 starts no new GPU jobs"}
             self.assertLessEqual(own, set(lines(server)))
             self.assertIn(SPENT, text(server))
             self.assertLessEqual(own, set(rows(tenant(server, "top", "queues").stdout)))

@@ -98,6 +98,16 @@ class Edits(Case):
         pinned["spec"]["schedulerName"] = "another"
         self.expect(Run(nodes(2), pinned, pod("a/late", at=4 * HOUR), teams=teams), late=[4 * HOUR])
 
+    def test_a_further_pod_in_another_queue_pays_only_for_itself(self):
+        gang = timeline.members("a/g", 2, run=10 * HOUR)
+        extra = timeline.members("a/g", 2, [2], gpus=1, at=120, run=10 * HOUR - 120, nodeName="n2")
+        extra[0]["metadata"]["labels"]["scheduling.muster/queue"] = "spare"
+        teams = [closing("a", 50), {"name": "spare", "namespaces": ["*"], "allocation": 999}]
+        run = Run(nodes(3), gang, extra, pod("a/late", at=11 * HOUR), teams=teams)
+        self.expect(run, late=[])
+        found = queues_at(run, 12 * HOUR)
+        self.assertEqual([round(found[name]["allocation"]["used"]) for name in ("a", "spare")], [160, 10])
+
 
 class Burst(Case):
     def test_a_large_job_after_quiet_weeks_sets_the_date(self):
@@ -120,9 +130,9 @@ class Burst(Case):
 
 class Departments(unittest.TestCase):
     TEAMS = (department(hours=5000), team("a", parent="dept", allocation=20000), team("b", parent="dept"), team("c"))
-    SPENT = ("dept 5000.00 6702.00 0.00 spent 2027-04-01 starts no new jobs -",
-             "a 20000.00 3206.00 0.00 spent 2027-04-01 starts no new jobs dept",
-             "b - 3496.00 0.00 spent 2027-04-01 starts no new jobs dept")
+    SPENT = ("dept 5000.00 6702.00 0.00 spent 2027-04-01 starts no new GPU jobs -",
+             "a 20000.00 3206.00 0.00 spent 2027-04-01 starts no new GPU jobs dept",
+             "b - 3496.00 0.00 spent 2027-04-01 starts no new GPU jobs dept")
 
     def objects(self, used, daily=None, teams=TEAMS, **args):
         return [*stored_jobs.nodes(1), *monthly(teams, spending(used, daily), **args)]
@@ -141,10 +151,10 @@ class Departments(unittest.TestCase):
         teams = [department(hours=1000), team("a", parent="dept", allocation=300), team("b", parent="dept")]
         for used, daily, row in (
                 ({"a": 100, "b": 0}, {"a": 100}, "200.00 2027-03-11 2027-04-01 gets spare GPUs last -"),
-                ({"a": 100, "b": 0}, {"a": 20, "b": 280}, "200.00 2027-03-12 2027-04-01 starts no new jobs dept"),
-                ({"a": 100, "b": 850}, {}, "50.00 - 2027-04-01 starts no new jobs dept"),
+                ({"a": 100, "b": 0}, {"a": 20, "b": 280}, "200.00 2027-03-12 2027-04-01 starts no new GPU jobs dept"),
+                ({"a": 100, "b": 850}, {}, "50.00 - 2027-04-01 starts no new GPU jobs dept"),
                 ({"a": 300, "b": 0}, {}, "0.00 spent 2027-04-01 gets spare GPUs last -"),
-                ({"a": 300, "b": 700}, {}, "0.00 spent 2027-04-01 starts no new jobs dept")):
+                ({"a": 300, "b": 700}, {}, "0.00 spent 2027-04-01 starts no new GPU jobs dept")):
             shown = rows(Cluster(self.objects(used, daily, teams)).run("top", "queues"))
             self.assertIn(f"a 300.00 {used['a']}.00 {row}", shown)
 

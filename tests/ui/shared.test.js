@@ -80,7 +80,7 @@ test("the shared view has what is left of each allocation, also on a phone", asy
   for (const width of [390, 1280]) {
     const page = await open(t, url, { viewport: { width, height: 835 } });
     assert.deepEqual((await rowsOf(page, "#allocations thead", "#allocation-rows")).map((row) => Object.values(row).join("|")), [
-      "a||16|0|10|spent: starts no new jobs|starts no new jobs", `${long}||400|600|1,000|${year}-01-02|gets spare GPUs last`,
+      "a||16|0|10|spent: starts no new GPU jobs|starts no new GPU jobs", `${long}||400|600|1,000|${year}-01-02|gets spare GPUs last`,
       "idle||0|2,500,000|2,500,000|\u2013|gets spare GPUs last"]);
     await see(page, "#allocations-note", `They renew on ${year + 1}-01-01. Counted until ${year}-01-01 00:00 UTC.`);
     assert.ok(await page.locator("#allocations .scroll").evaluate((box) => box.scrollWidth <= box.clientWidth));
@@ -108,7 +108,7 @@ test("the teams of a spent department have nothing left, and weighted hours are 
       [`${year}-01`]: { a: { ann: [seconds, 1, 0, 0] } },
       [`${year}-01.details`]: { seconds: 0, models: ["H100"], capacity: [], teams: { a: [0, 0, 0, 1, seconds] } } })));
   const { url } = await serve(t, ...flags, "--shared");
-  const spent = "spent: starts no new jobs";
+  const spent = "spent: starts no new GPU jobs";
   for (const width of [390, 1280]) {
     const page = await open(t, url, { viewport: { width, height: 835 } });
     assert.deepEqual((await rowsOf(page, "#allocations thead", "#allocation-rows"))

@@ -85,7 +85,7 @@ static void add_row(const struct mst_share_report *report, const struct mst_shar
         mst_table_add(table, MST_STYLE_PLAIN, date_text(outlook.end_s, arena));
     mst_table_add(table, MST_STYLE_PLAIN, date_text(renewal_of(report, binds), arena));
     mst_table_add(table, MST_STYLE_PLAIN,
-                  mst_str_of(outlook.closes ? "starts no new jobs" : "gets spare GPUs last"));
+                  mst_str_of(outlook.closes ? "starts no new GPU jobs" : "gets spare GPUs last"));
     if (names_limits)
         mst_table_add(table, MST_STYLE_PLAIN, binds == q ? none : binds->name);
 }

@@ -3,6 +3,7 @@
  */
 #include "share/spent.h"
 
+#include "api/gpu_names.h"
 #include "share/bounds.h"
 #include "share/share_internal.h"
 
@@ -57,4 +58,9 @@ void mst_remark_on_spent(struct mst_engine *engine, struct mst_ref job, struct m
         mst_goes_last_text(engine, mst_share_leaf_of(engine, job), MST_RIVAL_WAITS, &arena);
     if (text.n && !mst_share_is_guaranteed(engine, job))
         mst_buf_printf(out, "; %s" MST_SO_GOES_LAST, text.p);
+}
+
+bool mst_resource_spends_hours(struct mst_str name, int64_t amount)
+{
+    return mst_str_contains(name, "/") && mst_counts_as_gpu(name, amount, false);
 }

@@ -33,4 +33,7 @@ void mst_remark_on_spent(struct mst_engine *engine, struct mst_ref job, struct m
 #define MST_SO_GOES_LAST ", so it gets spare GPUs after its equals"
 #define MST_SO_YIELDS_FIRST ", so it loses borrowed GPUs before its equals"
 
+/* Returns whether a pod with that amount counts as using GPUs, even if no node offers them yet. */
+bool mst_resource_spends_hours(struct mst_str name, int64_t amount);
+
 #endif
