@@ -35,7 +35,7 @@ def managed_platforms(env):
         "windows": {"pool": "a", "kubernetes.io/os": "windows"}}.items())
 
     def used(manifests):
-        output = procs.run([env.command[0], "simulate", "--profile=upstream", "-f", "-"], check=False,
+        output = procs.run([env.command[0], "simulate", "--profile=upstream", "-o", "wide", "-f", "-"], check=False,
                            input=manifests.replace("replicas: 2", "replicas: 4") + nodes)
         return " ".join(sorted(set(re.findall(r" is-(\w+) .*Bound", output)))) or output
 

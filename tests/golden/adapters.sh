@@ -7,7 +7,7 @@ examples=$(realpath "$(dirname "$0")/adapters-examples")
 
 # bound EXAMPLE TIME COUNT [FLAG]
 bound() {
-    "$MUSTER" simulate -f "$examples/$1.yaml" --until "$2" ${4+"$4"} >out 2>&1 || true
+    "$MUSTER" simulate -f "$examples/$1.yaml" -o wide --until "$2" ${4+"$4"} >out 2>&1 || true
     check "$1: $3 pods bound at $2" grep -q "^pods: $3 bound" out
 }
 # shows PATTERN - a line of the last output matches
@@ -20,7 +20,7 @@ without_last() {
 }
 
 bound plain-labels 59s 1
-shows '^labels:render +gang +3 +0/3 +Unschedulable'
+shows '^podgroup/labels:render +0 +gang +3 +0/3 +Waiting'
 bound plain-labels 61s 4
 expect 3 'pods: 3 bound' simulate -f "$examples/plain-labels.yaml" --until 1s --profile upstream
 absent labels:render
@@ -33,12 +33,12 @@ bound kuberay-volcano 31s 4
 shows '^rayjob/tune: ignored: queue research'
 bound lws-volcano 1500ms 0
 bound lws-volcano 1m 2
-shows ' 2/2 +Scheduled'
+shows ' 2/2 +Running'
 bound kueue-pod-group 4s 1
 shows '^kv-0 .* Bound'
 bound kueue-pod-group 6s 4
 bound grove-podgang 1m 3
-shows 'qa-0-decode +gang +2 +2/2'
+shows 'qa-0-decode +- +gang +2 +2/2'
 without_last grove-podgang
 expect 3 'pods: 0 bound' simulate -f less.yaml
 # Under KAI's name, only pods without a PodGang that counts wait for the podgrouper.
@@ -127,7 +127,7 @@ tiered() {
 }
 # placed NODES - the pods of in.yaml get exactly these
 placed() {
-    "$MUSTER" simulate -f in.yaml --record recording >out 2>&1 || true
+    "$MUSTER" simulate -f in.yaml -o wide --record recording >out 2>&1 || true
     check "on nodes [$1]" [ "$(awk '/^p[0-9].* Bound/ { print $3 }' out | sort | xargs)" = "$1" ]
     check "that replays" "$MUSTER" simulate --replay recording >/dev/null
 }
@@ -145,7 +145,7 @@ hyper bad 'tier: 1' "{type: Node, selector: {regexMatch: {pattern: '('}}}, $(exa
 expect 3 'HyperNode bad: members[0].selector.regexMatch.pattern: expected a regular expression' explain -f in.yaml
 hyper late 'tier: 1' "{type: Node, selector: {regexMatch: {pattern: '[2-5]'}}}" 'simulate.muster/arrive-at: 1m' >>in.yaml
 placed 'n2 n3 n4 n5'
-shows 'Scheduled .* 1m'
+shows 'Running +1m'
 
 KOORD=gang.scheduling.koordinator.sh
 members 3 "annotations: {$KOORD/name: g, $KOORD/min-available: '3', $KOORD/network-topology-spec:

@@ -85,7 +85,7 @@ sim 0 'pods: 3 bound' 1
 sim 0 'pods: 3 bound' 1
 { dedicated && node n2 'pool: cpu' && mpi "$pod" "$(template 'nodeSelector: {pool: cpu},')"; } >in.yaml
 sim 0 'pods: 3 bound' 1
-has 'mpijob/w +gang +2 +2/2'
+has 'mpijob/w +0 +gang +2 +3/3'
 { dedicated && node n2 'pool: cpu' && lws "$pod" "$(template 'nodeSelector: {pool: cpu},')"; } >in.yaml
 sim 0 'pods: 3 bound' 1
 # They still wait for one that muster will get, and that fits nowhere.

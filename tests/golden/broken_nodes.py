@@ -35,8 +35,9 @@ class Closing(Case):
     def test_all_waiting_jobs_succeed(self):
         for count, gap, gpus in (6, 300, 8), (6, 0, 8), (60, 0, 1):
             run = Run(node("n0"), broken("x0"), jobs(count, gap, gpus=gpus))
-            assert run.at(12 * HOUR).count("Succeeded") == count, (count, gap)
-            assert run.at(12 * HOUR, "--feature-gates", "CloseRefusingNodes=false").count("Succeeded") < count
+            assert run.at(12 * HOUR, "-o", "wide").count("Succeeded") == count, (count, gap)
+            text = run.at(12 * HOUR, "-o", "wide", "--feature-gates", "CloseRefusingNodes=false")
+            assert text.count("Succeeded") < count
 
     def test_one_job_tries_after_each_pause(self):
         run = Run(full(), broken("x0"), jobs(4))

@@ -70,7 +70,7 @@ expect 0 '"kind": "List"' simulate -f $fits -o json
 expect 0 'kind: List' simulate -f $fits -o yaml
 expect 0 'PODS' simulate -f $fits -o wide
 expect 0 '"op":"end"' simulate -f $fits -o effects
-expect 3 'Unschedulable' simulate -f examples/gang-too-big
+expect 3 'Waiting' simulate -f examples/gang-too-big
 expect 3 'add 1 node like' simulate -f examples/gang-too-big --explain
 
 # kube-scheduler's command line, also without the subcommand and under its name.

@@ -37,7 +37,7 @@ expect 3 '"consolidate"' explain -f in.yaml pod/big -o json
 check 'explain says what to evict' grep -q 'kubectl delete -n default pod/small' out
 absent '"movePods"'
 expect 3 'consolidation does this once they have run long enough' explain -f in.yaml --config config.yaml pod/big
-expect 3 Unschedulable simulate -f in.yaml
+expect 3 Waiting simulate -f in.yaml
 expect 3 'move for Pod default/big: 1 pod' simulate -f in.yaml --config config.yaml --until 610s --explain
 check 'a destination is held for the moved pod' grep -q 'move for Pod default/small: 1 pod' out
 

@@ -55,12 +55,12 @@ class Assumptions(Case):
 
     def test_claims_keep_their_rules(self):
         assert "1 bound, 1 pending" in run(mounting(), mounting("b"), claim("ReadWriteOncePod"), code=3)
-        assert '"data" not found' in run(mounting(), node("n"), code=3)
+        self.assertRegex(run(mounting(), node("n"), code=3), r"job/a .* Waiting .*data.* (does not exist|not found)")
         run(mounting(), flags=[*NODES, "--profile", "upstream"], code=3)
 
     def test_kueue_admits(self):
         text = run(queued())
-        assert "job/a gang 2 2/2" in " ".join(text.split()) and "assumed to admit" in text
+        assert "job/a 16 2/2 Running" in " ".join(text.split()) and "assumed to admit" in text
         assert "waits in Kueue" in run(queued(), node("n"), code=3)
         assert "assumed to admit" not in run(queued(), queued(at=60, suspend=False))
         paused = queued()
@@ -68,7 +68,7 @@ class Assumptions(Case):
         assert "0 bound" in run(paused)
 
     def test_deadline(self):
-        assert run(job("a", 2, deadline=60)).count("Succeeded") == 2
+        assert "job/a - - Completed" in " ".join(run(job("a", 2, deadline=60)).split())
         late = job("a", deadline=60, run=90)
         late["spec"]["backoffLimit"] = 0
         assert "ran into their activeDeadlineSeconds" in run(late, code=3)
@@ -112,7 +112,7 @@ class GeneratedNodes(Case):
         assert "generated nodes" not in cause(job("a", 3))
 
     def test_the_last_line_names_the_next_step(self):
-        assert run(job("a", on="elsewhere"), code=3).endswith("add --explain for causes and remedies\n")
+        assert run(job("a", on="elsewhere"), code=3).endswith("add --explain for remedies, or -o wide for the pods\n")
         assert "add --explain" not in run(job("a", on="elsewhere"), flags=[*NODES, "--explain"], code=3)
 
 

@@ -21,7 +21,7 @@ racks() { node a1 2 && node b1 1 && node b2 1 && node b3 1; }
 run() {
     run_code=$1 run_text=$2
     shift 2
-    expect "$run_code" "$run_text" simulate -f in.yaml "$@"
+    expect_wide "$run_code" "$run_text" simulate -f in.yaml "$@"
 }
 # placed COUNT NODE_PREFIX [FLAG...]
 placed() {
@@ -68,7 +68,7 @@ for kind in lws job_set; do
 done
 { racks && job_set w 3 '' 'replicas: 2,'; } >in.yaml
 run 3 'pods: 3 bound, 1 pending'
-has '^jobset/w\+j\+1 '
+has '^  jobset/w\+j\+1 '
 expect 0 'becomes a gang: 3 pods' preflight -f in.yaml --to 1.37 --scheduler-name default-scheduler
 { racks && job_set w 3 'scheduling.muster/topology-key: row'; } >in.yaml
 placed 3 b

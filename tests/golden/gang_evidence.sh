@@ -165,14 +165,14 @@ add_nodes() {
             'status: {allocatable: {cpu: 1, memory: 8Gi, pods: 9, nvidia.com/gpu: 4}}' >>dump.yaml
     done
 }
-resumes() { expect "$1" "$2" simulate -f in.yaml -f dump.yaml --config config.yaml --until 1h; }
+resumes() { expect_wide "$1" "$2" simulate -f in.yaml -f dump.yaml --config config.yaml --until 1h; }
 for kind in job job_set elastic; do
     "$kind" "$four" && start 2 && add_nodes p
     resumes 3 'pods: 3 bound, 1 pending'
     absent 'start together'
     add_nodes q
     resumes 0 'pods: 4 bound'
-    has '/w +gang +4 '
+    has '/w +12 +gang +4 '
 done
 job_set "$peers" "$EXCLUSIVE" && sed -i 's/replicas: 2/replicas: 3/' in.yaml && start 2
 resumes 3 'pods: 2 bound'
@@ -208,7 +208,7 @@ start 2 && add_nodes p
 resumes 3 'pods: 3 bound, 1 pending'
 add_nodes q
 resumes 0 'pods: 4 bound'
-has '/w +gang +4 '
+has '/w +12 +gang +4 '
 
 # ---- a new leader ----
 

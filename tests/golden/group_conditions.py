@@ -29,6 +29,7 @@ class Conditions(Case):
     def test_a_resource_is_named(self):
         self.assertEqual(said(nodes(3), gang("g", 4)), f"3 of 4 required pods fit: {LACK}")
         self.assertEqual(said(nodes(1), gang("g", 3, gpus=1, cpu=30)), "2 of 3 required pods fit: not enough free cpu")
+        self.assertEqual(said(node("c", gpus=0), gang("g", 2)), f"0 of 2 required pods fit: no node has the resource {GPU}")
         self.assertEqual(said(nodes(1), gang("g", 1, gpus=9)), f"no pod fits: {LACK}")
 
     def test_other_reasons_are_named_if_room_does_not_decide(self):

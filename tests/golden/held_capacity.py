@@ -126,7 +126,7 @@ class Moves(Case):
     def test_explanations_name_the_move(self):
         run = self.move(pod("late", 4, at=1270))
         text = run.at(1280, "--explain")
-        assert "move for Pod a/sweep" in text and "held for a pod that is moving" in text
+        assert "move for Pod a/sweep" in text and "held for a job for which pods are moving" in text
         assert "placeholders" not in text and "nominated pods" not in text
 
     def test_a_move_takes_no_hold(self):

@@ -28,7 +28,7 @@ torch() {
 }
 torch >in.yaml
 minimum 4 4
-has '^pytorchjob/w +gang '
+has '^pytorchjob/w +[0-9-]+ +gang '
 sim 3 'pods: 3 bound' 3 --profile upstream
 args 'groups: [labels]'
 sim 3 'pods: 3 bound' 3 --config config.yaml
@@ -45,7 +45,7 @@ object kubeflow.org/v1 TFJob 'name: w' \
 minimum 3 5
 object kubeflow.org/v1 XGBoostJob 'name: w' "spec: {xgbReplicaSpecs: {Master: {template: $pod}, Worker: $(role 2)}}" >in.yaml
 minimum 3 3
-has '^xgboostjob/w +gang '
+has '^xgboostjob/w +[0-9-]+ +gang '
 sim 3 'pods: 0 bound' 2 --record run.jsonl
 expect 0 '' simulate --replay run.jsonl
 object kubeflow.org/v1 PaddleJob 'name: w' "spec: {elasticPolicy: {minReplicas: 1}, paddleReplicaSpecs: {Worker: $(role 3)}}" >in.yaml
@@ -81,7 +81,7 @@ LABEL='pod-group.scheduling.sigs.k8s.io'
 object kubeflow.org/v1 JAXJob 'name: w' \
     "spec: {jaxReplicaSpecs: {Worker: $(role 4 "$(marked "labels: {$LABEL/name: g, $LABEL/min-available: '2'}")")}}" >in.yaml
 minimum 2 4
-absent jaxjob/w
+has '^w-worker-0 +labels:g '
 torch '' '' "$(template 'schedulerName: muster,')" >in.yaml
 says 'its pod templates differ in schedulerName' 3
 sim 3 'pods: 3 bound' 3
@@ -114,7 +114,7 @@ job_set "annotations: {$GANG: 'true'}" 'dependsOn: [{name: a, status: Ready}],' 
 minimum 6 6
 job_set "annotations: {$GANG: 'true', $GANG-per-job: 'true'}" 'dependsOn: [{name: a, status: Ready}],' >in.yaml
 sim 3 'pods: 2 bound, 4 pending' 5
-has '^jobset/w\+b '
+has '^  jobset/w\+b '
 sim 0 'pods: 6 bound' 6
 
 # ---- Job and RayCluster ----
@@ -125,16 +125,16 @@ once=$(template 'restartPolicy: Never,')
 batch() { object batch/v1 Job "name: w, $1" "spec: {$2, template: $once}"; }
 batch '' 'parallelism: 4' >in.yaml
 sim 3 'pods: 3 bound' 3 --until 1s
-has '^job/w +basic '
+has '^job/w +[0-9-]+ +basic '
 expect 0 "its metadata.annotations: $GANG: \"true\"" doctor -f in.yaml --nodes 4:cpu=1
 args 'gangKinds: [Job]'
 sim 3 'pods: 0 bound' 3 --config config.yaml
-has '^job/w +gang '
+has '^job/w +[0-9-]+ +gang '
 batch "annotations: {$GANG: 'false'}" 'parallelism: 4' >in.yaml
 sim 3 'pods: 3 bound' 3 --config config.yaml
 job_set "annotations: {$GANG: 'true'}" >in.yaml
 sim 0 'pods: 6 bound' 6 --config config.yaml
-has '^jobset/w +gang '
+has '^jobset/w +[0-9-]+ +gang '
 absent jobset/w+
 batch "$ON" 'parallelism: 4, completions: 9' >in.yaml
 minimum 4 4
@@ -152,7 +152,7 @@ for system in volcano=scheduling.volcano.sh/group-min-member kai-scheduler=kai.s
     absent "$GANG"
     named "$ON"
     sim 3 "${system#*=}: \"3\"" 2
-    absent Degraded
+    has ' 2/3 +Partial .* not enough free cpu'
     named "annotations: {${system#*=}: '3'}"
     minimum 3 3
     expect 0 '0 warnings' doctor -f in.yaml --nodes 3:cpu=1

@@ -28,7 +28,7 @@ succeeded() { echo "status: {replicatedJobsStatus: [{name: j, succeeded: $1}]}";
 run() {
     run_code=$1 run_text=$2
     shift 2
-    expect "$run_code" "$run_text" simulate -f in.yaml "$@"
+    expect_wide "$run_code" "$run_text" simulate -f in.yaml "$@"
 }
 
 # ---- finished Jobs ----

@@ -84,7 +84,7 @@ brief="{metadata: {$(at run-for 1m)}, spec: {containers: [$container]}}"
 secret='{spec: {containers: [{name: c, image: i, args: [hunter2], env: [{name: A, value: hunter2}], resources: {requests: {cpu: 1}}}]}}'
 for name in w x; do job_set $name "$(job node 1) $(job launcher 1 node Ready "$secret")"; done >in.yaml
 sim 3 'pods: 2 bound, 1 pending' 2 --record run.jsonl
-has '^jobset/w +gang +2 +2/2 '
+has '^jobset/w +0 +gang +2 +2/2 '
 expect 0 '' simulate --replay run.jsonl
 check 'a recorded JobSet has no credential or image' test "$(grep replicatedJobs run.jsonl | grep -cE 'hunter2|image')" = 0
 sim 3 'pods: 2 bound, 2 pending' 2 --profile upstream
@@ -106,7 +106,7 @@ for first in load dataset-initializer; do
     job_set w "$(job $first 1 '' '' "$brief") $(job node 2 $first Complete) $(job launcher 1 node)" >in.yaml
     sim 3 'pods: 0 bound, 2 pending, 1 finished' 2
     sim 0 'pods: 3 bound, 0 pending, 1 finished' 3
-    has '^jobset/w\+node +gang +3 '
+    has '^jobset/w +0 +gang +3 '
 done
 { object scheduling.k8s.io/v1 PriorityClass 'name: low' 'value: -1' &&
     job_set w "$(job a 2) $(job b 1 a Ready "$(template 'priorityClassName: low,')")"; } >in.yaml
@@ -153,7 +153,7 @@ args 'gangKinds: [SparkApplication]'
 sim 3 'pods: 3 bound, 2 pending' 3 --config config.yaml
 for name in w x z; do spark $name "$ON" 'spark.hadoop.fs.s3a.secret.key: hunter2'; done >in.yaml
 sim 3 'pods: 3 bound, 2 pending' 3 --record run.jsonl
-has '^sparkapplication/x +gang +3 '
+has '^sparkapplication/x +0 +gang +3 '
 expect 0 '' simulate --replay run.jsonl
 check 'no credential is recorded' test "$(grep -c hunter2 run.jsonl)" = 0
 object v1 ConfigMap 'name: muster-queues, namespace: kube-system' \

@@ -219,7 +219,7 @@ for form in native labels; do
     expect 0 "1 of at least 3 members are left; $GONE" explain "podgroup/$name" -f in.yaml
     expect 0 "1 of at least 3 members are left; $GONE" simulate -f in.yaml --until 10s
     expect 0 '1 of 3 required members are live' simulate -f in.yaml --until 2m
-    check "$form: simulate counts one" grep -Eq 'gang +3 +1/1 +Broken' out
+    check "$form: simulate counts one" grep -Eq ' 1/1 +Partial .* broken: ' out
     expect 0 'groups: 0 of 1 scheduled' simulate -f in.yaml --until 2m
     expect 0 '"members":1,"nodes":["n1"]' simulate -f in.yaml --until 2m -o html
 done
@@ -239,7 +239,7 @@ expect 0 '0 blockers' doctor -f in.yaml
 ended Failed 'nodeName: n2' >in.yaml
 expect 0 Degraded status -f in.yaml
 expect 3 broken-gang doctor -f in.yaml
-expect 0 Degraded simulate -f in.yaml --until 1s
+expect 0 '1 of at least 2 members are left' simulate -f in.yaml --until 1s
 ended Succeeded >in.yaml
 expect 3 'not attempted yet' status -f in.yaml
 expect 0 '0 blockers' doctor -f in.yaml

@@ -43,7 +43,7 @@ class Replacing(Case):
 
     def test_a_node_that_never_returns_ends_the_hold(self):
         run = Run(replaced(missing=1), train(), pod("later", at=600, deadline=HOUR), until=2 * DAY)
-        assert "were held" in run.at(DAY + 3 * 420 + 360 + 890, "--explain")
+        assert "is held for a restarting gang" in run.at(DAY + 3 * 420 + 360 + 890, "--explain")
         assert "held for" not in run.at(DAY + 3 * 420 + 360 + 910, "--explain")
         assert run.starts["later"][0] == DAY + 3 * 420 + 360 + 900
 
@@ -54,7 +54,7 @@ class Surge(Case):
             run = Run(surge(3), train(3, "a/train"), pod("b/later", at=HOUR), teams=teams)
             self.expect(run, later=[])
             assert run.nodes["train"] == ["m0", "m1", "m2"]
-            assert "Restarting" not in run.at(2 * HOUR - 30)
+            self.assertRegex(run.at(2 * HOUR - 30), r"\njob/a/train +24 +3/3 +Running ")
 
     def test_a_snapshot_shows_the_same_hold(self):
         items = Run(surge(3), train(3), pod("later", at=2 * HOUR - 50)).snapshot(2 * HOUR - 30)

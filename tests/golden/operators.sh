@@ -66,7 +66,7 @@ ray RayCluster '' "$cluster" >in.yaml
 fits cpu=7,memory=1536Mi cpu=7,memory=1535Mi
 ray RayCluster "$volcano" "$cluster" >in.yaml
 sim 3 'pods: 0 bound, 7 pending' 6
-has '^raycluster/w +gang '
+has '^raycluster/w +[0-9-]+ +gang '
 groups
 has '"volcano:ray-w-pg"'
 sim 3 'pods: 6 bound, 1 pending' 6 --profile upstream
@@ -75,7 +75,7 @@ ray RayCluster "$volcano" "enableInTreeAutoscaling: true, autoscalerOptions: {re
 sim 3 'pods: 3 bound, 4 pending' 4
 ray RayJob "$volcano" "rayClusterSpec: {$cluster}" >in.yaml
 sim 0 'pods: 8 bound' 8
-has '^rayjob/w +gang '
+has '^rayjob/w +[0-9-]+ +gang '
 groups
 has '"volcano:ray-w-pg"'
 ray RayCluster 'labels: {kai.scheduler/queue: q}' "$cluster" >in.yaml
@@ -105,7 +105,7 @@ tf() { object kubeflow.org/v1 TFJob 'name: w' "spec: {${2-} tfReplicaSpecs: {$1}
 two="{replicas: 2, template: $pod}"
 tf "Chief: {template: $pod}, PS: $two, worker: $two, Evaluator: {template: $pod}" >in.yaml
 sim 3 'pods: 0 bound, 6 pending' 5
-has '^tfjob/w +gang '
+has '^tfjob/w +[0-9-]+ +gang '
 has 'warning: .*add schedulerName: muster'
 absent 'unknown'
 sim 3 'pods: 5 bound, 1 pending' 5 --profile upstream
@@ -189,7 +189,7 @@ has 'pods: 1 bound'
 for system in coscheduling volcano; do
     { train '' && runtime "$torch podGroupPolicy: {$system: {}},"; } >in.yaml
     sim 3 'pods: 0 bound, 2 pending' 1
-    has '^trainjob/w +gang '
+    has '^trainjob/w +[0-9-]+ +gang '
     groups
     has "\"$system:w\""
     absent owner:
@@ -336,7 +336,7 @@ sim 0 'pods: 1 bound' 4
 spark 'batchScheduler: volcano, nodeSelector: {pool: a},' '' "instances: 2, hostNetwork: true,
   template: {spec: {tolerations: [{key: k, operator: Exists}], containers: [{name: c}]}}" >in.yaml
 expect 0 'pods: 3 bound' simulate -f in.yaml --nodes 1:cpu=9,memory=9Gi,label:pool=a --nodes 1:cpu=9,memory=9Gi,name=t,label:pool=a,taint:k=v:NoSchedule
-expect 3 'free ports' simulate -f in.yaml --nodes 1:cpu=9,memory=9Gi,label:pool=a
+expect 3 'the host port 7079/TCP is in use' simulate -f in.yaml --nodes 1:cpu=9,memory=9Gi,label:pool=a
 { spark '' 'priorityClassName: high' '' && urgent; } >in.yaml
 sim 0 '-exec-2 ' 2
 spark '' "$(at delete-at 1m)" '' >in.yaml

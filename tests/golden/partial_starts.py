@@ -174,7 +174,7 @@ class Quota(Case):
         jobs = [job("a", 3, gpus=4, run=60), job("b", 2, at=1, run=60), job("c", 4, at=2, gpus=4, run=60)]
         run = Run(nodes(4), quota(16), jobs)
         self.expect(run, b=[], c=[])
-        text = run.at(900, "--explain")
+        text = run.at(900, "--explain").partition("\n\n")[2]  # after the table of jobs
         assert text.count(DEADLOCK) == text.count("a team queue's limit") == 2, text
         run = Run(nodes(4), jobs, teams=[team("default", limit=16)])
         assert sorted(run.starts["b"] + run.starts["c"]) == [60, 120]

@@ -79,12 +79,17 @@ class Queues(unittest.TestCase):
         for system in SCHEDULERS:
             for kind in KINDS:
                 with self.subTest(system=system, kind=kind):
-                    self.assertEqual(self.check(system, two_pods(system, kind, marker(system))).stderr, "")
+                    is_gang = (system, kind) == ("KAI", "PyTorchJob")
+                    said = self.check(system, two_pods(system, kind, marker(system)), pods=0 if is_gang else 1).stderr
+                    if system == "KAI" and kind in ("JobSet", "LeaderWorkerSet", "MPIJob"):
+                        self.assertRegex(said, r"^.* is not simulated, so the job can start in part here\n$")
+                    else:
+                        self.assertEqual(said, "")
 
     def test_the_label_of_the_workload_comes_first_for_kai(self):
         for kind in KINDS[1:-1]:
             with self.subTest(kind=kind):
-                self.check("KAI", two_pods("KAI", kind, on_workload=marker("KAI")))
+                self.check("KAI", two_pods("KAI", kind, on_workload=marker("KAI")), pods=int(kind != "PyTorchJob"))
                 self.check("KAI", two_pods("KAI", kind, marker("KAI"), marker("KAI", "large")), "large", 2)
 
     def test_a_place_that_their_controllers_do_not_read_gets_a_warning(self):

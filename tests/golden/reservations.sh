@@ -54,7 +54,7 @@ expect 0 'phase: Failed' simulate -f late.yaml --nodes 1:cpu=1 -o yaml
 spark=$root/tests/golden/adapters-examples/spark-yunikorn.yaml
 config=$root/tests/golden/adapters-examples/spark-yunikorn.config.yaml
 expect 3 'pods: 1 bound, 1 pending' simulate --config "$config" -f "$spark" --until 15s
-expect 3 'pods: 3 bound, 1 pending' simulate --config "$config" -f "$spark" --record recording
+expect 3 'pods: 3 bound, 1 pending' simulate --config "$config" -f "$spark" -o wide --record recording
 check 'the older pod waits' grep -q '^other .* Unschedulable' out
 expect 0 '' simulate --replay recording
 expect 3 '"op":"bind"' simulate --config "$config" -f "$spark" -o effects

@@ -14,7 +14,7 @@ run 'example 7'
 saw "$BROKEN.*3 of 4 required members are live" 630
 saw "$EVICT" '930 930 930'
 saw '"patch".*GangBroken' '930 930 930 930'
-expect 0 Released simulate -f in.yaml --config config.yaml
+expect 0 'released at 15m30s' simulate -f in.yaml --config config.yaml
 four "$RUN: 10m"
 run 'example 7, with a success'
 saw Completing 600
@@ -99,7 +99,7 @@ saw '"bind".*g-3' 270
 { node n1; node n2 "$DELETE: 2m"; gang g 2; pod g-1 "$DELETE: 1m"; pod g-2 "$DELETE: 1m"
   pod g-3 "$AT: 3m"; pod g-4 "$AT: 3m"; } >in.yaml
 expect 3 0/2 simulate -f in.yaml
-check 'a restarted gang without nodes is not Partial' grep -q '0/2  *Unschedulable' out
+check 'a restarted gang without nodes is not Partial' grep -q '0/2  *Waiting' out
 
 # ---- partialSuccess ----
 

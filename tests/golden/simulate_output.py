@@ -36,7 +36,7 @@ class Effects(Case):
                     affinity={"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
             {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"no": "such"}}}]}})
         objects = [node("n0"), node("m0"), *gang, *late, never, pod("w", at=1)]
-        self.assertRegex(simulate(objects), r"\nw +- +n0 +Bound")
+        self.assertRegex(simulate(objects, "-o", "wide"), r"\nw +- +n0 +Bound")
         for flags in (), ("--until", "2h"):
             binds = re.findall(r'.*"op":"bind".*', simulate(objects, "-o", "effects", *flags))
             self.assertEqual([json.loads(line)["object"] for line in binds[-1:]], ["default/w"])

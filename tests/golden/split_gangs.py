@@ -112,7 +112,7 @@ class Shown(Case):
             for command in "simulate", "explain":
                 split, flat = (muster(command, "-f", "in.yaml", *flags).partition("\n\n")[0]
                                for flags in ([], ["--feature-gates", "CompositePodGroup=false"]))
-                assert split == flat and ("labels:j" in split or split.startswith("job/j (")), (split, flat)
+                assert split == flat and re.search(r"labels:j|^job/j ", split, re.M), (split, flat)
 
     def test_a_declared_role_with_rank_zero_is_one_child(self):
         o = indexed()

@@ -48,7 +48,7 @@ expect 0 'ignored: task groups without pods' simulate -f in.yaml "$NODES" --unti
 args 'placeholders: Always'
 expect 3 'pods: 1 bound' simulate -f in.yaml -f small.yaml "$NODES" --until 1m --config config.yaml
 args 'placeholders: WithinQuota, provisioningClassName: c'
-expect 3 'exceed ResourceQuota q (cpu: 1)' simulate -f in.yaml -f small.yaml "$NODES" --until 1m --config config.yaml
+expect_wide 3 'exceed ResourceQuota q (cpu: 1)' simulate -f in.yaml -f small.yaml "$NODES" --until 1m --config config.yaml
 check 'the neighbour is bound' grep -Eq 'neighbour .* Bound' out
 expect 3 PlaceholdersRefused simulate -f in.yaml -f small.yaml --nodes=1:cpu=8 --until 1m \
     --config config.yaml -o effects

@@ -231,6 +231,8 @@ class Commands(Case):
             if command.endswith("html"):  # The report also has a row for the lost pod.
                 jobs = json.loads(text.partition('id="model">')[2].partition("</script>")[0])["jobs"]
                 text = json.dumps([entry for entry in jobs if entry["job"] == "pod/waiting"])
+            elif command.startswith("simulate"):  # So has the table of jobs.
+                text = text.partition("\n\n")[2]
             timed_answer = "in about 2h, at 2026-06-01T02:00:00Z, when pod/running is evicted at its time limit"
             answer = "wait for pod/running to end" if command.startswith("simulate") else timed_answer
             assert answer in " ".join(text.split()), (command, text[-2000:])

@@ -76,8 +76,8 @@ expect 3 'it is its own ancestor' status -f cycle.yaml
 
 # The finalizer keeps a composite until its children are gone.
 (annotations='simulate.muster/delete-at: 5s' && composite root '' 2) >deleted.yaml
-expect 0 cpg/root simulate -f deleted.yaml -f below.yaml --nodes 5:cpu=1
-absent Deleted
-expect 0 Deleted simulate -f deleted.yaml --nodes 5:cpu=1
+expect 0 'name: root' simulate -f deleted.yaml -f below.yaml --nodes 5:cpu=1 -o yaml
+expect 0 'kind: Node' simulate -f deleted.yaml --nodes 5:cpu=1 -o yaml
+absent 'name: root'
 
 finish

@@ -49,13 +49,13 @@ vcjob() {
 }
 { class 10 && class 90 && vcjob 10 '' && vcjob 90 "$(at arrive-at 1m)"; } >in.yaml
 sim 3 'pods: 2 bound, 2 pending' 2
-has 'vcjob/j90 .* Scheduled'
+has 'vcjob/j90 .* Running'
 cat >config.yaml <<END
 {apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,
  profiles: [{schedulerName: volcano, plugins: {multiPoint: {disabled: [{name: DefaultPreemption}]}}}]}
 END
 sim 3 'pods: 2 bound, 2 pending' 2 --config config.yaml
-has 'vcjob/j10 .* Scheduled'
+has 'vcjob/j10 .* Running'
 
 # waiting CLASS - a Job that Volcano keeps Pending, and a running one of priority 10
 waiting() {

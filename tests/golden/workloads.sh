@@ -70,7 +70,7 @@ sim 2 'no Workload with controllerRef Parent/p' 3
 object scheduling.k8s.io/v1beta1 Workload 'name: p' 'spec: {controllerRef: {apiGroup: example.com, kind: Parent, name: p},
   podGroupTemplates: [{name: t, schedulingPolicy: {gang: {minCount: 2}}}]}' >>in.yaml
 sim 0 'pods: 3 bound' 3
-has '^parent/p +gang +2 '
+has '^parent/p +0 +gang +2 '
 groups
 has '"p-t-'
 
@@ -250,13 +250,13 @@ has 'pods: 1 bound'
 object node.k8s.io/v1 RuntimeClass 'name: vm' 'overhead: {podFixed: {cpu: 100m}}
 scheduling: {nodeSelector: {vm: a}, tolerations: [{key: vm, operator: Exists}]}' >>in.yaml
 sim 3 'Insufficient cpu' 1 --nodes 1:cpu=1,name=vm,label:vm=a -o wide
-expect 0 ' vm-0' simulate -f in.yaml --nodes 1:cpu=9 --nodes 1:cpu=2,name=vm,label:vm=a,taint:vm=a:NoSchedule --record run.jsonl
+expect_wide 0 ' vm-0' simulate -f in.yaml --nodes 1:cpu=9 --nodes 1:cpu=2,name=vm,label:vm=a,taint:vm=a:NoSchedule --record run.jsonl
 expect 0 'same effects' simulate --replay run.jsonl
 job '' '' 'runtimeClassName: vm, nodeSelector: {vm: b},' >>in.yaml
 sim 2 'spec.template.spec.nodeSelector[vm]: conflicts' 1
 limits() { object v1 LimitRange "name: l, ${2-}" "spec: {limits: [{type: Container, $1}]}"; }
 { job '' && limits 'default: {memory: 9Gi}'; } >in.yaml
-sim 3 'Insufficient memory' 1
+sim 3 'a pod requests 9Gi memory' 1
 { job '' && limits 'default: {memory: 9Gi}, defaultRequest: {memory: 1Gi, cpu: 2}'; } >in.yaml
 sim 0 'pods: 1 bound' 1
 { job '' && limits 'default: {memory: 9Gi}' 'namespace: other'; } >in.yaml

@@ -27,6 +27,14 @@ expect() {
     check "muster $*: prints $text" grep -qF -- "$text" out
 }
 
+# expect_wide CODE TEXT ARGUMENT... - the same with the table of pods, unless the arguments choose a format
+expect_wide() {
+    case " $* " in
+    *" -o "*) expect "$@" ;;
+    *) expect "$@" -o wide ;;
+    esac
+}
+
 # absent TEXT - the last output must not hold TEXT
 absent() {
     check "does not print $1" [ "$(grep -acF -- "$1" out)" -eq 0 ]

@@ -13,7 +13,7 @@ at() { echo "annotations: {simulate.muster/$1: '$2'}"; }
 sim() {
     sim_code=$1 sim_text=$2 sim_nodes=$3
     shift 3
-    expect "$sim_code" "$sim_text" simulate -f in.yaml --nodes "$sim_nodes:cpu=1,memory=8Gi" "$@"
+    expect_wide "$sim_code" "$sim_text" simulate -f in.yaml --nodes "$sim_nodes:cpu=1,memory=8Gi" "$@"
 }
 has() { check "prints $1" grep -qE -- "$1" out; }
 # commands [ARGUMENT...] - puts the commands of explain's JSON in "out"; its text has none that stop other users' jobs

@@ -74,8 +74,8 @@ function seconds(text) {
 }
 
 /** The rows of one table of `simulate -o wide`, by the title of its second column. */
-function tableOf(text, second) {
-  const lines = text.split("\n\n").find((block) => block.match(/^NAME +(\S+)/)?.[1] === second)?.split("\n") ?? [""];
+function jobTableOf(text) {
+  const lines = text.split("\n\n").find((block) => block.startsWith("JOB "))?.split("\n") ?? [""];
   const [titles, ...rows] = lines.map((line) => line.split(/ {2,}/));
   return rows.map((cells) => Object.fromEntries(titles.map((title, i) => [title, cells[i]])));
 }
@@ -85,14 +85,14 @@ async function assertRunMatches(page, text) {
   if (!summary["Longest wait"]) return;
   assert.equal(summary["Evicted pods"], text.match(/evicted pods: (\d+)/)?.[1] ?? "0");
   const rows = await jobsOf(page);
-  const named = [...tableOf(text, "POLICY"), ...tableOf(text, "GROUP").filter(({ GROUP }) => GROUP === "-")];
+  const named = jobTableOf(text);
   let compared = 0;
   for (const { id, Wait } of rows) {
     const [kind, namespace, name] = id.split("/");
     const own = namespace === "default" ? name : `${namespace}/${name}`;
-    const waits = named.filter(({ NAME, WAITED }) => [own, `${kind}/${own}`].includes(NAME.split("+")[0]) && WAITED !== "-");
-    if (!waits.length) continue;
-    const longest = Math.max(...waits.map(({ WAITED }) => seconds(WAITED)));
+    const row = named.find(({ JOB, WAIT }) => JOB === `${kind}/${own}` && WAIT !== "-");
+    if (!row) continue;
+    const longest = seconds(row.WAIT);
     assert.ok(Math.abs(seconds(Wait) - longest) < (longest < 3600 ? 1 : longest < 86400 ? 60 : 3600), `${id}: ${Wait}, ${longest}s`);
     compared++;
   }

@@ -139,7 +139,7 @@ static void test_group_cycle_refused_before_the_first_pod(struct mst_test *t)
         members(h, 3, "1");
         host_delete(h, "b");
         host_run(h);
-        const char *text = "minCount (3) cannot be satisfied: 0 scheduled, 2 remaining";
+        const char *text = "minCount is 3, and it has 2 pods";
         t_ok(t,
              host_saw(h,
                       "event default/b FailedScheduling: skip schedule deleting pod: default/b"));

@@ -28,7 +28,7 @@ static void test_report_standing_of_pods(struct mst_test *t)
     };
     struct reported r;
     report_init(&r, mixed);
-    report_print(&r, false, false);
+    report_print(&r, true, false);
     for (size_t i = 0; i < MST_COUNT(cases); i++) {
         struct mst_str line = report_line(&r, cases[i].pod);
         t_case(t, cases[i].pod);
@@ -85,11 +85,11 @@ static void test_report_short_reason(struct mst_test *t)
     report_init(&r,
                 NODE("node-a", "1") GANG("g", "2") MEMBER("m-0", "g", "1") MEMBER("m-1", "g", "1"));
     report_print(&r, false, false);
-    struct mst_str line = report_line(&r, "g");
+    struct mst_str line = report_line(&r, "podgroup/g");
     t_ok(t, memmem(line.p, line.n, "1 of 2 required pods fit: not enough free cpu", 45) != NULL);
     report_print(&r, true, false);
-    line = report_line(&r, "g");
-    t_ok(t, memmem(line.p, line.n, "not enough free cpu", 19) != NULL);
+    line = report_line(&r, "m-0");
+    t_ok(t, memmem(line.p, line.n, "1 of 2 required pods fit: not enough free cpu", 45) != NULL);
     report_done(&r);
 }
 

@@ -1,12 +1,28 @@
 /* Columns of text: widths, alignment, cuts, colours, nothing that steers a terminal. */
 #include "view/table.h"
 
+#include <fcntl.h>
+#include <stdlib.h>
+#include <unistd.h>
+
 #include "base/utf8.h"
 #include "tap.h"
 
 static const struct mst_column columns[] = { { "NAME", false, 0 },
                                              { "N", true, 0 },
                                              { "REASON", false, 10 } };
+
+/* Only a terminal's cells are cut, so standard output is one meanwhile. */
+static void add(struct mst_table *table, mst_style style, struct mst_str text)
+{
+    const int saved = dup(STDOUT_FILENO), terminal = posix_openpt(O_RDWR | O_NOCTTY);
+    mst_assert(saved >= 0 && terminal >= 0);
+    dup2(terminal, STDOUT_FILENO);
+    mst_table_add(table, style, text);
+    dup2(saved, STDOUT_FILENO);
+    close(terminal);
+    close(saved);
+}
 
 static void expect(struct mst_test *t, const struct mst_table *table, bool colours,
                    const char *want)
@@ -22,15 +38,15 @@ static void test_table_layout(struct mst_test *t)
 {
     struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
     expect(t, &table, false, "NAME   N   REASON\n");
-    mst_table_add(&table, MST_STYLE_PLAIN, MST_STR("a"));
+    add(&table, MST_STYLE_PLAIN, MST_STR("a"));
     mst_table_addf(&table, MST_STYLE_PLAIN, "%d", 12345);
-    mst_table_add(&table, MST_STYLE_PLAIN, MST_STR(""));
-    mst_table_add(&table, MST_STYLE_PLAIN, MST_STR("long-name"));
-    mst_table_add(&table, MST_STYLE_PLAIN, MST_STR("7"));
-    mst_table_add(&table, MST_STYLE_PLAIN, MST_STR("0123456789"));
-    mst_table_add(&table, MST_STYLE_PLAIN, MST_STR("\xc3\xa9\xc3\xa9"));
-    mst_table_add(&table, MST_STYLE_PLAIN, MST_STR_NONE);
-    mst_table_add(&table, MST_STYLE_PLAIN, MST_STR("0123456789x"));
+    add(&table, MST_STYLE_PLAIN, MST_STR(""));
+    add(&table, MST_STYLE_PLAIN, MST_STR("long-name"));
+    add(&table, MST_STYLE_PLAIN, MST_STR("7"));
+    add(&table, MST_STYLE_PLAIN, MST_STR("0123456789"));
+    add(&table, MST_STYLE_PLAIN, MST_STR("\xc3\xa9\xc3\xa9"));
+    add(&table, MST_STYLE_PLAIN, MST_STR_NONE);
+    add(&table, MST_STYLE_PLAIN, MST_STR("0123456789x"));
     expect(t, &table, false,
            "NAME            N   REASON\n"
            "a           12345   -\n"
@@ -43,7 +59,7 @@ static void test_table_colours_and_control_characters(struct mst_test *t)
 {
     static const struct mst_column one[] = { { "X", false, 0 } };
     struct mst_table table = { .columns = one, .column_count = 1 };
-    mst_table_add(&table, MST_STYLE_BAD, MST_STR("a\033[2Jb\n"));
+    add(&table, MST_STYLE_BAD, MST_STR("a\033[2Jb\n"));
     expect(t, &table, false, "X\na\\u001b[2Jb\\u000a\n");
     expect(t, &table, true, "\033[1mX\033[0m\n\033[31ma\\u001b[2Jb\\u000a\033[0m\n");
     mst_table_done(&table);
@@ -53,9 +69,9 @@ static void test_table_cut_keeps_characters_whole(struct mst_test *t)
 {
     static const struct mst_column one[] = { { "X", false, 5 } };
     struct mst_table table = { .columns = one, .column_count = 1 };
-    mst_table_add(&table, MST_STYLE_PLAIN,
-                  MST_STR("\xe2\x82\xac\xe2\x82\xac\xe2\x82\xac\xe2\x82\xac"
-                          "\xe2\x82\xac\xe2\x82\xac"));
+    add(&table, MST_STYLE_PLAIN,
+        MST_STR("\xe2\x82\xac\xe2\x82\xac\xe2\x82\xac\xe2\x82\xac"
+                "\xe2\x82\xac\xe2\x82\xac"));
     expect(t, &table, false, "X\n\xe2\x82\xac\xe2\x82\xac...\n");
     mst_table_done(&table);
 }
@@ -70,7 +86,7 @@ static void test_table_counts_the_columns_of_a_terminal(struct mst_test *t)
     struct mst_table table = { .columns = columns, .column_count = MST_COUNT(columns) };
     for (size_t i = 0; i < MST_COUNT(rows); i++)
         for (size_t k = 0; k < MST_COUNT(columns); k++)
-            mst_table_add(&table, MST_STYLE_PLAIN, mst_str_of(rows[i][k]));
+            add(&table, MST_STYLE_PLAIN, mst_str_of(rows[i][k]));
     expect(t, &table, false,
            "NAME        N   REASON\n"
            "音声認識    1   画像生...\n"

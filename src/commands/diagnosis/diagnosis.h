@@ -83,6 +83,7 @@ struct mst_diagnosis_options {
     bool simulation;              /* see mst_facts_init */
     bool forecasts;               /* Explanations get the expected start. It needs a run. */
     bool brief_risks;             /* See mst_risk_facts_of. */
+    bool lists_services;          /* A list of jobs also has those without accelerators. */
     bool named; /* The user asks about one job, so old failures and pods outside gangs count. */
 };
 

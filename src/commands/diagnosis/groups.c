@@ -258,14 +258,18 @@ const struct mst_group *mst_group_of_pod(const struct mst_groups *groups, uint32
     return at ? &groups->all.v[at - 1] : nullptr;
 }
 
+const struct mst_group *mst_group_named(const struct mst_groups *groups, bool composite,
+                                        struct mst_str ns, struct mst_str name)
+{
+    MST_AUTO(mst_buf) key = {};
+    uint64_t at;
+    return mst_map_get(&groups->ids, key_of(composite, ns, name, &key), &at) ? &groups->all.v[at]
+                                                                             : nullptr;
+}
+
 const struct mst_group *mst_group_of_row(struct mst_diagnosis *d, uint32_t row)
 {
     const struct mst_groups *groups = mst_diagnosis_groups(d);
     const struct mst_group_row shown = mst_shown_row(d->cluster, mst_shown_group(d->cluster, row));
-    MST_AUTO(mst_buf) key = {};
-    uint64_t at;
-    return mst_map_get(&groups->ids,
-                       key_of(shown.composite, SYM_STR(d, shown.ns), shown.name, &key), &at)
-               ? &groups->all.v[at]
-               : nullptr;
+    return mst_group_named(groups, shown.composite, SYM_STR(d, shown.ns), shown.name);
 }

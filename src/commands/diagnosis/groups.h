@@ -102,6 +102,9 @@ struct mst_groups {
 const struct mst_groups *mst_diagnosis_groups(struct mst_diagnosis *d);
 /* Takes an index of `served`. Returns NULL for a standalone pod. */
 const struct mst_group *mst_group_of_pod(const struct mst_groups *groups, uint32_t index);
+/* Returns NULL if there is no such group. */
+const struct mst_group *mst_group_named(const struct mst_groups *groups, bool composite,
+                                        struct mst_str ns, struct mst_str name);
 /* Takes a row of the run's groups. Returns NULL if the objects make no such group. */
 const struct mst_group *mst_group_of_row(struct mst_diagnosis *d, uint32_t row);
 

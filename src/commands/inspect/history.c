@@ -9,6 +9,7 @@
 #include "cluster/split.h"
 #include "config/queue_args.h"
 #include "effects/job_log.h"
+#include "effects/stored_text.h"
 #include "inspect/job_list.h"
 #include "inspect/top.h"
 #include "manifest/job_names.h"
@@ -260,37 +261,40 @@ struct mst_str mst_history_job_name(const struct mst_run *run, mst_kind kind, st
     return job.n ? job : mst_arena_printf(arena, "%s/%.*s", prefix, MST_ARG(name));
 }
 
-/* An effect has its preemptor as "Kind ns/name". */
-static void name_preemptor(struct mst_history *h, const struct mst_run *run, struct mst_str text,
-                           struct mst_history_eviction *out)
+const struct mst_served *mst_history_victim(struct mst_run *run, const struct mst_effect *effect)
 {
-    const char *blank = mst_str_find(text, " "), *slash = mst_str_find(text, "/");
-    mst_assert(blank && slash > blank);
-    const mst_kind kind = mst_kind_named((struct mst_str){ text.p, (size_t)(blank - text.p) });
-    const struct mst_str name = { slash + 1, (size_t)(text.p + text.n - slash - 1) };
-    out->for_ns =
-        mst_arena_str(&h->arena, (struct mst_str){ blank + 1, (size_t)(slash - blank - 1) });
-    out->for_job = mst_history_job_name(run, kind, out->for_ns, name, &h->arena);
+    if (effect->kind != MST_EFFECT_EVENT || effect->object_kind != MST_KIND_POD ||
+        !mst_word_in(effect->reason, "Preempted Moved GangReleased"))
+        return nullptr;
+    return mst_apiserver_find(&run->server, MST_KIND_POD, effect->ns, effect->name);
+}
+
+/* An effect has its preemptor as "Kind ns/name". */
+struct mst_history_eviction mst_history_eviction_of(const struct mst_run *run,
+                                                    const struct mst_effect *event,
+                                                    struct mst_arena *arena)
+{
+    struct mst_str name = event->preemptor;
+    if (!name.n || !mst_str_is(event->reason, "Preempted"))
+        return (struct mst_history_eviction){ .pods = 1, .why = mst_arena_str(arena, event->note) };
+    const mst_kind kind = mst_kind_named(mst_message_take(&name, " "));
+    const struct mst_str ns = mst_arena_str(arena, mst_message_take(&name, "/"));
+    return (struct mst_history_eviction){
+        .pods = 1, .for_ns = ns, .for_job = mst_history_job_name(run, kind, ns, name, arena)
+    };
 }
 
 void mst_history_add_effect(struct mst_history *h, struct mst_run *run,
                             const struct mst_effect *effect, int64_t at_ms)
 {
     enum { TOGETHER_MS = 10000 };
-    if (effect->kind != MST_EFFECT_EVENT || effect->object_kind != MST_KIND_POD ||
-        !mst_word_in(effect->reason, "Preempted Moved GangReleased"))
-        return;
-    const struct mst_served *victim =
-        mst_apiserver_find(&run->server, MST_KIND_POD, effect->ns, effect->name);
+    const struct mst_served *victim = mst_history_victim(run, effect);
     const size_t index = victim ? (size_t)(victim - run->server.served.v) : SIZE_MAX;
     if (index >= h->job_of_served.n || !h->job_of_served.v[index])
         return;
     struct mst_history_job *job = &h->jobs.v[h->job_of_served.v[index] - 1];
-    struct mst_history_eviction eviction = { .at_ms = at_ms, .pods = 1 };
-    if (effect->preemptor.n && mst_str_is(effect->reason, "Preempted"))
-        name_preemptor(h, run, effect->preemptor, &eviction);
-    else
-        eviction.why = mst_arena_str(&h->arena, effect->note);
+    struct mst_history_eviction eviction = mst_history_eviction_of(run, effect, &h->arena);
+    eviction.at_ms = at_ms;
     struct mst_history_eviction *last =
         job->evictions.n ? &job->evictions.v[job->evictions.n - 1] : NULL;
     if (last && at_ms - last->at_ms < TOGETHER_MS && mst_str_eq(last->for_ns, eviction.for_ns) &&

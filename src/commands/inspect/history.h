@@ -86,6 +86,12 @@ struct mst_history {
 
 /* Records what changed since the last call. O(nodes x resources + pods + jobs). */
 void mst_history_sample(struct mst_history *history, const struct mst_run *run, int64_t at_ms);
+/* Returns the pod if the effect is the Event of its eviction, and otherwise nullptr. */
+const struct mst_served *mst_history_victim(struct mst_run *run, const struct mst_effect *effect);
+/* Returns what such an Event says, without its time. */
+struct mst_history_eviction mst_history_eviction_of(const struct mst_run *run,
+                                                    const struct mst_effect *event,
+                                                    struct mst_arena *arena);
 /* Takes every effect of the run, and keeps the evictions among them. */
 void mst_history_add_effect(struct mst_history *history, struct mst_run *run,
                             const struct mst_effect *effect, int64_t at_ms);

@@ -1,18 +1,19 @@
 /*
- * report.c - what became of a run: groups, pods, summary, for people; the objects, for programs.
+ * report.c - what became of a run: jobs, pods, summary, for people; the objects, for programs.
  *
- * Not here: the tables (report_groups.c, report_pods.c), the summary (report_summary.c).
+ * Not here: the tables (report_jobs.c, report_pods.c), the summary (report_summary.c).
  */
 #include "inspect/report.h"
 
-#include "api/conditions.h"
-#include "cluster/split.h"
+#include "adapters/inference.h"
 #include "cluster/tree.h"
 #include "codec/doc.h"
-#include "diagnosis/diagnosis.h"
+#include "forecast/membership.h"
+#include "inspect/history.h"
 #include "inspect/report_internal.h"
 #include "manifest/annotations.h"
 #include "manifest/show.h"
+#include "view/equal_pods.h"
 #include "view/job_print.h"
 #include "view/job_words.h"
 
@@ -26,25 +27,12 @@ struct mst_str mst_report_name(struct mst_reporting *r, const struct mst_object 
     return mst_arena_printf(&r->arena, "%.*s/%.*s", MST_ARG(ns), MST_ARG(object->u.meta.name));
 }
 
-struct mst_str mst_report_group_name(struct mst_reporting *r, const struct mst_object *group)
-{
-    const struct mst_apiserver *server = &r->run->server;
-    return mst_group_cell_qualified(server->scenario, group->u.group.composite,
-                                    mst_sym_str(server->syms, group->u.meta.namespace_),
-                                    group->u.meta.name, &r->arena);
-}
-
 struct mst_str mst_report_words(struct mst_reporting *r, const struct mst_meta *about,
                                 struct mst_str text)
 {
     const struct mst_apiserver *server = &r->run->server;
     return mst_job_words(server->scenario, mst_sym_str(server->syms, about->namespace_), text,
                          &r->arena);
-}
-
-const struct mst_condition *mst_report_condition(const mst_conditions *list, const char *type)
-{
-    return mst_condition_find(list, type);
 }
 
 void mst_report_span(int64_t ns, struct mst_buf *out)
@@ -70,198 +58,188 @@ static struct mst_str after(struct mst_str text, const char *mark)
 
 struct mst_str mst_report_short(struct mst_str reason)
 {
-    static const char *const tails[] = { ", pod group preemption:", " preemption: ",
-                                         " no new claims to deallocate", "; proven infeasible" };
+    static const char *const tails[] = { ", pod group preemption:", "; pod group preemption:",
+                                         " preemption: ", " no new claims to deallocate",
+                                         "; proven infeasible" };
+    constexpr size_t COLUMNS = 72;
     const char *child = mst_str_find(reason, "; child ");
     if (child)
-        return (struct mst_str){ child + 2, reason.n - (size_t)(child + 2 - reason.p) };
+        reason = (struct mst_str){ child + 2, reason.n - (size_t)(child + 2 - reason.p) };
     for (size_t i = 0; i < MST_COUNT(tails); i++) {
         const char *tail = mst_str_find(reason, tails[i]);
         reason.n = tail ? (size_t)(tail - reason.p) : reason.n;
     }
     reason = after(after(reason, "pod group is unschedulable, "), "first placement status: ");
-    return reason.n > MST_REASON_COLUMNS ? after(reason, " nodes are available: ") : reason;
+    return reason.n > COLUMNS ? after(reason, " nodes are available: ") : reason;
 }
 
-static uint32_t row_of(struct mst_reporting *r, const struct mst_served *pod)
+void mst_gang_jobs_collect(const struct mst_scenario *scenario, struct mst_map *out)
 {
-    return mst_cluster_pod(mst_engine_cluster(r->run->engine), pod->object.u.meta.namespace_,
-                           pod->object.u.meta.name);
-}
-
-/* Why the queue holds the pod back, or an absent span. */
-static struct mst_str gate_text(struct mst_reporting *r, const struct mst_served *pod)
-{
-    uint32_t row = row_of(r, pod);
-    if (row == MST_ROW_NONE)
-        return MST_STR_NONE;
-    return mst_queue_gate_text(mst_engine_queue(r->run->engine), row, &r->arena);
-}
-
-static bool is_foreign(struct mst_reporting *r, const struct mst_served *pod)
-{
-    const struct mst_config *config = r->run->options.config;
-    struct mst_str name = mst_sym_str(r->run->server.syms, pod->object.u.pod.spec.scheduler_name);
-    for (uint32_t i = 0; i < config->profiles.n; i++)
-        if (mst_str_eq(config->profiles.v[i].scheduler_name, name))
-            return false;
-    return true;
-}
-
-static struct mst_standing pending_standing(struct mst_reporting *r, const struct mst_served *pod)
-{
-    const struct mst_pod *p = &pod->object.u.pod;
-    const struct mst_condition *c = mst_report_condition(&p->status.conditions, "PodScheduled");
-    bool is_false = c && mst_str_is(c->status, "False");
-    struct mst_str gate;
-    if (is_foreign(r, pod))
-        return (struct mst_standing){ "Ignored", MST_STYLE_DIM,
-                                      MST_STR("spec.schedulerName asks for another scheduler") };
-    if (p->spec.scheduling_gates.n)
-        return (struct mst_standing){ "Gated", MST_STYLE_DIM, gate_text(r, pod) };
-    gate = gate_text(r, pod);
-    if (gate.n && !(is_false && mst_str_is(c->reason, "Unschedulable")))
-        return (struct mst_standing){ "Waiting", MST_STYLE_BAD, gate };
-    if (is_false && mst_str_is(c->reason, "SchedulerError"))
-        return (struct mst_standing){ "Error", MST_STYLE_BAD, c->message };
-    if (is_false)
-        return (struct mst_standing){ "Unschedulable", MST_STYLE_BAD, c->message };
-    return (struct mst_standing){ "Pending", MST_STYLE_PLAIN, MST_STR_NONE };
-}
-
-static struct mst_str failure_of(struct mst_reporting *r, const struct mst_served *pod)
-{
-    const struct mst_value *list = mst_value_at(pod->object.source, "status.containerStatuses");
-    const struct mst_value *end =
-        list && list->n ? mst_value_at(mst_value_first(list), "state.terminated") : NULL;
-    const struct mst_value *given = mst_value_at(end, "exitCode");
-    const struct mst_str reason = mst_value_text(end, "reason");
-    int64_t code;
-    if (!given || !mst_value_int(given, &code) || !code || !reason.n)
-        return pod->object.u.pod.status.reason;
-    return mst_arena_printf(&r->arena, "%.*s, exit code %lld", MST_ARG(reason), (long long)code);
-}
-
-struct mst_standing mst_report_pod_standing(struct mst_reporting *r, const struct mst_served *pod)
-{
-    if (!pod->live)
-        return (struct mst_standing){ "Deleted", MST_STYLE_DIM, MST_STR_NONE };
-    if (mst_served_finished(&r->run->server, pod)) {
-        struct mst_str phase = mst_sym_str(r->run->server.syms, pod->object.u.pod.status.phase);
-        return (struct mst_standing){ phase.p, MST_STYLE_DIM, failure_of(r, pod) };
+    MST_AUTO(mst_arena) arena = { 0 };
+    for (uint32_t i = 0; i < scenario->docs.n; i++) {
+        const struct mst_object *job = &scenario->docs.v[i].object;
+        if (job->kind != MST_KIND_JOB || !job->u.meta.uid.n)
+            continue;
+        const struct mst_inference in = mst_infer(MST_KIND_JOB, job->source, &arena);
+        mst_map_set(out, job->u.meta.uid, in.wanted && !in.obstacle.n ? (uint64_t)in.min : 0);
     }
-    if (pod->deleting)
-        return (struct mst_standing){ "Terminating", MST_STYLE_DIM, MST_STR_NONE };
-    if (pod->bound_ns != MST_NEVER)
-        return (struct mst_standing){ "Bound", MST_STYLE_GOOD, MST_STR_NONE };
-    return pending_standing(r, pod);
+}
+
+int64_t mst_gang_jobs_min(const struct mst_map *jobs, const struct mst_pod_group *group,
+                          uint32_t members)
+{
+    const struct mst_owner *owner = mst_controlling_owner(&group->meta);
+    uint64_t min = 0;
+    if (group->spec.policy == MST_POLICY_BASIC && owner && owner->uid.n)
+        (void)mst_map_get(jobs, owner->uid, &min);
+    return min == 1 || !members ? (int64_t)min : 0;
+}
+
+/* ---- evictions ---- */
+
+void mst_report_evictions_add(struct mst_report_evictions *evictions, struct mst_run *run,
+                              const struct mst_effect *effect, int64_t at_ms)
+{
+    const struct mst_served *victim = mst_history_victim(run, effect);
+    if (!victim)
+        return;
+    const size_t index = (size_t)(victim - run->server.served.v);
+    const struct mst_history_eviction e = mst_history_eviction_of(run, effect, &evictions->arena);
+    while (evictions->last.n <= index)
+        mst_vec_push(&evictions->last, (struct mst_report_eviction){});
+    evictions->last.v[index] =
+        (struct mst_report_eviction){ at_ms,
+                                      victim->life,
+                                      mst_arena_str(&evictions->arena, effect->reason),
+                                      mst_arena_str(&evictions->arena, effect->note),
+                                      e.for_ns,
+                                      e.for_job };
+}
+
+void mst_report_evictions_done(struct mst_report_evictions *evictions)
+{
+    mst_vec_done(&evictions->last);
+    mst_arena_done(&evictions->arena);
+}
+
+const struct mst_report_eviction *mst_report_eviction_of(const struct mst_reporting *r,
+                                                         uint32_t index)
+{
+    const struct mst_report_evictions *all = r->options->evictions;
+    return all && index < all->last.n && all->last.v[index].reason.n ? &all->last.v[index]
+                                                                     : nullptr;
+}
+
+const struct mst_report_eviction *mst_report_pod_evicted(const struct mst_reporting *r,
+                                                         const struct mst_served *pod)
+{
+    const struct mst_report_eviction *last =
+        mst_report_eviction_of(r, (uint32_t)(pod - r->run->server.served.v));
+    return last && last->life == pod->life ? last : nullptr;
+}
+
+/* ---- the report ---- */
+
+static bool wants_node(const struct mst_run *run, const struct mst_served *pod)
+{
+    return pod->object.kind == MST_KIND_POD && pod->live && pod->bound_ns == MST_NEVER &&
+           !mst_served_finished(&run->server, pod) && !mst_report_pod_is_foreign(run, pod);
 }
 
 uint32_t mst_report_unplaced(struct mst_run *run)
 {
-    struct mst_report_options options = { 0 };
-    struct mst_reporting r = { .run = run, .options = &options };
     uint32_t n = 0;
-    for (uint32_t i = 0; i < run->server.served.n; i++) {
-        const struct mst_served *pod = &run->server.served.v[i];
-        if (pod->object.kind != MST_KIND_POD || !pod->live || pod->bound_ns != MST_NEVER ||
-            mst_served_finished(&run->server, pod) || is_foreign(&r, pod))
-            continue;
-        n += pod->object.u.pod.spec.scheduling_gates.n == 0;
-    }
-    mst_arena_done(&r.arena);
+    MST_EACH_ITEM (pod, run->server.served)
+        n += wants_node(run, pod) && !pod->object.u.pod.spec.scheduling_gates.n;
     return n;
 }
 
-/* ---- explanations ---- */
-
-static void explain_row(struct mst_reporting *r, struct mst_diagnosis *d, struct mst_ref entity,
-                        mst_strs equal, struct mst_buf *out)
+static void explain(struct mst_reporting *r, struct mst_ref entity, mst_strs equal,
+                    struct mst_buf *out)
 {
-    struct mst_arena arena = { 0 };
-    struct mst_explanation e = { 0 };
-    const struct mst_hold *hold = d->holds.n ? mst_hold_of_entity(d, entity) : NULL;
-    if (!hold || hold->layer != MST_LAYER_QUOTA)
-        mst_run_explain(r->run, entity, &arena, &e);
-    else if (mst_ref_is_group(entity) ||
-             mst_pod_root(mst_engine_cluster(r->run->engine), entity.row) == MST_ROW_NONE)
-        mst_diagnosis_explain(d, entity, &arena, &e);
-    else
-        return; /* The entry of its group says the same. */
+    MST_AUTO(mst_arena) arena = {};
+    struct mst_explanation e = {};
+    mst_diagnosis_explain(&r->diagnosis, entity, &arena, &e);
     mst_job_explanation_print(&e,
                               &(struct mst_job_printing){ r->run->server.scenario,
                                                           r->options->colours, .equal = equal },
                               out);
     mst_buf_char(out, '\n');
-    mst_arena_done(&arena);
 }
 
-/* Every group that is not scheduled, then every lone pod that is not. */
+/* A tree has one entry, and so have equal standalone pods unless the report is wide. */
 static void print_explanations(struct mst_reporting *r, struct mst_buf *out)
 {
-    struct mst_apiserver *server = &r->run->server;
-    struct mst_cluster *cluster = mst_engine_cluster(r->run->engine);
-    MST_AUTO(mst_diagnosis) d = { 0 };
-    if (server->quotas.ledger)
-        mst_diagnosis_init(&d,
-                           &(struct mst_diagnosis_options){ .run = r->run, .simulation = true });
-    for (uint32_t i = 0; i < r->groups.n; i++) {
-        const struct mst_served *group = r->groups.v[i].group;
-        const struct mst_meta *meta = &group->object.u.meta;
-        uint32_t row = mst_shown_group_named(cluster, group->object.u.group.composite,
-                                             meta->namespace_, meta->name);
-        bool waits =
-            r->groups.v[i].pending_pod != UINT32_MAX || !mst_report_members(&r->groups.v[i]);
-        if (group->live && waits && row != MST_ROW_NONE && mst_group_root(cluster, row) == row)
-            explain_row(r, &d, mst_group_ref(cluster, row), (mst_strs){ 0 }, out);
-    }
-    struct mst_equal_pods equal = { 0 };
+    const struct mst_apiserver *server = &r->run->server;
+    const struct mst_cluster *cluster = mst_engine_cluster(r->run->engine);
+    MST_AUTO(mst_map) seen = {};
+    struct mst_equal_pods equal = {};
     if (!r->options->wide)
         equal = mst_equal_pods_of(cluster, server->scenario, &r->arena);
     for (uint32_t i = 0; i < server->served.n; i++) {
         const struct mst_served *pod = &server->served.v[r->order[i]];
-        if (pod->object.kind != MST_KIND_POD || !pod->live || pod->bound_ns != MST_NEVER ||
-            mst_served_finished(server, pod) || is_foreign(r, pod))
+        const struct mst_meta *meta = &pod->object.u.meta;
+        const uint32_t row = wants_node(r->run, pod)
+                                 ? mst_cluster_pod(cluster, meta->namespace_, meta->name)
+                                 : MST_ROW_NONE;
+        if (row == MST_ROW_NONE)
             continue;
-        struct mst_str key = mst_served_group(server, pod);
-        uint32_t row = row_of(r, pod);
-        if (row != MST_ROW_NONE && !(key.n && mst_map_has(&r->group_ids, key)) &&
-            mst_equal_pods_count(&equal, row))
-            explain_row(r, &d, mst_pod_ref(row), mst_equal_pods_names(&equal, row, &r->arena), out);
+        const uint32_t group = mst_group_in_fact(r->run->engine, &pod->object.u.pod, row);
+        const uint32_t root = group == MST_ROW_NONE ? group : mst_group_root(cluster, group);
+        if (root == MST_ROW_NONE && mst_equal_pods_count(&equal, row))
+            explain(r, mst_pod_ref(row), mst_equal_pods_names(&equal, row, &r->arena), out);
+        else if (root != MST_ROW_NONE && mst_map_set(&seen, MST_KEY(root), 0))
+            explain(r, mst_group_ref(cluster, root), (mst_strs){}, out);
     }
+}
+
+static void begin(struct mst_reporting *r)
+{
+    r->order = mst_apiserver_order(&r->run->server, &r->arena);
+    mst_diagnosis_init(&r->diagnosis,
+                       &(struct mst_diagnosis_options){ .run = r->run,
+                                                        .now_s = r->run->end_ns / MST_NS_PER_S,
+                                                        .simulation = true,
+                                                        .lists_services = true });
+    r->groups = mst_diagnosis_groups(&r->diagnosis);
+    mst_report_waits_collect(r);
+}
+
+static void end(struct mst_reporting *r)
+{
+    MST_EACH_ITEM (job, r->jobs)
+        mst_vec_done(&job->roots);
+    mst_vec_done(&r->jobs);
+    mst_map_done(&r->job_ids);
+    mst_job_list_done(&r->list);
+    mst_diagnosis_done(&r->diagnosis);
+    mst_arena_done(&r->arena);
 }
 
 void mst_report_print(struct mst_run *run, const struct mst_report_options *options,
                       struct mst_buf *out)
 {
     struct mst_reporting r = { .run = run, .options = options };
-    r.order = mst_apiserver_order(&run->server, &r.arena);
-    mst_report_groups_collect(&r);
-    mst_report_groups_print(&r, out);
-    mst_report_pods_print(&r, out);
+    begin(&r);
+    mst_job_list_init(&r.list, &r.diagnosis);
+    mst_job_list_add_causes(&r.list);
+    mst_report_jobs_collect(&r);
+    mst_report_jobs_print(&r, out);
+    if (options->wide)
+        mst_report_pods_print(&r, out);
     if (options->explain)
         print_explanations(&r, out);
     mst_report_summary_print(&r, out);
-    mst_report_groups_done(&r);
-    mst_arena_done(&r.arena);
+    end(&r);
 }
 
 const int64_t *mst_report_waits(struct mst_run *run, struct mst_arena *arena)
 {
-    struct mst_reporting r = { .run = run, .options = &(struct mst_report_options){ 0 } };
+    struct mst_reporting r = { .run = run };
     int64_t *waits = MST_NEW_N(arena, int64_t, run->server.served.n + 1);
-    r.order = mst_apiserver_order(&run->server, &r.arena);
-    mst_report_groups_collect(&r);
-    for (uint32_t i = 0; i < run->server.served.n; i++) {
-        const struct mst_served *served = &run->server.served.v[i];
-        const bool is_pod = served->object.kind == MST_KIND_POD;
-        waits[i] = is_pod ? mst_report_tree_wait(&r, i) : -1;
-        /* The table of groups leaves out the pods that were deleted. */
-        if (is_pod && waits[i] < 0)
-            waits[i] = mst_report_pod_wait(run, served);
-    }
-    mst_report_groups_done(&r);
-    mst_arena_done(&r.arena);
+    begin(&r);
+    memcpy(waits, r.waits, run->server.served.n * sizeof(*waits));
+    end(&r);
     return waits;
 }
 

@@ -191,6 +191,22 @@ static const char *end_text(const struct mst_run *run, bool any_pending)
     return "";
 }
 
+/* A gang that has its minimum is scheduled, even if spare members wait. */
+static void print_groups(const struct mst_groups *groups, struct mst_buf *out)
+{
+    uint32_t scheduled = 0, all = 0;
+    MST_EACH_ITEM (group, groups->all) {
+        if (!group->object)
+            continue;
+        const bool has_run = !mst_gang_present(&group->gang) && mst_gang_finished(&group->gang);
+        all++;
+        scheduled +=
+            has_run || (group->quorum_bound && group->quorum_bound >= mst_group_minimum(group));
+    }
+    if (all)
+        mst_buf_printf(out, "groups: %u of %u scheduled\n", scheduled, all);
+}
+
 void mst_report_summary_print(struct mst_reporting *r, struct mst_buf *out)
 {
     const struct mst_run *run = r->run;
@@ -205,20 +221,7 @@ void mst_report_summary_print(struct mst_reporting *r, struct mst_buf *out)
     if (n.deleted)
         mst_buf_printf(out, ", %u deleted", n.deleted);
     mst_buf_char(out, '\n');
-    if (r->groups.n) {
-        uint32_t scheduled = 0, partial = 0, living = 0;
-        for (uint32_t i = 0; i < r->groups.n; i++) {
-            if (!r->groups.v[i].group->live)
-                continue;
-            living++;
-            scheduled += mst_report_group_scheduled(&r->groups.v[i]);
-            partial += mst_report_group_partial(&r->groups.v[i]);
-        }
-        mst_buf_printf(out, "groups: %u of %u scheduled", scheduled, living);
-        if (partial)
-            mst_buf_printf(out, ", %u in part", partial);
-        mst_buf_char(out, '\n');
-    }
+    print_groups(r->groups, out);
     mst_buf_printf(out, "attempts: %u", run->attempt_count);
     if (run->bind_failed_count)
         mst_buf_printf(out, ", failed bindings: %u", run->bind_failed_count);

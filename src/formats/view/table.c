@@ -49,10 +49,10 @@ void mst_styled(struct mst_buf *out, bool colours, mst_style style, struct mst_s
         mst_buf_text(out, MST_STYLE_MARK "[0m");
 }
 
-/* At most `max` columns, the end marked. */
+/* At most `max` columns, the end marked. A program that reads the table gets all of the text. */
 static struct mst_str cut(struct mst_arena *arena, struct mst_str text, uint32_t max)
 {
-    if (!max || mst_text_width(text) <= max)
+    if (!max || mst_text_width(text) <= max || !isatty(STDOUT_FILENO))
         return text;
     const struct mst_str start = mst_text_within(text, max - 3);
     return mst_arena_printf(arena, "%.*s...", MST_ARG(start));

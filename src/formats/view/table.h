@@ -27,7 +27,7 @@ void mst_styled(struct mst_buf *out, bool colours, mst_style style, struct mst_s
 struct mst_column {
     const char *title;
     bool right;   /* numbers */
-    uint32_t max; /* longest text shown, cut with "..."; 0: all of it */
+    uint32_t max; /* longest text on a terminal, cut with "..."; 0: all of it */
 };
 
 struct mst_cell {

@@ -80,6 +80,19 @@ bool mst_reasons_lack_basics(const char *list)
     return strstr(list, "Insufficient ") && most_lacked(list, false).nodes;
 }
 
+/* Returns the resource if the reason is a lack of one that no node has, however empty. */
+static struct mst_str absent_resource(const struct mst_cluster *c, struct mst_str reason)
+{
+    const struct mst_str name = mst_message_after(reason, "Insufficient ");
+    if (!name.n)
+        return name;
+    const uint32_t column = mst_nodes_resource_find(&c->nodes, mst_sym_find(c->syms, name));
+    for (uint32_t row = 0; column != MST_RES_NONE && row < c->nodes.count; row++)
+        if (c->nodes.allocatable[column][row] > 0)
+            return MST_STR_NONE;
+    return name;
+}
+
 void mst_refusal_print_shortage(const struct mst_cluster *c, struct mst_str refusal,
                                 struct mst_buf *out)
 {
@@ -91,6 +104,11 @@ void mst_refusal_print_shortage(const struct mst_cluster *c, struct mst_str refu
     struct mst_node_reason other = { .nodes = -1 };
     for (const char *at = list; at;) {
         const struct mst_node_reason r = mst_node_reason_next(&at);
+        const struct mst_str absent = absent_resource(c, r.text);
+        if (absent.n) {
+            mst_buf_printf(out, "no node has the resource %.*s", MST_ARG(absent));
+            return;
+        }
         if (r.nodes > other.nodes && (!r.nodes || mst_str_has_prefix(r.text, "node(s) ")))
             other = r;
     }

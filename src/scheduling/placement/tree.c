@@ -272,6 +272,11 @@ struct mst_str mst_failure_text(const struct mst_cluster *c, const struct mst_gr
                                 struct mst_arena *arena)
 {
     const struct mst_member *rejected = mst_first_rejected(t);
+    const struct mst_group_row *g = &c->groups.v[t->group];
+    const uint32_t pods = t->scheduled_before + t->member_count;
+    if (t->code == MST_UNSCHEDULABLE && !rejected && !g->composite && pods < g->min_count)
+        return mst_arena_printf(arena, "minCount is %lld, and it has %u pod%s",
+                                (long long)g->min_count, pods, mst_plural(pods));
     if (t->code != MST_UNSCHEDULABLE || t->nothing_new || !rejected)
         return t->text;
     const struct count n = count_of(c, t, rejected);

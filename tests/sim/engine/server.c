@@ -194,7 +194,7 @@ static void note_attempt(struct sim *s, const struct mst_effect *e)
 static bool is_about_group(struct mst_str note)
 {
     return mst_str_has_prefix(note, "pod group is unschedulable") ||
-           mst_str_has_prefix(note, "minCount (") || mst_str_has_prefix(note, "no pod fits") ||
+           mst_str_has_prefix(note, "minCount ") || mst_str_has_prefix(note, "no pod fits") ||
            mst_str_has_prefix(note, "no further pod fits") ||
            mst_str_contains(note, " required pods fit");
 }
