@@ -7,16 +7,9 @@
 
 #define WHEN_RENEWED "when the allocation of queue %.*s renews"
 
-static struct mst_str time_text(int64_t unix_s, struct mst_arena *arena)
-{
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_time_print(unix_s, 0, &text);
-    return mst_arena_str(arena, mst_buf_span(&text));
-}
-
 struct mst_str mst_start_time(const struct mst_start *start, struct mst_arena *arena)
 {
-    return start->at_ns == MST_NEVER ? MST_STR_NONE : time_text(start->shown_s, arena);
+    return start->at_ns == MST_NEVER ? MST_STR_NONE : mst_time_text(start->shown_s, arena);
 }
 
 int64_t mst_start_seconds(const struct mst_starts *starts, const struct mst_start *start)
@@ -150,7 +143,7 @@ struct mst_str mst_deadline_text(const struct mst_start *start, struct mst_arena
 {
     return mst_arena_printf(
         arena, "the job's own activeDeadlineSeconds runs while it waits, and ends it at %s",
-        time_text(start->timers.deadline_s, arena).p);
+        mst_time_text(start->timers.deadline_s, arena).p);
 }
 
 struct mst_str mst_no_start_text(struct mst_starts *starts, const struct mst_start *start,
@@ -174,11 +167,11 @@ struct mst_str mst_no_start_words(const struct mst_starts *starts, const struct 
                                 detail);
     case MST_NO_START_STOPPED:
         return mst_arena_printf(arena, "not before %s, where the forecast stops",
-                                time_text(mst_starts_summary(starts).stopped_s, arena).p);
+                                mst_time_text(mst_starts_summary(starts).stopped_s, arena).p);
     case MST_NO_START_SPENT: {
         const struct mst_spent_span *span = mst_start_closing(starts, start);
         return mst_arena_printf(arena, "not before %s, " WHEN_RENEWED,
-                                time_text(span->until_ns / MST_NS_PER_S, arena).p,
+                                mst_time_text(span->until_ns / MST_NS_PER_S, arena).p,
                                 MST_ARG(span->queue));
     }
     case MST_NO_START_UNKNOWN:

@@ -46,13 +46,6 @@ static struct mst_str key_of(struct mst_series_requests *requests, struct mst_ex
                             (long long)period.days, (long long)day, name);
 }
 
-static const char *time_text(struct mst_series_requests *requests, int64_t unix_s)
-{
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_time_print(unix_s, 0, &text);
-    return mst_arena_printf(&requests->arena, "%.*s", MST_ARG(mst_buf_span(&text))).p;
-}
-
 /* Returns the member `key` if that is a whole number from 1 to `max`, or else 0. */
 static int64_t number_of(const struct mst_value *heading, const char *key, int64_t max)
 {
@@ -123,7 +116,7 @@ static bool require_reply(struct mst_series_requests *requests, struct mst_expor
         return true;
     mst_diag_add_at(requests->diags, MST_DIAG_ERROR, 0, 0,
                     "the export until %s lacks %s on day %lld of %lld; " EXPORT_AGAIN,
-                    time_text(requests, period.until_s), name, (long long)day,
+                    mst_time_text(period.until_s, &requests->arena).p, name, (long long)day,
                     (long long)period.days);
     return false;
 }
@@ -166,7 +159,7 @@ static void warn_of_empty_replies(struct mst_series_requests *requests,
                         "jobs are missing; check its retention and kube-state-metrics, or export "
                         "fewer days",
                         (long long)empty.count, (long long)period.days,
-                        time_text(requests, empty.first_s));
+                        mst_time_text(empty.first_s, &requests->arena).p);
     for (size_t i = 0; i < MST_COUNT(daily); i++)
         if (daily[i].loss && empty_days_of(requests, period, daily[i].name).count == period.days)
             mst_diag_add_at(requests->diags, MST_DIAG_WARNING, 0, 0,
@@ -199,8 +192,8 @@ void mst_series_requests_check(struct mst_series_requests *requests)
         if (start_of(periods[i]) > covered_s)
             mst_diag_add_at(requests->diags, MST_DIAG_WARNING, 0, 0,
                             "no export covers %s to %s, so jobs are missing; export more days",
-                            time_text(requests, covered_s),
-                            time_text(requests, start_of(periods[i])));
+                            mst_time_text(covered_s, &requests->arena).p,
+                            mst_time_text(start_of(periods[i]), &requests->arena).p);
         covered_s = MST_MAX(covered_s, periods[i].until_s);
     }
 }

@@ -39,9 +39,7 @@ int64_t mst_message_time(struct mst_str message, const char *label, int64_t max_
 
 struct mst_str mst_message_time_text(int64_t ns, struct mst_arena *arena)
 {
-    MST_AUTO(mst_buf) text = { 0 };
-    mst_time_print(ns / MST_NS_PER_S, 0, &text);
-    return mst_arena_str(arena, mst_buf_span(&text));
+    return mst_time_text(ns / MST_NS_PER_S, arena);
 }
 
 struct mst_str mst_without_deferral(struct mst_str message)
