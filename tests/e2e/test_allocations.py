@@ -36,7 +36,7 @@ def spent_seconds(env) -> int:
     return sum(used for pools in json.loads(text)["teams"].values() for used, _ in pools.values())
 
 
-@test("a team that has spent its allocation stays closed under a new leader, also with damaged accounts, until it gets more")
+@test("a team that has spent its allocation stays closed under a new leader or damaged accounts, until it gets more")
 def allocation_is_spent(env):
     if env.stand_in:
         raise Skip("kube-scheduler has no allocations")

@@ -258,7 +258,7 @@ MODELS = ("H100", "A100", "T4")
 
 
 def lead(jobs, now=None):
-    """A leader runs jobs of one GPU, which are given as (namespace, user, model, start, seconds)."""
+    """A leader runs jobs of one GPU, which are given as (namespace, user, model, start, seconds). Returns its log."""
     machines = [node(model.lower(), gpus=999, labels={PRODUCT: model}) for model in MODELS]
     for o in machines:
         o["status"]["allocatable"] |= {"cpu": 999, "pods": 999, GPU: 999}
@@ -274,7 +274,7 @@ def lead(jobs, now=None):
     # With an allocation, the simulator's own count would take the entries away from the accounts.
     teams = [{"name": "dept"}, team("a", parent="dept"), team("b", parent="dept")]
     flags = "simulate", "-f", "in.json", *values(teams, poolWeights=WEIGHTS), "-v", "2"
-    subprocess.run([*kept_accounts.leader(), *flags], capture_output=True, check=True)
+    return subprocess.run([*kept_accounts.leader(), *flags], capture_output=True, text=True, check=True).stderr
 
 
 def table(*flags):
@@ -308,6 +308,14 @@ class UsersAndModels(unittest.TestCase):
         self.assertEqual(hours(table("--by", "user")[0], "user")[users[1],][1],
                          sum(WEIGHTS.get(model, 1) * s / HOUR for _, _, model, _, s in own))
         self.assertEqual(hours(table("--by", "month")[0])[()][1], sum(float(row["weightedGPUHours"]) for row in found))
+
+    def test_the_source_that_a_note_recommends_for_other_periods_answers(self):
+        Path("log").write_text(lead([("a", "ann", "H100", DAY, HOUR), ("a", "ann", "T4", DAY, 2 * HOUR)]))
+        flags = "--by", "user,model", "--since", "2026-05-25", "--until", "2026-06-08"
+        self.assertIn("give muster's log to -f", " ".join(table(*flags)[1].split()))
+        found = json.loads(muster("history", "-f", "log", "-o", "json", *flags))["totals"]
+        self.assertEqual([(row["user"], row["model"], row["gpuHours"]) for row in found],
+                         [("ann", "T4", 2), ("ann", "H100", 1)])
 
     def test_the_row_of_the_smallest_users_has_the_rest_of_each_model(self):
         lead([("a", "ann", "H100", 0, HOUR), ("a", "bob", "H100", 0, HOUR), ("a", "bob", "T4", 0, 2 * HOUR)])
