@@ -120,6 +120,17 @@ class NotRoom(Case):
         text = Input([group("train", 2), *pods("train", 2, rank="high")], 2).text("explain")
         assert "mixed priority" in text and "would not fit" not in text, text
 
+    def test_a_member_of_another_scheduler(self):
+        objects = [root(), *child("other", 2), *child("train", 2)]
+        objects[-1]["spec"]["schedulerName"] = "mustre"
+        given = Input(objects, 4)
+        given.flags += ["--config", "one.json"]
+        Path("one.json").write_text(json.dumps({"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration",
+                                                "profiles": [{"schedulerName": "muster"}]}))
+        given.dumped().flags += ["--config", "one.json"]
+        given.all_say("mustre", but_not=["has 1/2 pods", "too few"])
+        assert [item["job"] for item in given.json("jobs")["items"]] == ["compositepodgroup/serve"]
+
     def test_a_lack_of_room_keeps_its_line(self):
         assert "would not fit even after" in Input([group("train", 4), *pods("train", 4)], 3).text("explain")
 

@@ -3,6 +3,7 @@
  */
 #include "diagnosis/groups.h"
 
+#include "adapters/adapters.h"
 #include "adapters/listing.h"
 #include "base/sort.h"
 #include "cluster/split.h"
@@ -208,6 +209,29 @@ static void add_child(struct mst_group *parent, const struct mst_group *child)
         parent->eviction = child->eviction;
 }
 
+/* A scheduler sees only its own pods, so it reports such a tree as incomplete, if at all. */
+static void find_mixed_schedulers(struct counting *c)
+{
+    struct mst_group *all = c->groups->all.v;
+    MST_EACH_ITEM (index, c->pods) {
+        const struct mst_pod *pod = mst_facts_pending_pod(&c->d->facts, *index);
+        const struct mst_group *own = pod ? mst_group_of_pod(c->groups, *index) : nullptr;
+        struct mst_group *root = own ? &all[own->root] : nullptr;
+        if (!root || !root->waiter || mst_name_is_adapted(root->name) ||
+            root->cause.kind == MST_WHY_MISTAKE ||
+            root->waiter->spec.scheduler_name == pod->spec.scheduler_name ||
+            (root->phase != MST_PHASE_PENDING && root->phase != MST_PHASE_UNSCHEDULABLE))
+            continue;
+        root->cause = (struct mst_cause){
+            .kind = MST_WHY_MISTAKE,
+            .detail = TEXT(c->d, "its pod %.*s has schedulerName %s, but its pod %.*s has %s",
+                           MST_ARG(root->waiter->meta.name),
+                           SYM_TEXT(c->d, root->waiter->spec.scheduler_name),
+                           MST_ARG(pod->meta.name), SYM_TEXT(c->d, pod->spec.scheduler_name)),
+        };
+    }
+}
+
 const struct mst_groups *mst_diagnosis_groups(struct mst_diagnosis *d)
 {
     if (d->groups)
@@ -235,6 +259,7 @@ const struct mst_groups *mst_diagnosis_groups(struct mst_diagnosis *d)
         if (group->parent != MST_FOREST_NONE)
             add_child(&groups->all.v[group->parent], group);
     }
+    find_mixed_schedulers(&c);
     mst_gang_listing_done(&c.adapted);
     mst_vec_done(&c.pods);
     mst_vec_done(&c.finished);

@@ -438,6 +438,8 @@ void mst_note_standing(const struct mst_group *group, struct mst_arena *arena,
     if (s->pending && subject->impairment.kind == MST_WHY_BROKEN)
         APPEND(arena, e->cause, "; the gang ran and is Broken: %.*s",
                MST_ARG(subject->impairment.detail));
+    if (s->layer == MST_LAYER_SCHEDULER && group->cause.kind == MST_WHY_MISTAKE)
+        mst_explanation_set_cause(e, group->cause, arena);
     const bool has_gone =
         group->cause.kind == MST_WHY_EVICTED || group->cause.kind == MST_WHY_RELEASED;
     if (s->layer || !(group->impaired || has_gone))
