@@ -133,7 +133,7 @@ class Commands(unittest.TestCase):
                     "lastTransitionTime": "2026-01-01T00:00:00Z"}
             reported = group("g") | {"status": {"conditions": [said]}}
             table = muster("status", objects=[node("a"), reported, pod("p", "g")])
-            assert f" {state} " in table, table
+            assert " Waiting " in table and f" {state}: the cause" in table, table
             assert "the cause" in table
 
 

@@ -85,11 +85,12 @@ class Preemption(Case):
         assert PREEMPTED in given.text("status", "train") and PREEMPTED in given.text("explain", "train")
 
     def test_a_group_whose_pods_were_replaced(self):
-        given = Input([group("train", 3, **WHOLE), *pods("train", 3), *urgent(), *pods("train", 3, 3, at=90)], 3).dumped()
+        objects = [group("train", 3, **WHOLE), *pods("train", 3), *urgent(), *pods("train", 3, 3, at=90)]
+        given = Input(objects, 3).dumped()
         given.all_say("at 2026-06-01T00:01:00Z")
         assert f"{PREEMPTED}; not enough {GPU}" in given.text("jobs")
         assert given.job()["evicted"] == given.status()["evicted"]
-        assert GPU in given.text("status", "-o", "wide")
+        assert GPU in given.text("status")
 
     def test_a_group_that_runs_again_is_not_told(self):
         given = Input([group("train", 3, **WHOLE), *pods("train", 3), *pods("train", 3, 3, at=90),
@@ -114,7 +115,8 @@ class NotRoom(Case):
                 assert cause in answers.text("explain") and cause in answers.text("status"), cause
                 for words in ["explain"], ["status"], ["jobs", "-o", "wide"], ["explain", "pod/train-0"]:
                     assert not any(phrase in answers.text(*words) for phrase in wrong[:-1]), answers.text(*words)
-        assert not any(phrase in Input(pods("train", 2), 4).text("explain", "pod/train-0", "-o", "wide") for phrase in wrong)
+        details = Input(pods("train", 2), 4).text("explain", "pod/train-0", "-o", "wide")
+        assert not any(phrase in details for phrase in wrong), details
 
     def test_differing_priorities(self):
         text = Input([group("train", 2), *pods("train", 2, rank="high")], 2).text("explain")
@@ -125,8 +127,8 @@ class NotRoom(Case):
         objects[-1]["spec"]["schedulerName"] = "mustre"
         given = Input(objects, 4)
         given.flags += ["--config", "one.json"]
-        Path("one.json").write_text(json.dumps({"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration",
-                                                "profiles": [{"schedulerName": "muster"}]}))
+        config = {"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration"}
+        Path("one.json").write_text(json.dumps(config | {"profiles": [{"schedulerName": "muster"}]}))
         given.dumped().flags += ["--config", "one.json"]
         given.all_say("mustre", but_not=["has 1/2 pods", "too few"])
         assert [item["job"] for item in given.json("jobs")["items"]] == ["compositepodgroup/serve"]
@@ -169,7 +171,8 @@ class Sizes(Case):
         selector = {"cel": {"expression": "device.driver == 'gpu.nvidia.com'"}}
         objects = [make("DeviceClass", "gpu.nvidia.com", "resource.k8s.io/v1", spec={"selectors": [selector]}),
                    group("train", 2, **claims), *pods("train", 2, gpus=0, **claims)]
-        cards = make("ResourceClaimTemplate", "cards", "resource.k8s.io/v1", spec={"spec": {"devices": {"requests": [request]}}})
+        spec = {"spec": {"devices": {"requests": [request]}}}
+        cards = make("ResourceClaimTemplate", "cards", "resource.k8s.io/v1", spec=spec)
         assert Input([*objects, cards], 2, "device:gpu.nvidia.com=8").job()["gpus"] == 8
         assert Input(objects, 2, "device:gpu.nvidia.com=8").job()["gpus"] is None
 
