@@ -82,7 +82,8 @@ class Assumptions(Case):
             assert "0 blockers" in run(o, command="doctor")
             assert run(o, command="explain").endswith("/a fits now\n")
             for command in "doctor", "explain":
-                assert "no node has the resource nvidia.com/gpu" in run(o, command=command, flags=["--nodes", "1:cpu=9"], code=3)
+                text = run(o, command=command, flags=["--nodes", "1:cpu=9"], code=3)
+                assert f"no node has the resource {GPU}" in text
 
 
 class GeneratedNodes(Case):

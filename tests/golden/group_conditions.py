@@ -29,7 +29,8 @@ class Conditions(Case):
     def test_a_resource_is_named(self):
         self.assertEqual(said(nodes(3), gang("g", 4)), f"3 of 4 required pods fit: {LACK}")
         self.assertEqual(said(nodes(1), gang("g", 3, gpus=1, cpu=30)), "2 of 3 required pods fit: not enough free cpu")
-        self.assertEqual(said(node("c", gpus=0), gang("g", 2)), f"0 of 2 required pods fit: no node has the resource {GPU}")
+        self.assertEqual(said(node("c", gpus=0), gang("g", 2)),
+                         f"0 of 2 required pods fit: no node has the resource {GPU}")
         self.assertEqual(said(nodes(1), gang("g", 1, gpus=9)), f"no pod fits: {LACK}")
 
     def test_other_reasons_are_named_if_room_does_not_decide(self):
@@ -53,6 +54,12 @@ class Conditions(Case):
         run = Run(racks, gang("g", 3, {"schedulingConstraints": {"topology": [{"key": "rack"}]}}), until=5)
         self.assertRegex(message(run), rf"^2 of 3 required pods fit in one rack \(r[01] comes closest\): {LACK};")
         self.assertIn("the job exceeds every domain: ", message(run, "g-0"))
+
+    def test_running_members_fix_the_domain(self):
+        group, *pods = gang("g", 2, {"schedulingConstraints": {"topology": [{"key": "model"}]}})
+        pods[0]["spec"]["nodeName"] = "a0"
+        self.assertEqual(said(node("a0"), nodes(2), group, pods),
+                         f"1 of 2 required pods fit in model=A, where its other pods run: {LACK}")
 
     def test_a_missing_label_is_named(self):
         text = said(nodes(2), gang("g", 2, {"schedulingConstraints": {"topology": [{"key": "rack"}]}}))

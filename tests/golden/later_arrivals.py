@@ -43,8 +43,8 @@ class Dumps(Case):
 class Notes(Case):
     def test_every_command_mentions_later_arrivals(self):
         later = [*nodes(1), *CLASSES, job("a"), job("urgent", at=60, rank="high")]
-        for command in ["jobs"], ["explain"], ["explain", "--preemption"], ["doctor"], ["status"], ["forecast"], ["top"]:
-            self.assertEqual(call(later, *command).stderr.count("1 more job arrives later"), 1, command)
+        for command in "jobs", "explain", "explain --preemption", "doctor", "status", "forecast", "top":
+            self.assertEqual(call(later, *command.split()).stderr.count("1 more job arrives later"), 1, command)
         self.assertIn("arrives later", call(later, "explain", "job/urgent").stderr)
         self.assertNotIn("later", call(later, "simulate").stderr)
 
@@ -90,7 +90,8 @@ class Kai(Case):
 
         self.assertIn("pods: 0 bound, 4 pending", on(3, self.torch()))
         self.assertIn("pods: 4 bound, 0 pending", on(4, self.torch()))
-        self.assertIn("pods: 3 bound, 1 pending", on(3, self.torch(runPolicy={"schedulingPolicy": {"minAvailable": 2}})))
+        lower = self.torch(runPolicy={"schedulingPolicy": {"minAvailable": 2}})
+        self.assertIn("pods: 3 bound, 1 pending", on(3, lower))
 
     def test_other_kinds_cause_a_warning(self):
         done = call([*nodes(1), job_set(job("j", 2, schedulerName="kai-scheduler"))], "simulate")

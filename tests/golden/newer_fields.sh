@@ -34,7 +34,7 @@ leaves() {
     task probe "$(cpus "$free")" | cat used.yaml - >in.yaml
     binds
     task probe "$(cpus "$free.001")" | cat used.yaml - >in.yaml
-    both 3 'Insufficient cpu'
+    both 3 'not enough free cpu'
 }
 
 # The overhead counts as often as the node's kubelet counts it.

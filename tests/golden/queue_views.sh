@@ -88,7 +88,7 @@ run 3 '"layer":"teamQueue"' explain -o json
 has '"feasible":false' '"fixes":[{"kind":"freeResource"' \
     '"stop":{"kind":"limit","queue":"speech","resource":"nvidia.com/gpu","requested":8,"used":8,"kept":0,"bound":8}'
 run 0 'Remedy: wait for pod/talk to end' doctor
-run 3 'have its limit raised to 16' simulate --explain
+run 3 'have the limit of queue speech raised to 16' simulate --explain
 run 3 'limit 8' explain --preemption
 
 gang huge speech - - - - - >in.yaml # too large for the nodes too

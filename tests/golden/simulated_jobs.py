@@ -88,6 +88,11 @@ class Rows(Case):
         self.assertEqual(text.count("  remedy "), 1)
         self.assertIn("the PodGroup g does not exist", table(text)["podgroup/g"]["CAUSE"])
 
+    def test_a_job_without_a_trial_has_the_message_of_its_pod(self):
+        rows = table(simulate([*nodes(1), *(pod(f"p{i}") for i in range(1003))]))
+        causes = [row["CAUSE"] for row in rows.values() if row["STATE"] == "Waiting"]
+        self.assertEqual((len(causes), sum(GPU in cause for cause in causes)), (1002, 1002))
+
     def test_only_a_terminal_cuts(self):
         name = "a-long-name-" * 10 + "end"
         self.assertIn(f"{name} does not exist", simulate([*nodes(1), pod("p", schedulingGroup={"podGroupName": name})]))
@@ -109,7 +114,8 @@ class Evictions(Case):
 
     def test_bare_pods_are_gone(self):
         urgent = gang("urgent", 2, spec={"priorityClassName": "high"}, at=60, rank="high")
-        text = simulate([*nodes(2), *gang("g", 2, spec={"disruptionMode": {"all": {}}}), *urgent], "-o", "wide", "--explain")
+        victim = gang("g", 2, spec={"disruptionMode": {"all": {}}})
+        text = simulate([*nodes(2), *victim, *urgent], "-o", "wide", "--explain")
         self.assertEqual(cells(text, "STATE", "CAUSE")["podgroup/g"], ("Evicted", "evicted at 1m for podgroup/urgent"))
         self.assertRegex(table(text, "POD")["g-0"]["CAUSE"], "^Preempted by podgroup .*urgent")
         self.assertNotIn("remedy", text)

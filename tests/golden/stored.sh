@@ -67,8 +67,8 @@ for recording in "$stored"/*.jsonl; do
         expect 1 "replayed to the end: 2 of 136 steps differ" simulate --replay "$recording" ;;
     *0.11.0-covered*) # Its default let a reclaim evict a covered job.
         expect 1 "replayed to the end: 4 of 26 steps differ" simulate --replay "$recording" ;;
-    *0.12.0-returns*)
-        expect 1 "replayed to the end: 2 of 58 steps differ" simulate --replay "$recording" ;;
+    *0.12.0-returns*) # Its Event Reserved named a start without a condition.
+        expect 1 "replayed to the end: 3 of 58 steps differ" simulate --replay "$recording" ;;
     *) expect 0 "same effects" simulate --replay "$recording" ;;
     esac
 done

@@ -45,7 +45,7 @@ spec:
       restartPolicy: Never
       containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: 8}}}]
 YAML
-expect 0 ' c3 ' simulate -f cluster.yaml -f job.yaml
+expect_wide 0 ' c3 ' simulate -f cluster.yaml -f job.yaml
 absent ' a1 '
 
 # A term about racks scores the nodes of one rack alike, but one about hosts does not.

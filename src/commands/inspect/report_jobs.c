@@ -166,11 +166,26 @@ static bool has_words(struct mst_str text, struct mst_str words, struct mst_aren
     return true;
 }
 
+/* Returns what the scheduler says about the first pod that waits, or why it ignores that pod. */
+static struct mst_str reason_of_pods(struct mst_reporting *r, const struct mst_job_row *row)
+{
+    MST_EACH_ITEM (index, row->pods) {
+        const struct mst_served *pod = &r->run->server.served.v[*index];
+        if (pod->bound_ns == MST_NEVER)
+            return mst_report_pod_standing(r, pod).reason;
+    }
+    return MST_STR_NONE;
+}
+
 /* The short cause goes first, unless the long one would only repeat it. */
 struct mst_str mst_report_row_cause(struct mst_reporting *r, const struct mst_job_row *row)
 {
     const struct mst_str brief = row->prospect.cause;
     const struct mst_str sentence = row->sentence.n ? row->sentence : row->note;
+    /* Only the first jobs of a long list get a trial, and those of other schedulers get none. */
+    const struct mst_str told = sentence.n ? MST_STR_NONE : reason_of_pods(r, row);
+    if (told.n)
+        return told;
     if (!sentence.n || !brief.n)
         return brief;
     if (has_words(sentence, brief, &r->arena))
