@@ -96,6 +96,25 @@ class Remedies(Case):
                          f"give pod/{s.name}-0 the schedulerName muster",
                          f"pod/{s.name}-0: spec.schedulerName = muster", tried=odd != "mustre")
 
+    def test_the_remedy_says_whom_the_class_evicts(self):
+        s = site()
+        s.nodes = s.size * s.gpus // 8 + 1
+        for spec in s.specs():
+            spec["priorityClassName"] = "express"
+        full = {"containers": [{"name": "main", "image": "i", "resources": {"limits": {GPU: 8}}}]}
+        s.extra += [s.make("v1", "Pod", f"low-{i}", full | {"nodeName": f"n{i}"}) for i in range(s.nodes)]
+        entry = explain(s.objects())
+        [fix] = entry["fixes"]
+        self.assertNotIn("not enough", entry["cause"])
+        self.assertRegex(fix["text"], f"^give podgroup/{s.name} the priorityClassName express, and let it evict .*low-")
+
+    def test_a_missing_group_gets_the_highest_class(self):
+        s = site()
+        s.groups.clear()
+        s.specs()[-1]["priorityClassName"] = "express"
+        self.assertRegex(explain(s.objects())["fixes"][0]["text"],
+                         "with the priorityClassName of its pods, and give pod/.* the priorityClassName express$")
+
     def test_two_fields_are_two_changes(self):
         s = site()
         s.specs()[0]["schedulerName"] = "default-scheduler"

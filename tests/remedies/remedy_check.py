@@ -210,6 +210,8 @@ def change_cluster(s: Situation, c: Doc) -> None:
             s.docs.append(priority_class(c["newValue"], c["amount"]))
         case "createGroup":
             s.docs.append(gang(c["group"], c["count"]))
+            if "with the priorityClassName of its pods" in c["text"]:
+                s.docs[-1]["spec"]["priorityClassName"] = pods[0]["spec"]["priorityClassName"]
         case "createMembers":
             for i in range(c["count"]):
                 s.docs.append(copy.deepcopy(pods[0]))

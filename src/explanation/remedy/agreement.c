@@ -1,7 +1,7 @@
 /*
- * agreement.c - groups and pods of one tree that differ in priority, preemption policy or scheduler.
+ * agreement.c - members of one tree that differ in priority, preemption policy or scheduler.
  *
- * Invariants: an edit concerns one field, lists only the members that differ, and lowers no priority.
+ * Invariants: an edit has one field and only the members that differ, and lowers no priority.
  * Not here:   whether the difference makes the scheduler refuse the group (cycle/group_checks.c).
  */
 #include "api/installation.h"
@@ -280,6 +280,25 @@ void mst_agreement_apply(struct mst_advisor *a, const struct mst_edit *e)
         g->priority = (int32_t)e->amount;
         g->preemption_policy = MST_SYM_NONE; /* The group follows its pods. */
     }
+}
+
+const struct mst_edit *mst_aligned_class(const struct mst_advisor *a, const struct mst_draft *d)
+{
+    for (const struct mst_edit *e = d->v; e < d->v + d->n; e++)
+        if (e->kind == MST_FIX_AGREE && sets_class(a, e))
+            return e;
+    return nullptr;
+}
+
+bool mst_agreement_preempts(struct mst_advisor *a, const struct mst_draft *base, bool offers)
+{
+    const struct mst_edit *aligned = mst_aligned_class(a, base);
+    if (!aligned || aligned->never || !mst_advisor_can_preempt(a))
+        return false;
+    mst_draft_load(a, base);
+    const struct mst_edit evict = { MST_FIX_PRIORITY, .value = aligned->new_value,
+                                    .amount = aligned->amount, .pods = mst_draft_victims(a) };
+    return evict.pods.n && (!offers || mst_advisor_try(a, base, evict));
 }
 
 /* Adds the fields of the edit's pods, and their jobs or else the pods themselves to `names`. */

@@ -218,6 +218,8 @@ static void advise(struct mst_advisor *a, const struct mst_draft *base, bool cau
                       "terminating pods still hold the capacity it needs");
         return;
     }
+    if (mst_agreement_preempts(a, base, remedies))
+        return;
     if (a->cluster->restart_holds && remedies)
         try_without_holds(a, base);
     mst_stuck_find(a, base);

@@ -30,9 +30,11 @@ void mst_write_group_name(struct mst_writing *w, struct mst_change *c)
 void mst_write_create_group(struct mst_writing *w, struct mst_change *c)
 {
     const struct mst_pod_row *pod = &w->a->cluster->pods.v[w->a->pending.v[0]];
+    const struct mst_edit *aligned = mst_aligned_class(w->a, w->draft);
+    const bool has_class =
+        aligned ? aligned->amount || aligned->never : pod->priority || pod->never_preempts;
     MST_WRITE(w, "create the PodGroup %s/%s%s", w->ns.p, c->group.p,
-              pod->priority || pod->never_preempts ? " with the priorityClassName of its pods"
-                                                   : "");
+              has_class ? " with the priorityClassName of its pods" : "");
     mst_buf_printf(&w->manifest,
                    "apiVersion: scheduling.k8s.io/v1beta1\nkind: PodGroup\n"
                    "metadata: {name: %s, namespace: %s}\n"
