@@ -200,8 +200,8 @@ static void print_groups(const struct mst_groups *groups, struct mst_buf *out)
             continue;
         const bool has_run = !mst_gang_present(&group->gang) && mst_gang_finished(&group->gang);
         all++;
-        scheduled +=
-            has_run || (group->quorum_bound && group->quorum_bound >= mst_group_minimum(group));
+        scheduled += has_run || group->impairment.kind == MST_WHY_RAISED ||
+                     (group->quorum_bound && group->quorum_bound >= mst_group_minimum(group));
     }
     if (all)
         mst_buf_printf(out, "groups: %u of %u scheduled\n", scheduled, all);
