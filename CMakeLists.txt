@@ -313,7 +313,9 @@ endforeach()
 
 # In this dump, the trial of one gated gang starts a member that the next trial must not see.
 register_test(golden_agreement_of_gated_gangs golden python3 -B tests/golden/agreement.py
-              --first 453 --count 1 BUILD_DEPENDS muster)
+              --only dumps --first 453 --count 1 BUILD_DEPENDS muster)
+set_property(TEST golden_agreement_of_gated_gangs APPEND PROPERTY
+             ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support)
 
 # The longest tests start first, and take minutes under sanitizers.
 set_tests_properties(test_engine_sim golden_oracle PROPERTIES COST 100 TIMEOUT 1500)

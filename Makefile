@@ -107,8 +107,9 @@ device-brute-force: release deps-tests ## compare preemption for devices with br
 queue-brute-force: release deps-tests ## check the guarantees of team queues by brute force (CLUSTERS=2000)
 	@tests/golden/guarantees_brute_force.py $(BUILD)/release/muster --count $(or $(CLUSTERS),2000)
 
-agreement: release deps-tests ## compare the read-only commands and the web view on seeded dumps (DUMPS=500)
-	@MUSTER=$(BUILD_PATH)/release/muster python3 tests/golden/agreement.py --count $(or $(DUMPS),500)
+agreement: release deps-tests ## compare the read-only commands on seeded dumps, and on jobs with one planted fault (DUMPS=500, SEED=1, ARGS=--help)
+	@MUSTER=$(BUILD_PATH)/release/muster PYTHONPATH=tests/support python3 -B tests/golden/agreement.py \
+		--count $(or $(DUMPS),500) --first $(or $(SEED),1) $(ARGS)
 
 .PHONY: snapshots equivalence
 snapshots: deps-build deps-tests ## run the commands on snapshots of random timelines with node losses (TIMELINES=750)

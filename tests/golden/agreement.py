@@ -1,6 +1,11 @@
-"""jobs, forecast, explain, status, doctor, top and the web view agree with each other and with the dump they read.
+"""The commands that answer agree with each other, and with what is true of their input.
 
-Each seed makes a dump of stored objects, and knows how many pods of each group are bound and pending.
+Each seed makes two inputs:
+
+dumps   Stored objects of several jobs, of which the seed knows how many pods are bound and pending. jobs, forecast,
+        explain, status, doctor, top and the web view must have those counts, and the same starts.
+faults  One job that would fit an empty cluster, with one planted fault or preemptor. simulate --explain, jobs, explain,
+        doctor and status must name that and nothing else, for the manifests and for the dump of their simulation.
 """
 import argparse
 import json
@@ -13,6 +18,10 @@ import tempfile
 import urllib.parse
 import urllib.request
 from collections import Counter
+from pathlib import Path
+
+import planted_answers
+import planted_jobs
 
 GANG = "pod-group.scheduling.sigs.k8s.io/"
 KUEUE = "kueue.x-k8s.io/"
@@ -349,8 +358,10 @@ def check(muster, dump, path, seen):
     require(jobs <= set(dump.roots) | dump.queued, "explain lists a part of a job", jobs)
     for name in dump.queued:
         require(entries[name]["layer"] == "queue", entries[name])
+    degraded = {owner_of(name) for name, group in groups.items() if group["state"] == "Degraded"}
     for name, truth in dump.roots.items():
-        require((name in entries) == bool(truth["pending"]), "explain lists", name, truth, list(entries))
+        is_listed = bool(truth["pending"]) or (name in groups and owner_of(name) in degraded)
+        require((name in entries) == is_listed, "explain lists", name, truth, list(entries))
         if truth["pending"]:
             check_entry(entries[name], truth, groups.get(name))
             seen[entries[name]["layer"]] += 1
@@ -364,29 +375,60 @@ def check(muster, dump, path, seen):
     check_web(muster, path, dump, (status, entries, check_jobs(muster, dump, path, status, seen)))
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--count", type=int, default=20)
-    parser.add_argument("--first", type=int, default=1, help="the first seed")
-    parser.add_argument("--print", action="store_true", help="print the dump of the first seed and exit")
-    args = parser.parse_args()
-    failed, seen = 0, Counter()
-    for seed in range(args.first, args.first + args.count):
+def as_list(items):
+    return json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
+
+
+def check_dumps(muster, seeds, folder):
+    failed, seen, path = 0, Counter(), folder / "dump.json"
+    for seed in seeds:
         dump = Dump(seed)
-        text = json.dumps({"apiVersion": "v1", "kind": "List", "items": dump.items})
-        if args.print:
-            print(text)
-            return 0
-        with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
-            file.write(text)
-            file.flush()
-            try:
-                check(os.environ["MUSTER"], dump, file.name, seen)
-            except AssertionError as error:
-                failed += 1
-                print(f"seed {seed}: {error}")
-    print(f"{args.count - failed} of {args.count} dumps agree; pending by layer, and kinds: {dict(seen)}")
-    return 1 if failed else 0
+        path.write_text(as_list(dump.items))
+        try:
+            check(muster, dump, str(path), seen)
+        except AssertionError as error:
+            failed += 1
+            print(f"seed {seed}: {error}")
+    print(f"{len(seeds) - failed} of {len(seeds)} dumps agree; pending by layer, and kinds: {dict(seen)}")
+    return failed
+
+
+def check_faults(muster, seeds, folder):
+    """Prints the first answer that breaks each rule for each fault, and then in how many seeds that happened."""
+    failed, broken = 0, Counter()
+    for seed in seeds:
+        fault, site, planted = planted_jobs.plant(seed)
+        try:
+            findings = list(planted_answers.check(muster, folder, site, planted))
+        except AssertionError as error:
+            findings = [planted_answers.Finding("fails", "muster", str(error))]
+        failed += bool(findings)
+        for key, found in {(fault, found.command.split()[0], found.rule): found for found in findings}.items():
+            if not broken[key]:
+                print(f"seed {seed}, {fault} in form {site.form}: {found.command}: {found.rule}\n{found.text}")
+            broken[key] += 1
+    for key, count in sorted(broken.items()):
+        print(f"{count:5}  " + ": ".join(key))
+    print(f"{len(seeds) - failed} of {len(seeds)} planted faults are named rightly")
+    return failed
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--count", type=int, default=2 * planted_jobs.ROUND)
+    parser.add_argument("--first", type=int, default=1, help="the first seed")
+    parser.add_argument("--only", choices=["dumps", "faults"])
+    parser.add_argument("--print", action="store_true", help="print the input of the first seed and exit")
+    args = parser.parse_args()
+    if args.print:
+        faults = args.only == "faults"
+        print(as_list(planted_jobs.plant(args.first)[1].objects() if faults else Dump(args.first).items))
+        return 0
+    seeds = range(args.first, args.first + args.count)
+    with tempfile.TemporaryDirectory() as folder:
+        failed = [part(os.environ["MUSTER"], seeds, Path(folder))
+                  for name, part in {"dumps": check_dumps, "faults": check_faults}.items() if args.only in (None, name)]
+    return 1 if any(failed) else 0
 
 
 sys.exit(main())

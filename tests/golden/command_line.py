@@ -150,7 +150,8 @@ class Settings(Case):
 
     def test_preflight_and_the_manual_upgrade_in_one_order(self):
         write("site.yaml", *nodes(1))
-        self.assertRegex(run("preflight", "-f", "site.yaml").stdout, r"upgrade: muster and its RBAC rules,\s+kube-apiserver")
+        self.assertRegex(run("preflight", "-f", "site.yaml").stdout,
+                         r"upgrade: muster and its RBAC rules,\s+kube-apiserver")
         self.assertIn("Upgrade muster and its RBAC rules before the API server", COMPATIBILITY.read_text())
 
 

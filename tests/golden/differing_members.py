@@ -140,9 +140,10 @@ class Room(Case):
             spec["containers"][0]["resources"] = {"claims": [{"name": "gpu"}]}
         request = {"name": "gpu", "exactly": {"deviceClassName": "gpu.nvidia.com", "count": 8}}
         selector = {"cel": {"expression": "device.driver == 'gpu.nvidia.com'"}}
+        claim = {"spec": {"devices": {"requests": [request]}}}
         s.nodes, s.extra = 0, [
             make("DeviceClass", "gpu.nvidia.com", "resource.k8s.io/v1", spec={"selectors": [selector]}),
-            s.make("resource.k8s.io/v1", "ResourceClaimTemplate", "cards", {"spec": {"devices": {"requests": [request]}}})]
+            s.make("resource.k8s.io/v1", "ResourceClaimTemplate", "cards", claim)]
         text = ask(s.objects(), "explain", "--nodes", "1:device:gpu.nvidia.com=8").stdout
         self.assertIn(f"it needs {8 * s.size} gpu.nvidia.com devices, and all nodes have 8", text)
         self.assertNotIn(GPU, text)
@@ -175,7 +176,8 @@ class Doctor(Case):
             found = self.warnings(s)
             self.assertEqual(list(found), ["missing-template"] if remedy else [])
             if remedy:
-                self.assertIn(f"names the template {name}, which the Workload plan", found["missing-template"]["message"])
+                self.assertIn(f"names the template {name}, which the Workload plan",
+                              found["missing-template"]["message"])
                 self.assertIn(remedy, found["missing-template"]["remedy"])
 
     def test_a_gang_without_a_scheduler_name(self):

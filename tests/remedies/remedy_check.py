@@ -211,7 +211,7 @@ def change_cluster(s: Situation, c: Doc) -> None:
         case "createGroup":
             s.docs.append(gang(c["group"], c["count"]))
             if "with the priorityClassName of its pods" in c["text"]:
-                s.docs[-1]["spec"]["priorityClassName"] = pods[0]["spec"]["priorityClassName"]
+                s.docs[-1]["spec"]["priorityClassName"] = next(filter(is_member, s.docs))["spec"]["priorityClassName"]
         case "createMembers":
             for i in range(c["count"]):
                 s.docs.append(copy.deepcopy(pods[0]))

@@ -76,8 +76,8 @@ class Scene(NamedTuple):
 
 
 def stored(dump: str, written: list[Json], with_templates: bool) -> list[Json]:
-    """Returns the objects of a dump as a cluster has them, without the annotations that tell the future."""
-    objects: list[Json] = json.loads(dump.replace("simulate.muster/", "example.com/"))["items"]
+    """Returns the objects of a dump as a cluster has them, which does not know how long they will run."""
+    objects: list[Json] = json.loads(dump.replace("simulate.muster/run-for", "example.com/run-for"))["items"]
     specs = {(one["kind"], one["metadata"]["name"]): one["spec"] for one in written if "containers" in str(one)}
     pods = [one["metadata"]["name"] for one in objects if one["kind"] == "Pod"]
     for one in objects:

@@ -125,7 +125,7 @@ class Planted:
     editable: set[str] | None = None  # names of the objects that a remedy may change; None: all of the job
     priority: int | None = None  # the highest that the job asks for, if its parts differ
     is_late: bool = False  # The fault arrives after a minute.
-    runs: bool = False  # The job has its minimum nevertheless.
+    runs: bool = False  # The job starts nevertheless.
 
 
 def nothing(s: Site) -> Planted:
@@ -155,7 +155,7 @@ def missing_child(s: Site) -> Planted:
 def minimum_too_high(s: Site) -> Planted:
     s.gang()["minCount"] += 1
     s.nodes += 1
-    return Planted("too few", [str(s.gang()["minCount"])])
+    return Planted("too few", [str(s.gang()["minCount"])], implied=("minimum",))
 
 
 def differing(s: Site, usual: str, odd: str) -> tuple[set[str], set[str]]:
@@ -186,8 +186,10 @@ def policy_differs(s: Site) -> Planted:
 
 def scheduler_differs(s: Site) -> Planted:
     pod, spec = s.rng.choice(s.members)
-    spec["schedulerName"] = s.rng.choice(["default-scheduler", "mustre"])  # No profile takes the second.
-    return Planted("scheduler", [spec["schedulerName"]], editable={name_of(pod)})
+    spec["schedulerName"] = s.rng.choice(["default-scheduler", "mustre"])
+    # No profile takes a pod of mustre, so the scheduler's own message, which the details quote, counts one pod less.
+    implied = ("too few", "minimum") if spec["schedulerName"] == "mustre" else ()
+    return Planted("scheduler", [spec["schedulerName"]], implied, editable={name_of(pod)})
 
 
 def unknown_label(s: Site) -> Planted:
@@ -228,7 +230,7 @@ def raised_minimum(s: Site) -> Planted:
     group = s.groups[0]
     minimum = s.size + s.rng.randint(1, 2)
     s.extra.append(later(group) | {"spec": group["spec"] | {"schedulingPolicy": {"gang": {"minCount": minimum}}}})
-    return Planted("raised minimum", [str(minimum)], implied=("too few",), is_late=True, runs=True)
+    return Planted("minimum", [str(minimum)], implied=("too few",), is_late=True, runs=True)
 
 
 def preemptor(s: Site) -> Planted:
