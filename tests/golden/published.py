@@ -214,6 +214,17 @@ class Changes(unittest.TestCase):
                 for row in rows(server)["train"], rows(server, "--fresh")["train"], alone:
                     assert (row["state"], row["cause"]) == ("Partial", "broken: 2 of 3 required members are live"), row
 
+    def test_a_preempted_group_without_pods_keeps_its_row(self):
+        mark = {"type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler",
+                "message": "muster: preempting", "lastTransitionTime": date(MINUTE)}
+        group = stored("scheduling.k8s.io/v1beta1", "PodGroup", "a/train", HOUR, status={"conditions": [mark]},
+                       spec={"schedulingPolicy": {"gang": {"minCount": 3}}})
+        with serving([*nodes(4), group, *padding()]) as server:
+            everywhere = json.loads(muster(server, "jobs", "-A", "-o", "json").stdout)
+            assert everywhere["source"] == "published", everywhere
+            for row in everywhere["items"][0], rows(server)["train"], rows(server, "--fresh")["train"]:
+                assert (row["state"], row["cause"]) == ("Evicted", f"preempted at {date(MINUTE)}"), row
+
     def test_without_nodes_no_risk_is_known(self):
         assert Cluster(job("a/train", HOUR, on=[0])).run("jobs").splitlines()[1].endswith("  risk unknown")
 

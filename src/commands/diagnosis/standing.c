@@ -383,7 +383,9 @@ void mst_group_judge(struct mst_diagnosis *d, struct mst_group *group, bool cycl
     group->impairment = impairment_of(group);
     if (group->impairment.kind)
         group->impaired = group;
-    if (group->impairment.kind && !(mst_gang_pending(&group->gang) && group->cause.kind))
+    const bool is_marked = group->phase == MST_PHASE_BROKEN || group->phase == MST_PHASE_NOT_READY;
+    if (group->impairment.kind &&
+        (!mst_gang_pending(&group->gang) || (is_marked && !group->cause.kind)))
         group->cause = group->impairment;
     const struct mst_holding *held = mst_restart_of(d, group->ns, group->name);
     if (held)
