@@ -29,7 +29,7 @@ def doctor_findings(env):
         findings = {f["check"]: f["message"] for f in output(env, "doctor")["findings"]}
         assert "10 of 11 required pods fit" in findings["unschedulable"], findings
         assert "FailedScheduling" in findings["failed-scheduling"], findings
-        assert findings["members"] == "11 Pending, 0 Running, 0 Succeeded, 1 Failed", findings
+        assert findings["members"] == "pods by phase: 11 Pending, 0 Running, 0 Succeeded, 1 Failed", findings
         kinds = [fix["kind"] for fix in output(env, "explain")["fixes"]]
         assert kinds == ["lowerRequest", "addNodes", "shrinkJob"], kinds
 

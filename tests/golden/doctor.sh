@@ -15,7 +15,7 @@ node() { object v1 Node "$1" 'status: {allocatable: {pods: 9, nvidia.com/gpu: 8}
 finds() { expect "$1" "$2" doctor -f in.yaml -o json; }
 
 { gang train 2; pod a; pod b; } >in.yaml
-finds 0 '2 Pending, 0 Running'
+finds 0 'pods by phase: 2 Pending, 0 Running'
 expect 0 '0 blockers, 1 warning, 1 unchecked' doctor -f in.yaml train
 expect 0 'no groups or pods in namespace other' doctor -f in.yaml -n other
 expect 2 'no group, pod or workload "absent"' doctor -f in.yaml absent

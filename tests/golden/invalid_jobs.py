@@ -24,6 +24,11 @@ class New(unittest.TestCase):
                 for part in f"{one.refused['kind']} default/", one.field, one.remedy:
                     self.assertIn(part, text)
 
+    def test_a_misspelt_policy_is_named_beside_the_error_that_it_causes(self):
+        code, text = doctor(MUSTER, job(scheduling={"policy": {"gang": {}}, "disruptionMode": {"all": {}}}))
+        self.assertEqual(code, 2, text)
+        self.assertIn('unknown field "spec.scheduling.policy"', text)
+
     def test_valid_jobs_pass(self):
         for one in ACCEPTED:
             code, text = doctor(MUSTER, one)

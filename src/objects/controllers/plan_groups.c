@@ -275,6 +275,8 @@ void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct
         draft->set.blocked = mst_value_text(mst_job_blocked_condition(job->manifest), "message");
     else
         validate_annotations(p, job);
+    if (scheduling && !mst_plan_is_repeat(p, draft)) /* A misspelt field may cause the errors. */
+        mst_plan_fields(p, scheduling, SCHEDULING_FIELDS);
     if (gate && scheduling && !stored)
         validate_job_scheduling(p, job, draft, scheduling);
     if (p->failed)
@@ -288,7 +290,6 @@ void mst_plan_job_group(struct mst_planner *p, const struct mst_job *job, struct
                       "the Workload that it names is ignored: feature gate WorkloadWithJob is off");
     if (!scheduling)
         return;
-    mst_plan_fields(p, scheduling, SCHEDULING_FIELDS);
     if (!gate || has_group)
         mst_diag_add(p->api->diags, MST_DIAG_WARNING, scheduling, "spec.scheduling is ignored: %s",
                      gate ? "the pod template sets schedulingGroup"
