@@ -244,7 +244,8 @@ class NeverFits(unittest.TestCase):
         answer = c.answer("a/fit")
         assert rows(c)["job/fit"]["cause"] == answer["shortCause"] == short and not answer.get("rules"), answer
         assert all(fact in answer["cause"] for fact in facts), answer["cause"]
-        assert "the job exceeds the cluster: even when empty" in c.run("simulate", "-o", "effects")
+        bound = "every domain" if "rack" in short else "the cluster"
+        assert f"the job exceeds {bound}: even when empty" in c.run("simulate", "-o", "effects")
 
     def test_pods_that_leave_remainders(self):
         self.check(nodes(2), job("a/fit", MINUTE, size=3, gpus=5), "larger than the cluster", "hold 2 of its 3 pods")
