@@ -61,7 +61,7 @@ def topics_of(text: str) -> dict[str, str]:
     return {topic: match[0] for topic, match in found.items() if match}
 
 
-def expected_topic(answer: Answer, p: Planted, dump: str) -> str:
+def expected_topic(answer: Answer, site: Site, p: Planted, dump: str) -> str:
     """Returns the topic that the answer must have, or "" if its input and its moment cannot show the fault."""
     simulates = answer.command == "simulate" and not answer.on_dump
     if not simulates and not answer.on_dump and p.is_late:
@@ -69,12 +69,13 @@ def expected_topic(answer: Answer, p: Planted, dump: str) -> str:
     if answer.command == "status" and not answer.on_dump and "not attempted yet" in answer.text:
         return ""
     if p.topic == "eviction" and not simulates and "PreemptionByScheduler" not in dump:
-        return "room"  # Without a PodGroup, only an Event would remember the eviction, and a dump has none.
+        # Only an Event would remember the eviction, and a dump has none. A controller's new pods wait for room.
+        return "" if site.has_bare_pods() else "room"
     return p.topic
 
 
 def judge_topics(answer: Answer, site: Site, p: Planted, dump: str) -> Iterator[str]:
-    said, wanted = topics_of(answer.text), expected_topic(answer, p, dump)
+    said, wanted = topics_of(answer.text), expected_topic(answer, site, p, dump)
     is_early = p.is_late and not answer.on_dump and answer.command != "simulate"
     allowed = () if is_early else (p.topic, *p.implied)
     if wanted and wanted not in said:
@@ -103,7 +104,7 @@ def judge_remedy(fix: Doc, site: Site, p: Planted) -> Iterator[str]:
     editable = p.editable or {name_of(o) for o, _ in site.parts()} | {site.other}
     touched = {edit["object"].rpartition("/")[2] for edit in fix.get("edits", [])}
     aligned = [change for change in changes if change["kind"] == "alignMembers"]
-    if site.form in ("pods", "tree"):  # "edits" names only the first of several pods.
+    if site.has_bare_pods():  # "edits" names only the first of several pods.
         touched |= {pod.rpartition("/")[2] for change in aligned for pod in change.get("pods", [])}
     if touched - editable:
         yield "a remedy changes another object"

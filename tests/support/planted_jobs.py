@@ -87,6 +87,9 @@ class Site:
         for child, size in sizes.items():
             self.add_group(child, size, False, parentCompositePodGroupName=self.name, **reference(child))
 
+    def has_bare_pods(self) -> bool:
+        return self.form in ("pods", "tree")
+
     def specs(self) -> list[Doc]:
         return [spec for _, spec in self.members]
 
