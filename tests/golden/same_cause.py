@@ -9,6 +9,7 @@ from timeline import CLASSES, Case, main, pod, times
 
 API = "scheduling.k8s.io/v1beta1"
 PREEMPTED = "preempted at 2026-06-01T00:01:00Z"
+INTACT = "no member is known to be lost, so the gang will not be released"
 WHOLE = {"disruptionMode": {"all": {}}}
 COMMANDS = "jobs", "explain", "doctor", "status"
 
@@ -57,6 +58,15 @@ class Input:
         self.flags = ["-f", "dump.json"]
         return self
 
+    def mark(self, kind, status, reason, message):
+        """Adds a condition to the dump's PodGroup."""
+        dump = json.loads(Path("dump.json").read_text())
+        stored = next(o for o in dump["items"] if o["kind"] == "PodGroup")
+        stored.setdefault("status", {}).setdefault("conditions", []).append({
+            "type": kind, "status": status, "reason": reason, "message": message,
+            "lastTransitionTime": "2026-06-01T00:00:00Z"})
+        Path("dump.json").write_text(json.dumps(dump))
+
     def text(self, command, *words):
         """Lines that doctor wraps are joined."""
         return " ".join(run(command, *self.flags, *words).split())
@@ -97,6 +107,12 @@ class Preemption(Case):
                        pod("urgent", at=60, run=60, rank="high")], 3).dumped()
         assert given.job()["state"] == "Running"
         assert not any("preempted" in given.text(command) for command in COMMANDS)
+
+    def test_a_stale_mark_does_not_hide_a_success(self):
+        given = Input([group("train", 2), *pods("train", 2, run=60)], 2).dumped()
+        given.mark("DisruptionTarget", "True", "PreemptionByScheduler", "preempting")
+        assert given.status()["jobState"] == "Completed"
+        assert not any("preempt" in given.text(command) for command in COMMANDS)
 
 
 class NotRoom(Case):
@@ -154,7 +170,27 @@ class Sizes(Case):
             objects = [group("train", 2), *pods("train", 2), group("train", 4, at=60), pod("late", 0, at=599)]
             given = Input(objects, 2).dumped("--until", until)
             given.all_say("minCount is 4, and it has 2 pods", but_not=["delete", "are left"])
+            is_certain = "lost pods" not in given.text("doctor")
+            assert is_certain == ("0 blockers" in given.text("doctor")) == (until == "10m"), given.text("doctor")
             assert given.job()["state"] == given.status()["jobState"] == "Partial"
+
+    def test_a_loss_after_another_change_stays_a_blocker(self):
+        objects = [group("train", 4), *pods("train", 2), *pods("train", 2, 2, delete=600), group("train", 3, at=60)]
+        given = Input(objects, 4).dumped("--profile", "upstream", "--feature-gates", "GenericWorkload=true")
+        given.all_say("or it has lost pods", but_not=["set the minimum back"])
+        assert "1 blocker" in given.text("doctor")
+
+    def test_a_minimum_that_never_changed_was_not_raised(self):
+        given = Input([group("train", 4), *pods("train", 2, nodeName="node-0", gpus=1)], 1).dumped()
+        given.mark("scheduling.muster/Healthy", "False", "Broken", "2 of 4 required members are live; " + INTACT)
+        assert not any("minCount is 4, and" in given.text(command) for command in COMMANDS)
+        assert given.job()["cause"].startswith("broken: 2 of 4")
+
+    def test_a_grown_gang_counts_its_bound_pods(self):
+        objects = [group("train", 2), *pods("train", 2), group("train", 4, at=60), *pods("train", 2, 2, at=60)]
+        given = Input(objects, 3).dumped()
+        for command in "explain", "doctor", "status":
+            assert "3 of 4 required pods fit" in given.text(command) and "delete" not in given.text(command)
 
     def test_a_lost_pod_is_no_raised_minimum(self):
         given = Input([group("train", 3), *pods("train", 3), *urgent(), pod("late", 0, at=599)], 3).dumped()
@@ -164,6 +200,7 @@ class Sizes(Case):
     def test_a_large_pod_names_the_resource(self):
         given = Input([pod("train", 16)], 2)
         assert given.job()["cause"] == f"pod larger than any node: at most 8 {GPU}"
+        assert f"{given.job()['cause']} RESOURCE" in given.text("simulate")
 
     def test_a_shared_claim_counts_once(self):
         claims = {"resourceClaims": [{"name": "gpu", "resourceClaimTemplateName": "cards"}]}
@@ -180,12 +217,7 @@ class Sizes(Case):
 class Running(Case):
     def test_an_unready_gang(self):
         given = Input([group("train", 2), *pods("train", 2)], 2).dumped()
-        dump = json.loads(Path("dump.json").read_text())
-        stored = next(o for o in dump["items"] if o["kind"] == "PodGroup")
-        stored["status"]["conditions"].append({
-            "type": "scheduling.muster/Healthy", "status": "False", "reason": "NotReady",
-            "message": "1 of 2 required members are ready", "lastTransitionTime": "2026-06-01T00:00:00Z"})
-        Path("dump.json").write_text(json.dumps(dump))
+        given.mark("scheduling.muster/Healthy", "False", "NotReady", "1 of 2 required members are ready")
         given.all_say("1 of 2 required members are ready")
         assert given.job()["state"] == given.status()["jobState"] == "Failing"
         assert "1 blocker" in given.text("doctor") and "NotReady: " in given.text("status")

@@ -55,12 +55,6 @@ static inline uint32_t mst_gang_finished(const struct mst_gang *gang)
 {
     return gang->in[MST_STATE_SUCCEEDED] + gang->in[MST_STATE_FAILED];
 }
-/* Some members of a PodGroup are live, but too few, even with those that have succeeded. */
-static inline bool mst_gang_is_degraded(const struct mst_gang *gang, int64_t minimum)
-{
-    return gang->in[MST_STATE_LIVE] &&
-           gang->in[MST_STATE_LIVE] + gang->credited + gang->held < minimum;
-}
 /* mst_with_absent for this gang. */
 static inline struct mst_str mst_gang_with_absent(const struct mst_gang *gang, struct mst_str text,
                                                   struct mst_arena *arena)

@@ -290,17 +290,16 @@ static void judge_health(struct mst_group *group)
         group->phase = MST_PHASE_NOT_READY;
 }
 
-/* The scheduler knows of no loss, or else the spec has changed since the gang started. */
-static bool has_lost_none(const struct mst_group *group)
+/* Whether the spec has changed since the gang started, and nothing shows the loss of a pod. */
+static bool may_be_raised(const struct mst_group *group)
 {
     const uint32_t *in = group->gang.in;
-    if (in[MST_STATE_TERMINATING] || in[MST_STATE_LOST] || in[MST_STATE_FAILED])
+    const int64_t generation = group->object->u.meta.generation;
+    if (generation <= 1 || in[MST_STATE_TERMINATING] || in[MST_STATE_LOST] || in[MST_STATE_FAILED])
         return false;
     if (group->phase == MST_PHASE_BROKEN)
         return mst_str_contains(group->health_message, MST_SAYS_INTACT);
-    const struct mst_condition *start = start_of(group);
-    return start &&
-           group->object->u.meta.generation > MST_MAX(start->observed_generation, INT64_C(1));
+    return start_of(group) && start_of(group)->observed_generation < generation;
 }
 
 static struct mst_cause impairment_of(const struct mst_group *group)
@@ -310,8 +309,12 @@ static struct mst_cause impairment_of(const struct mst_group *group)
         phase == MST_PHASE_HELD || phase == MST_PHASE_TERMINATING)
         return (struct mst_cause){};
     const bool is_short = group->quorum_bound < mst_group_minimum(group);
-    if (is_short && !group->lacks_role && has_lost_none(group))
-        return counted(group, MST_WHY_RAISED, group->quorum_present);
+    if (is_short && !group->lacks_role && may_be_raised(group)) {
+        struct mst_cause raised = counted(group, MST_WHY_RAISED, group->quorum_present);
+        if (phase != MST_PHASE_BROKEN) /* Only the scheduler knows whether it has lost any. */
+            raised.detail = MST_STR("either its minimum was raised, or it has lost pods");
+        return raised;
+    }
     if (phase == MST_PHASE_BROKEN || phase == MST_PHASE_NOT_READY)
         return (struct mst_cause){ .kind = phase == MST_PHASE_BROKEN ? MST_WHY_BROKEN
                                                                      : MST_WHY_NOT_READY,
@@ -360,14 +363,27 @@ static mst_job_state state_of_group(const struct mst_group *group)
     return in[MST_STATE_SUCCEEDED] ? MST_JOB_COMPLETED : MST_JOB_WAITING;
 }
 
+/* Another scheduler leaves the mark of an eviction on a group that runs again, or has succeeded. */
+static bool has_recovered(const struct mst_group *group)
+{
+    const uint32_t succeeded = group->gang.in[MST_STATE_SUCCEEDED];
+    if (!group->object)
+        return false;
+    if (mst_gang_present(&group->gang))
+        return group->quorum_bound >= mst_group_minimum(group);
+    return !group->eviction.kind && succeeded >= (group->composite ? 1 : declared_minimum(group));
+}
+
 void mst_group_judge(struct mst_diagnosis *d, struct mst_group *group, bool cyclic)
 {
     const struct mst_cause marked =
         group->object ? mst_eviction_in(&group->object->u.group.conditions) : (struct mst_cause){};
-    if (marked.kind)
+    count_quorum(d->groups, group);
+    if (has_recovered(group))
+        group->eviction = (struct mst_cause){};
+    else if (marked.kind)
         group->eviction = marked;
     group->eviction.composite = group->composite;
-    count_quorum(d->groups, group);
     if (group->object)
         judge_members(d, group);
     else
@@ -376,16 +392,16 @@ void mst_group_judge(struct mst_diagnosis *d, struct mst_group *group, bool cycl
     if (!root->object &&
         (group->cause.kind == MST_WHY_REPORTED || group->cause.kind == MST_WHY_UNTRIED))
         group->cause = cause_of_missing(d, root);
-    if (group->object && group->quorum_bound >= mst_group_minimum(group))
-        group->eviction = (struct mst_cause){}; /* Profile upstream leaves the condition. */
     judge_blocker(d, group);
     judge_health(group);
     group->impairment = impairment_of(group);
     if (group->impairment.kind)
         group->impaired = group;
-    const bool is_marked = group->phase == MST_PHASE_BROKEN || group->phase == MST_PHASE_NOT_READY;
-    if (group->impairment.kind &&
-        (!mst_gang_pending(&group->gang) || (is_marked && !group->cause.kind)))
+    if (group->impairment.kind && !mst_gang_pending(&group->gang))
+        group->cause = group->impairment;
+    else if (!group->cause.kind && group->phase == MST_PHASE_BROKEN)
+        set(group, group->phase, MST_WHY_BROKEN, group->health_message);
+    else if (!group->cause.kind && group->phase == MST_PHASE_NOT_READY)
         group->cause = group->impairment;
     const struct mst_holding *held = mst_restart_of(d, group->ns, group->name);
     if (held)
@@ -418,9 +434,9 @@ struct mst_str mst_group_advice(const struct mst_group *group, struct mst_arena 
     if (group->eviction.kind && !mst_gang_present(&group->gang))
         return MST_STR(MST_ADVICE_EVICTED);
     if (c->kind == MST_WHY_RAISED)
-        return mst_arena_printf(
-            arena, "its pods keep running; add %lld more, or set the minimum back to %lld",
-            (long long)(c->need - c->have), (long long)c->have);
+        return mst_arena_printf(arena, "create %lld more%s", (long long)(c->need - c->have),
+                                c->detail.n ? ", or check its workload's Events for lost pods"
+                                            : ", or set the minimum back; its pods keep running");
     if (c->kind == MST_WHY_NOT_READY)
         return MST_STR("read the Events and logs of its unready pods, and check their readiness "
                        "probes; muster does not release such a gang");

@@ -199,8 +199,8 @@ static bool check_impairment(struct doctor *d, struct subject *s, const struct m
     const struct mst_str advice = mst_group_advice(group, arena);
     if (c->kind == MST_WHY_NOT_READY)
         blocker(d, s, "unready-gang", mst_cause_brief(c, arena), advice);
-    else if (c->kind == MST_WHY_RAISED && c->have < c->need)
-        warning(d, s, "min-count", mst_cause_sentence(c, arena), advice);
+    else if (c->kind == MST_WHY_RAISED && c->have < c->need) /* With `detail`, it may be a loss. */
+        (c->detail.n ? blocker : warning)(d, s, "min-count", mst_cause_sentence(c, arena), advice);
     else if (!c->kind || c->kind == MST_WHY_RAISED || group->composite)
         return false;
     else

@@ -190,6 +190,8 @@ struct mst_str mst_report_row_cause(struct mst_reporting *r, const struct mst_jo
         return brief;
     if (has_words(sentence, brief, &r->arena))
         return sentence;
+    if (row->sentence.n && mst_str_contains(brief, ": ")) /* It has the figures itself. */
+        return brief;
     return mst_arena_printf(&r->arena, "%.*s: %.*s", MST_ARG(brief), MST_ARG(sentence));
 }
 
@@ -207,9 +209,7 @@ static struct mst_cause cause_of(struct mst_reporting *r, const struct mst_repor
 
 static struct mst_standing standing_as(mst_job_state state, struct mst_str cause)
 {
-    const mst_style ended = state == MST_JOB_COMPLETED ? MST_STYLE_DIM : MST_STYLE_BAD;
-    return (struct mst_standing){ mst_job_state_name(state),
-                                  state == MST_JOB_RUNNING ? MST_STYLE_GOOD : ended, cause };
+    return (struct mst_standing){ mst_job_state_name(state), mst_job_state_style(state), cause };
 }
 
 /* The words are those of muster history. */

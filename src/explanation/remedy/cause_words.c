@@ -72,8 +72,9 @@ static struct mst_str core_sentence(const struct mst_cause *c, struct mst_arena 
         return TEXT("%lld of at least %lld %s are left", have, need,
                     c->composite ? "child groups" : "members");
     case MST_WHY_RAISED:
-        return TEXT("%s is %lld, and it has %lld %s%s", c->composite ? "minGroupCount" : "minCount",
-                    need, have, units, have == 1 ? "" : "s");
+        return TEXT("%s is %lld, and it has %lld %s%s%s%.*s",
+                    c->composite ? "minGroupCount" : "minCount", need, have, units,
+                    have == 1 ? "" : "s", c->detail.n ? ": " : "", MST_ARG(c->detail));
     case MST_WHY_EVICTED:
     case MST_WHY_RELEASED:
         return TEXT("%s%s%.*s", eviction_text(c, arena).p, c->detail.n ? ": " : "",
