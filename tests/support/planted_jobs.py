@@ -233,6 +233,9 @@ def raised_minimum(s: Site) -> Planted:
     group = s.groups[0]
     minimum = s.size + s.rng.randint(1, 2)
     s.extra.append(later(group) | {"spec": group["spec"] | {"schedulingPolicy": {"gang": {"minCount": minimum}}}})
+    # Until the scheduler has judged the gang, its objects cannot tell this from a loss. So the run goes on.
+    idle = {"name": "idle", "annotations": {"simulate.muster/arrive-at": "1h"}}
+    s.extra.append({"apiVersion": "v1", "kind": "Namespace", "metadata": idle})
     return Planted("minimum", [str(minimum)], implied=("too few",), is_late=True, runs=True)
 
 
