@@ -53,6 +53,12 @@ class Remedies(Case):
                      f"give pod/{s.name}-1 the priorityClassName express",
                      f"pod/{s.name}-1: spec.priorityClassName = express")
 
+    def test_it_says_that_a_running_pod_would_end(self):
+        s = site()
+        s.specs()[1]["priorityClassName"] = "express"
+        s.specs()[0]["nodeName"] = next(name_of(o) for o in s.objects() if o["kind"] == "Node")
+        self.assertRegex(explain(s.objects())["fixes"][0]["text"], "express, which ends 1 running pod$")
+
     def test_a_class_below_zero_is_removed(self):
         s = site()
         s.specs()[1]["priorityClassName"] = "basement"

@@ -359,4 +359,9 @@ void mst_write_agree(struct mst_writing *w, struct mst_change *c)
     else
         MST_WRITE(w, "give %s a PriorityClass of value %lld%s", list, (long long)e->amount,
                   e->never ? " with preemptionPolicy: " NEVER : "");
+    uint32_t running = 0;
+    MST_EACH_ITEM (pod, e->pods)
+        running += a->cluster->pods.v[*pod].assigned;
+    if (running)
+        MST_WRITE(w, ", which ends %u running pod%s", running, running == 1 ? "" : "s");
 }
