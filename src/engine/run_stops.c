@@ -37,7 +37,7 @@ void mst_runs_note_readiness(struct mst_engine *engine, uint32_t row, const stru
         mst_map_delete(&engine->runs->ready_ns, MST_KEY(name));
 }
 
-/* Anyone can give pods a nodeName. Those that overfill their node hold nothing unless they start. */
+/* Anyone can give pods a nodeName. Those that overfill their node hold nothing until they run. */
 static bool awaits_refusal(const struct mst_cluster *c, const struct mst_pod_row *p)
 {
     if (p->start_time.set || mst_pod_binding_time(p).set || p->node == MST_ROW_NONE)

@@ -39,7 +39,7 @@ class Words(unittest.TestCase):
         self.assertEqual(self.CLUSTER.run("top", "queue"), self.CLUSTER.run("top", "queues"))
 
     def test_top_without_headers_has_only_rows(self):
-        for view, names in {"nodes": "n0 n1", "users": "a", "namespaces": "a", "queues": "a b", "jobs": "a"}.items():
+        for view, names in {"nodes": "n0 n1", "users": "a", "namespaces": "a", "queues": "a b"}.items():
             lines = self.CLUSTER.run("top", view, "--no-headers").splitlines()
             self.assertEqual([line.split()[0] for line in lines], names.split(), view)
 

@@ -92,7 +92,7 @@ class Files(unittest.TestCase):
     def test_bad_values(self):
         for flags, error in {
             ("--state", "running,wating"): 'invalid value "wating"; allowed: running, ending, starting, failing, '
-                                           "partial, waiting, pending, suspended; did you mean waiting?",
+                                           "partial, waiting, pending, suspended, evicted; did you mean waiting?",
             ("--state", ""): 'invalid value ""',
             ("--node", "n0,n9"): 'there is no node "n9"',
             ("--node", ""): '"" is not the name of a node',

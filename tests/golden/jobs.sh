@@ -185,9 +185,9 @@ lines "\"job\":\"deployment/web\".*addNodes" 20
 run 3 'deployment/web (20 equal pods): ' doctor
 has '^3 blockers'
 run 3 '23 blockers' doctor -o wide
-run 3 'deployment/web (20 equal pods) ' simulate --explain
-lines '^web-' 2
-lines '^api-' 2
+run 3 'deployment/web (20 equal pods): ' simulate --explain
+has '^deployment/web +0 +2/22 +Partial'
+lines '^(web|api)-' 0
 lines '^deployment/web' 2
 run 3 'pods: 2 bound, 23 pending' simulate -o wide
 lines '^web-' 22

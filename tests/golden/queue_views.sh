@@ -69,7 +69,7 @@ assert (q["parent"], q["depth"], q["pendingJobs"]) == ("research", 1, 1)
 assert q["resources"]["nvidia.com/gpu"] == dict(usage=8, guarantee=8, unlent=0, limit=8, demand=8, share=8, borrowed=0)'
 run 0 'reclaim: Guarantee' top queues -o yaml
 run 2 'without -A' top queues -A
-run 2 'only for top queues' top nodes -o wide
+run 0 'wholly free' top nodes -o wide
 expect 2 'there are no team queues' top queues -f in.yaml
 run 3 'Blocked before placement' status
 has 'default pod/more teamQueue' "speech $GPU 8 8 8 8 0 1 1"

@@ -252,8 +252,8 @@ static void check_members(struct doctor *d, struct subject *s, const struct mst_
         mst_map_set(&d->failures, last->text, 0))
         warning(d, s, "failed-pods", last->text, last->advice);
     const struct mst_str phases =
-        TEXT(d, "pods by phase: %u Pending, %u Running, %u Succeeded, %u Failed", present - gang->running,
-             gang->running, n[MST_STATE_SUCCEEDED], n[MST_STATE_FAILED]);
+        TEXT(d, "pods by phase: %u Pending, %u Running, %u Succeeded, %u Failed",
+             present - gang->running, gang->running, n[MST_STATE_SUCCEEDED], n[MST_STATE_FAILED]);
     const uint32_t index = d->out->list.n;
     mst_map_set(&d->censuses, MST_KEY(index), 0);
     report(d, s,
