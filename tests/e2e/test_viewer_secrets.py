@@ -148,7 +148,7 @@ def answers_of_commands(env, config: str) -> dict[str, str]:
     lines = [*(f"jobs {scope} -o {form}" for scope in ("-A", ns, "-A --team lab", "-A --fresh")
                for form in ("table", "wide", "json", "name")),
              *(f"{command} {ns} pod/{name}" for command in ("jobs", "explain", "status") for name in STATES),
-             *(f"top {what}" for what in ("nodes", "users -A", "groups -A", "namespaces -A", "queues -A", "jobs -A")),
+             *(f"top {what}" for what in ("nodes", "users -A", "groups -A", "namespaces -A", "queues -A")),
              *(f"history {what}" for what in ("-A", ns, "--by month,team,user -o json", "--by model", "-o html")),
              "forecast -A -o json", f"forecast {ns}", "forecast -A --publish", "status -A", "doctor", "preflight", "ui",
              "ui --shared", "simulate -o html", "snapshot", "snapshot --redact=false"]

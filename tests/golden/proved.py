@@ -154,7 +154,7 @@ class Causes(Case):
     def test_ready_plugin_that_offers_nothing(self):
         bare = make("Node", "n0", status={"allocatable": {"cpu": 8, "pods": 9}})
         plugin = runs("np", "n0", "DaemonSet/nvidia-device-plugin", gpus=0)
-        says(ask(bare, plugin, waits("p")).splitlines()[2], f"if n0 has {GPU}, read the log of default/np")
+        says(ask(bare, plugin, waits("p")).splitlines()[1], f"if n0 has {GPU}, read the log of default/np")
         says(ask(bare, plugin, waits("p"), node("n1"), runs("b", "n1")), "wait for pod/b", never=["log"])
 
     def test_closest_node_has_the_devices(self):
