@@ -210,8 +210,10 @@ static independence independence_of(const struct mst_engine *engine,
     const struct mst_owner *owner = mst_controlling_owner(meta);
     if (is_array(catalog, c, entry, owner))
         return INDEPENDENT;
-    if (!owner || !mst_entity_runs_singly(c, mst_pod_entity(c, pod)))
+    if (!mst_entity_runs_singly(c, mst_pod_entity(c, pod)))
         return MAY_NEED_PEERS;
+    if (!owner) /* Its user has chosen the basic policy, or else it may be a driver. */
+        return c->pods.v[pod].group != MST_ROW_NONE ? INDEPENDENT : MAY_NEED_PEERS;
     if (mst_meta_annotation(meta, "kueue.x-k8s.io/workload").p ||
         mst_launched_job_of(c->syms, meta).launcher)
         return MAY_NEED_PEERS;
