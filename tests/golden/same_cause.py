@@ -212,6 +212,8 @@ class Sizes(Case):
         cards = make("ResourceClaimTemplate", "cards", "resource.k8s.io/v1", spec=spec)
         assert Input([*objects, cards], 2, "device:gpu.nvidia.com=8").job()["gpus"] == 8
         assert Input(objects, 2, "device:gpu.nvidia.com=8").job()["gpus"] is None
+        table = Input(objects, 2, "device:gpu.nvidia.com=8").text("simulate")
+        assert "podgroup/train ? 0/2" in table and "does not exist: " not in table, table
 
 
 class Running(Case):
@@ -224,6 +226,63 @@ class Running(Case):
 
     def test_a_job_that_fits_is_named(self):
         assert Input([group("train", 2), *pods("train", 2)], 2).text("explain") == "podgroup/train fits now"
+
+
+def basic(name):
+    return group(name, 1, schedulingPolicy={"basic": {}})
+
+
+class Status(Case):
+    def test_a_refused_group_has_the_cause_of_explain(self):
+        lack = f"not enough free {GPU}"
+        cases = [
+            (lack, [group("train", 2), *pods("train", 4)]),
+            (lack, [basic("train"), *pods("train", 4)]),
+            (f"a pod requests 16 {GPU}, but the largest suitable node has 8",
+             [group("train", 3), *pods("train", 2), *pods("train", 1, 2, gpus=16)]),
+        ]
+        for cause, objects in cases:
+            given = Input(objects, 3).dumped()
+            for words in ["explain"], ["status"], ["status", "train"]:
+                assert cause in given.text(*words) and "nodes are available" not in given.text(*words), words
+            assert given.status()["message"] in given.text("status", "-o", "wide")
+
+    def test_without_nodes_it_has_the_message_of_its_scheduler(self):
+        given = Input([group("train", 2), *pods("train", 4)], 3).dumped()
+        dump = json.loads(Path("dump.json").read_text())
+        Path("dump.json").write_text(json.dumps(dump | {"items": [o for o in dump["items"] if o["kind"] != "Node"]}))
+        assert f"3 Insufficient {GPU}" in given.text("status")
+
+    def test_the_root_of_a_tree_names_its_rack(self):
+        tree = root()
+        tree["spec"]["schedulingConstraints"] = {"topology": [{"key": "example.com/rack"}]}
+        ready = {"allocatable": {"pods": "9", "cpu": "64", "memory": "512Gi", GPU: "8"}}
+        nodes = [make("Node", f"n{i}", status=ready) for i in range(4)]
+        for i, node in enumerate(nodes):
+            node["metadata"]["labels"] = {"example.com/rack": f"r{i // 3}"}
+        given = Input([*nodes, tree, *child("other", 2), *child("train", 2)], 1, "cpu=1").dumped()
+        rows = run("status", *given.flags).splitlines()[1:]
+        assert "3 of 4 required pods fit in one example.com/rack" in rows[0], rows
+        assert not any("pods fit" in row for row in rows[1:]), rows
+
+    def test_a_root_names_its_degraded_child(self):
+        tree = group("serve", 1, kind="CompositePodGroup", **template("serve"))
+        given = Input([tree, *child("other", 2), *child("train", 1), *pods("train", 1, 1, delete=60)], 4)
+        row = run("status", *given.dumped("--profile", "muster", "--until", "65s").flags).splitlines()[1]
+        assert " Partial " in row and "child train: 1 of at least 2 members are left" in row, row
+
+    def test_a_group_whose_pods_are_gone_does_not_wait(self):
+        given = Input([group("train", 2), *pods("train", 2, delete=60)], 2).dumped()
+        assert given.status()["jobState"] == "Ended" and "no member is left" in given.text("status")
+        assert Input([group("train", 2)], 2).status()["jobState"] == "Waiting"
+
+
+class Basic(Case):
+    def test_its_last_pod_starts_after_one_of_its_own(self):
+        given = Input([basic("train"), *pods("train", 3)], 2).dumped()
+        assert "declare no run time" in given.text("explain") and "would not fit" not in given.text("explain")
+        given = Input([basic("train"), *pods("train", 3, run=3600)], 2).dumped("--until", "60s")
+        assert "at 2026-06-01T01:00:00Z" in given.text("explain"), given.text("explain")
 
 
 main()

@@ -47,22 +47,30 @@ static bool needs_run(const struct mst_setup *setup)
     return mst_config_queues(&setup->config).source;
 }
 
-/* Usage, shares and levels are the engine's, so it loads the objects; it attempts nothing. */
+static bool has_refusals(const struct mst_setup *setup)
+{
+    MST_EACH_ITEM (doc, setup->scenario.docs)
+        if (doc->object.kind == MST_KIND_POD && mst_pod_refusal(&doc->object.u.pod))
+            return true;
+    return false;
+}
+
+/* Usage, shares, levels and trials are the engine's, so it loads the objects. */
 static int show_with_engine(struct mst_setup *setup, const struct mst_args *args, bool times)
 {
     const struct mst_ns_scope scope = mst_scope_of(&setup->live, args);
     struct mst_extender_client *client = NULL;
-    struct mst_status_list list = { 0 };
+    struct mst_status_list list = { .tries = !times };
     struct mst_diagnosis diagnosis;
     struct mst_run world;
     int code = mst_snapshot_run_init(&world, setup, args, &client);
     if (!code) {
         mst_run_load(&world);
-        mst_diagnosis_init(&diagnosis, &(struct mst_diagnosis_options){
-                                           .run = needs_run(setup) || times ? &world : NULL,
-                                           .forecasts = times,
-                                           .server = &world.server,
-                                           .now_s = setup->scenario.start_s });
+        mst_diagnosis_init(&diagnosis,
+                           &(struct mst_diagnosis_options){ .run = &world,
+                                                            .forecasts = times,
+                                                            .server = &world.server,
+                                                            .now_s = setup->scenario.start_s });
         list.run = &world;
         mst_status_collect_facts(&list, &diagnosis, &scope);
         code = show(&list, setup, args);
@@ -85,7 +93,7 @@ static int show_all(struct mst_setup *setup, const struct mst_args *args)
     const int code = mst_setup_load(setup, args, true);
     if (code)
         return code;
-    if (shows_details(args) || needs_run(setup))
+    if (shows_details(args) || needs_run(setup) || has_refusals(setup))
         return show_with_engine(setup, args, shows_details(args));
     struct mst_status_list list = { 0 };
     const struct mst_ns_scope scope = mst_scope_of(&setup->live, args);
@@ -95,7 +103,7 @@ static int show_all(struct mst_setup *setup, const struct mst_args *args)
 
 static int show_job(struct mst_job_view *view)
 {
-    struct mst_status_list list = { .run = &view->run };
+    struct mst_status_list list = { .run = &view->run, .tries = !shows_details(view->args) };
     mst_status_collect_facts(&list, &view->diagnosis, &view->scope);
     if (list.groups.n || list.pending || list.blocked.n || mst_wants_json(view->args))
         return show(&list, view->setup, view->args);
@@ -144,8 +152,8 @@ const struct mst_command mst_command_status = {
     .summary = "show pod groups and their trees",
     .usage = "[JOB] [-n NAMESPACE|-A] [flags]",
     .about = "Prints one line per gang or other group of pods, with its member counts and state,\n"
-             "then the pending standalone pods. The state comes from the API objects; to run a\n"
-             "scheduling attempt, use muster explain. The team queues follow, or else the Volcano\n"
+             "then the pending standalone pods. The state comes from the API objects; for the\n"
+             "remedies of a job, use muster explain. The team queues follow, or else the Volcano\n"
              "Queues whose limits or state muster does not enforce.\n"
              "\n"
              "STATE is as in muster jobs. A finer state may begin the CAUSE:\n"

@@ -30,6 +30,7 @@ typedef enum {
     MST_JOB_EVICTED,
     MST_JOB_FAILED,
     MST_JOB_COMPLETED,
+    MST_JOB_ENDED, /* Its pods are gone, and nothing tells how they have ended. */
 } mst_job_state;
 
 /* The finer state of a group; muster-status(1) describes each. */

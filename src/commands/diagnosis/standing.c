@@ -14,11 +14,10 @@
 
 const char *mst_job_state_name(mst_job_state state)
 {
-    static const char *const names[] = {
-        "Running", "Ending",    "Starting", "Failing", "Partial",
-        "Waiting", "Suspended", "Evicted",  "Failed",  "Completed"
-    };
-    static_assert(MST_COUNT(names) == MST_JOB_COMPLETED + 1);
+    static const char *const names[] = { "Running", "Ending",    "Starting",  "Failing",
+                                         "Partial", "Waiting",   "Suspended", "Evicted",
+                                         "Failed",  "Completed", "Ended" };
+    static_assert(MST_COUNT(names) == MST_JOB_ENDED + 1);
     return names[state];
 }
 
@@ -360,7 +359,9 @@ static mst_job_state state_of_group(const struct mst_group *group)
         return MST_JOB_EVICTED;
     if (hold || in[MST_STATE_FAILED])
         return MST_JOB_FAILED;
-    return in[MST_STATE_SUCCEEDED] ? MST_JOB_COMPLETED : MST_JOB_WAITING;
+    if (in[MST_STATE_SUCCEEDED])
+        return MST_JOB_COMPLETED;
+    return group->cause.kind == MST_WHY_NONE_LEFT ? MST_JOB_ENDED : MST_JOB_WAITING;
 }
 
 /* Another scheduler leaves the mark of an eviction on a group that runs again, or has succeeded. */

@@ -16,6 +16,8 @@
 #include "inspect/scope.h"
 #include "inspect/start_event.h"
 
+constexpr uint32_t MST_TRIALS_MAX = 1000; /* Each cause takes a trial, so only the first get one. */
+
 struct mst_job_row {
     struct mst_str ns, job, user;
     mst_job_state state;

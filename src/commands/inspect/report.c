@@ -48,31 +48,6 @@ void mst_report_add_wait(struct mst_table *table, int64_t ns)
     mst_table_add(table, MST_STYLE_PLAIN, mst_buf_span(&text));
 }
 
-/* The text after `mark`, or all of it. */
-static struct mst_str after(struct mst_str text, const char *mark)
-{
-    const char *at = mst_str_find(text, mark);
-    const size_t skip = at ? (size_t)(at - text.p) + strlen(mark) : 0;
-    return at ? (struct mst_str){ text.p + skip, text.n - skip } : text;
-}
-
-struct mst_str mst_report_short(struct mst_str reason)
-{
-    static const char *const tails[] = { ", pod group preemption:", "; pod group preemption:",
-                                         " preemption: ", " no new claims to deallocate",
-                                         "; proven infeasible" };
-    constexpr size_t COLUMNS = 72;
-    const char *child = mst_str_find(reason, "; child ");
-    if (child)
-        reason = (struct mst_str){ child + 2, reason.n - (size_t)(child + 2 - reason.p) };
-    for (size_t i = 0; i < MST_COUNT(tails); i++) {
-        const char *tail = mst_str_find(reason, tails[i]);
-        reason.n = tail ? (size_t)(tail - reason.p) : reason.n;
-    }
-    reason = after(after(reason, "pod group is unschedulable, "), "first placement status: ");
-    return reason.n > COLUMNS ? after(reason, " nodes are available: ") : reason;
-}
-
 void mst_gang_jobs_collect(const struct mst_scenario *scenario, struct mst_map *out)
 {
     MST_AUTO(mst_arena) arena = { 0 };

@@ -67,8 +67,6 @@ bool mst_report_pod_is_foreign(const struct mst_run *run, const struct mst_serve
 /* The table of pods and an empty line; nothing when there is no pod. */
 void mst_report_pods_print(struct mst_reporting *r, struct mst_buf *out);
 struct mst_standing mst_report_pod_standing(struct mst_reporting *r, const struct mst_served *pod);
-/* The core of a message that wraps another one: for narrow tables. */
-struct mst_str mst_report_short(struct mst_str reason);
 /* An amount of a resource for people: "12", "500m" CPU, "6.5Gi", "4". */
 struct mst_str mst_report_amount(struct mst_arena *arena, struct mst_str name, int64_t amount);
 /* A time span for people, rounded to the millisecond. */

@@ -160,9 +160,11 @@ void mst_report_jobs_collect(struct mst_reporting *r)
 
 static bool has_words(struct mst_str text, struct mst_str words, struct mst_arena *arena)
 {
-    while (words.n)
-        if (!mst_str_contains(text, mst_arena_str(arena, mst_message_take(&words, " ")).p))
+    while (words.n) {
+        const struct mst_str word = mst_arena_str(arena, mst_message_take(&words, " "));
+        if (!mst_str_is(word, "its") && !mst_str_contains(text, word.p))
             return false;
+    }
     return true;
 }
 
@@ -376,10 +378,12 @@ static void add_job(struct printing *p, const struct mst_reported_job *job)
     struct mst_reporting *r = p->r;
     const struct mst_job_row *row =
         job->row && job->row->state != MST_JOB_EVICTED ? job->row : nullptr;
+    const struct mst_str gpus =
+        row ? mst_cards_text(mst_job_row_cards(row), &r->arena) : MST_STR_NONE;
     add_line(p, (struct line){
                     .name = job->name,
                     .ns = job->ns,
-                    .gpus = row ? mst_cards_text(mst_job_row_cards(row), &r->arena) : MST_STR_NONE,
+                    .gpus = row && row->cards_unknown ? MST_STR("?") : gpus,
                     .running = row ? row->running : 0,
                     .waiting = row ? row->waiting : 0,
                     .standing = standing_of_job(r, job),

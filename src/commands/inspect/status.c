@@ -5,11 +5,13 @@
  */
 #include "inspect/status.h"
 
+#include "api/conditions.h"
 #include "api/unmodelled.h"
 #include "base/sort.h"
 #include "cluster/split.h"
 #include "cluster/tree.h"
 #include "effects/stored_text.h"
+#include "inspect/job_list.h"
 #include "inspect/report_internal.h"
 #include "inspect/volcano.h"
 #include "manifest/job_names.h"
@@ -202,6 +204,52 @@ static void collect_starts(struct mst_status_list *list, const struct mst_ns_sco
     }
 }
 
+/* A trial would know less than the scheduler about an error, a reservation or an earlier layer. */
+static bool lacks_placement(const struct mst_group *group)
+{
+    if (group->parent != MST_FOREST_NONE || group->cause.kind != MST_WHY_REPORTED ||
+        group->blocker || group->phase == MST_PHASE_ERROR || group->phase == MST_PHASE_INVALID)
+        return false;
+    const struct mst_condition *reserved =
+        mst_condition_find(&group->object->u.group.conditions, MST_COND_RESERVED);
+    return !reserved || !mst_str_is(reserved->status, "True");
+}
+
+static bool needs_attempt(struct mst_diagnosis *d, const struct mst_ns_scope *scope)
+{
+    const struct mst_groups *groups = mst_diagnosis_groups(d);
+    /* An attempt would bind the pods of manifests, which status must show as they are. */
+    for (uint32_t i = 0; i < d->server->served.n; i++)
+        if (mst_facts_pending_pod(&d->facts, i) && !mst_facts_stored(&d->facts, i))
+            return false;
+    MST_EACH_ITEM (group, groups->all)
+        if (mst_scope_has(scope, group->ns) && lacks_placement(group))
+            return d->cluster && groups->gangs.knows_nodes;
+    return false;
+}
+
+/* A group that fits by now, or that comes after these trials, keeps its scheduler's message. */
+static void try_groups(struct mst_status_list *list)
+{
+    struct mst_diagnosis *d = list->diagnosis;
+    uint32_t trials = 0;
+    MST_EACH_ITEM (status, list->groups) {
+        const struct mst_pod *pod = (*status)->group->waiter;
+        if (!lacks_placement((*status)->group))
+            continue;
+        const uint32_t row = mst_cluster_pod(d->cluster, pod->meta.namespace_, pod->meta.name);
+        if (row == MST_ROW_NONE ||
+            !mst_waiting_pod_of(d->cluster, mst_pod_entity(d->cluster, row)) ||
+            trials++ >= MST_TRIALS_MAX)
+            continue;
+        MST_AUTO(mst_arena) arena = {};
+        struct mst_explanation e = {};
+        mst_diagnosis_explain_cause(d, mst_pod_entity(d->cluster, row), &arena, &e);
+        if (!e.feasible)
+            (*status)->tried = mst_arena_str(&list->arena, e.cause);
+    }
+}
+
 void mst_status_collect_facts(struct mst_status_list *list, struct mst_diagnosis *d,
                               const struct mst_ns_scope *scope)
 {
@@ -213,6 +261,9 @@ void mst_status_collect_facts(struct mst_status_list *list, struct mst_diagnosis
     list->levels = list->run ? mst_run_levels(list->run) : NULL;
     if (d->options.run)
         collect_teams(&c, d->options.run);
+    const bool tries = list->tries && needs_attempt(d, scope);
+    if (tries)
+        mst_diagnosis_attempt(d);
     list->census = mst_diagnosis_groups(d);
     list->all = MST_NEW_N(&list->arena, struct mst_group_status, list->census->all.n);
     const uint32_t *order = mst_apiserver_order(server, &list->arena);
@@ -227,6 +278,8 @@ void mst_status_collect_facts(struct mst_status_list *list, struct mst_diagnosis
     mst_map_done(&c.lone);
     mst_buf_done(&c.key);
     select_groups(&c);
+    if (tries)
+        try_groups(list);
     for (uint32_t i = 0; i < d->holds.n; i++) {
         const struct mst_hold *hold = &d->holds.v[i];
         if (!hold->dormant && hold->layer != MST_LAYER_GATES &&

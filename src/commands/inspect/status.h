@@ -1,5 +1,5 @@
 /*
- * status.h - how PodGroups and lone pods stand: what the objects say, nothing attempted.
+ * status.h - how PodGroups and lone pods stand: what the objects say, and why they do not fit.
  *
  * Owns: what it adds to the groups of the diagnosis. Borrows scenario and symbols.
  */
@@ -23,6 +23,7 @@ struct mst_group_status {
     MST_VEC(mst_sym) nodes;             /* of its live members, each once, by name */
     struct mst_str expected_start;      /* RFC 3339; absent without a forecast */
     struct mst_str node_reasons;        /* the message of a member that every node rejected */
+    struct mst_str tried;               /* of a root: the cause that a trial has found */
     MST_VEC(uint32_t) accelerator_rows; /* Live members use accelerators on these nodes. */
     struct mst_extent extent;
 };
@@ -46,6 +47,7 @@ struct mst_lone_job {
 
 struct mst_status_list {
     const struct mst_run *run; /* The caller sets it to get `levels` and the extents. */
+    bool tries; /* With it, the diagnosis is attempted if a trial can explain a refusal. */
     const struct mst_levels *levels;
     struct mst_syms *syms;
     const struct mst_scenario *scenario;

@@ -84,19 +84,17 @@ static void add_wide(struct mst_status_list *list, const struct mst_group_status
         add_extent(list->syms, &status->extent, table);
 }
 
-/* A scheduler's message may wrap another, and may leave it to a pod's to name a resource. */
-static struct mst_str core_of(struct mst_str message, struct mst_str node_reasons,
-                              struct mst_arena *arena)
+/* Without a trial, the message of a group may leave it to a pod's to name a resource. */
+static struct mst_str refusal_of(struct mst_status_list *list,
+                                 const struct mst_group_status *status)
 {
-    const struct mst_str core = mst_report_short(message);
-    const bool names_no_lack =
-        mst_str_contains(core, " required pods fit") && !mst_str_contains(core, ": ");
-    if (names_no_lack && node_reasons.n)
-        return mst_arena_printf(arena, "%.*s; %.*s", MST_ARG(core),
-                                MST_ARG(mst_report_short(node_reasons)));
-    const bool only_counts = mst_str_has_prefix(core, "minCount (") ||
-                             mst_str_has_prefix(core, "scheduling policy's minimum");
-    return only_counts && node_reasons.n ? mst_report_short(node_reasons) : core;
+    const struct mst_str message = status->group->cause.detail;
+    if (list->all[status->group->root].tried.n) /* The root speaks for its tree. */
+        return status->tried;
+    const bool only_counts =
+        (mst_str_contains(message, " required pods fit") && !mst_str_contains(message, ": ")) ||
+        mst_str_contains(message, "minCount (") || mst_str_contains(message, "policy's minimum");
+    return only_counts && status->node_reasons.n ? status->node_reasons : message;
 }
 
 /* The phase begins the cause, where it says more than the state and the cause do. */
@@ -108,7 +106,10 @@ static struct mst_str cause_cell(struct mst_status_list *list,
     const char *phase = mst_group_phase_name(group->phase);
     struct mst_str text = mst_cause_sentence(&group->cause, arena);
     if (group->cause.kind == MST_WHY_REPORTED && !wide)
-        text = core_of(text, status->node_reasons, arena);
+        text = refusal_of(list, status);
+    if (!group->cause.kind && group->impaired && group->impaired != group)
+        return mst_arena_printf(arena, "child %.*s: %.*s", MST_ARG(group->impaired->name),
+                                MST_ARG(mst_cause_sentence(&group->impaired->impairment, arena)));
     if (group->eviction.kind && group->eviction.kind == group->cause.kind)
         return wide ? text : mst_cause_brief(&group->eviction, arena);
     if (group->eviction.kind)
