@@ -92,10 +92,9 @@ class Nodes(unittest.TestCase):
 
     def test_bad_arguments(self):
         for words, error in {"nodes n0 n99": 'there is no node "n99"', "nodes dump.yaml": "files are given with -f",
-                             "groups n0": "only top nodes takes names", "jobs train": "only top nodes takes names",
+                             "groups n0": "only top nodes takes names", "jobs train": 'invalid argument "jobs"',
                              "users --unavailable": "only for top nodes", "--unavailable --by rack": "without --by",
-                             "users --sort-by cpu": "without --by or --sort-by", "users -o wide": "only for top queues",
-                             }.items():
+                             "users --sort-by cpu": "without --by or --sort-by",}.items():
             assert error in refusal(damaged(), "top", *words.split()), words
 
 

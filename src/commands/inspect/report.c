@@ -13,6 +13,7 @@
 #include "inspect/report_internal.h"
 #include "manifest/annotations.h"
 #include "manifest/show.h"
+#include "rules/rules.h"
 #include "view/equal_pods.h"
 #include "view/job_print.h"
 #include "view/job_words.h"
@@ -170,6 +171,7 @@ static void print_explanations(struct mst_reporting *r, struct mst_buf *out)
 
 static void begin(struct mst_reporting *r)
 {
+    mst_engine_cluster(r->run->engine)->rules->muted++; /* A report decides nothing. */
     r->order = mst_apiserver_order(&r->run->server, &r->arena);
     mst_diagnosis_init(&r->diagnosis,
                        &(struct mst_diagnosis_options){ .run = r->run,
@@ -188,6 +190,7 @@ static void end(struct mst_reporting *r)
     mst_map_done(&r->job_ids);
     mst_job_list_done(&r->list);
     mst_diagnosis_done(&r->diagnosis);
+    mst_engine_cluster(r->run->engine)->rules->muted--;
     mst_arena_done(&r->arena);
 }
 
