@@ -27,7 +27,7 @@ def kubeflow_job(env, path, name, kind="PyTorchJob", roles="pytorchReplicaSpecs"
 
 def none_then_all(env, name):
     procs.until(f"{name} was tried as a gang", 30, lambda: any(
-        "minCount (3)" in (env.pod_condition(f"{name}-{i}")[2] or "") for i in range(3)))
+        " of 3 required pods fit" in (env.pod_condition(f"{name}-{i}")[2] or "") for i in range(3)))
     assert not env.bound(name)
     all_fit(env, name)
 
