@@ -96,7 +96,7 @@ def restart_outlasts_leaders(env):
         text = offline("explain", f"job/{name}")
         assert "restarting: capacity for 2 lost pods is held" in text, text
     status, doctor = offline("status"), offline("doctor")
-    assert status.count(" Restarting ") == 3, status
+    assert status.count(" Restarting: ") == 3, status
     assert "0 blockers" in doctor, doctor
 
     procs.until("the gangs run on their nodes", 90, lambda: {name: nodes_of(env, name) for name in before} == before)

@@ -31,7 +31,7 @@ expect 3 "restart of PodGroup default/g: 2 pods, cpu 2 $held" explain -f state.y
 expect 3 'wait 119s' explain -f state.yaml pod/small
 expect 3 "restarting: capacity for 2 lost pods is held $held" explain -f state.yaml podgroup/g
 absent 'resolve what'
-expect 3 Restarting status -f state.yaml
+expect 3 "  Restarting: capacity for 2 lost pods is held" status -f state.yaml
 expect 0 'default/g   restart' top nodes -f state.yaml
 expect 0 'wait for its controller' doctor -f state.yaml
 absent broken-gang

@@ -1,6 +1,8 @@
 /*
  * status_print.c - how PodGroups and lone pods stand, as a table and as JSON.
  */
+#include <strings.h>
+
 #include "codec/encoding.h"
 #include "codec/json.h"
 #include "inspect/report_internal.h"
@@ -118,6 +120,9 @@ static struct mst_str cause_cell(struct mst_status_list *list,
     if (group->phase == MST_PHASE_SCHEDULED || group->phase == MST_PHASE_PENDING ||
         strcmp(phase, mst_job_state_name(group->state)) == 0)
         return text;
+    const size_t n = strlen(phase);
+    if (text.n > n && text.p[n] == ':' && strncasecmp(text.p, phase, n) == 0) /* Once is enough. */
+        return mst_arena_printf(arena, "%s%.*s", phase, (int)(text.n - n), text.p + n);
     return mst_arena_printf(arena, "%s%s%.*s", phase, text.n ? ": " : "", MST_ARG(text));
 }
 
