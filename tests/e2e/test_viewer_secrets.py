@@ -184,6 +184,7 @@ def pages_of_view(env) -> dict[str, str]:
 @test("a user with only muster-viewer finds no planted secret in any object, command or page")
 def viewer_secrets(env) -> None:
     begin(env)
+    env.plane.kubectl("label", "namespaces", "--all", "scheduling.muster/adopt-")  # Other tests leave that label.
     values = Path(env.plane.path("viewer.json"))
     values.write_text(json.dumps(VALUES | {"queues": {"list": [{"name": "lab", "namespaces": [env.ns]}]}}))
     with contextlib.ExitStack() as undo:

@@ -181,10 +181,17 @@ class Sizes(Case):
         assert "1 blocker" in given.text("doctor")
 
     def test_a_minimum_that_never_changed_was_not_raised(self):
-        given = Input([group("train", 4), *pods("train", 2, nodeName="node-0", gpus=1)], 1).dumped()
+        first = group("train", 4)
+        first["metadata"]["generation"] = 1
+        given = Input([first, *pods("train", 2, nodeName="node-0", gpus=1)], 1).dumped()
         given.mark("scheduling.muster/Healthy", "False", "Broken", "2 of 4 required members are live; " + INTACT)
         assert not any("minCount is 4, and" in given.text(command) for command in COMMANDS)
         assert given.job()["cause"].startswith("broken: 2 of 4")
+
+    def test_without_a_generation_it_may_have_been_raised(self):
+        given = Input([group("train", 4), *pods("train", 2, nodeName="node-0", gpus=1)], 1).dumped()
+        given.mark("scheduling.muster/Healthy", "False", "Broken", "2 of 4 required members are live; " + INTACT)
+        given.all_say("minCount is 4, and it has 2 pods: either its minimum was raised", but_not=["delete"])
 
     def test_a_grown_gang_counts_its_bound_pods(self):
         objects = [group("train", 2), *pods("train", 2), group("train", 4, at=60), *pods("train", 2, 2, at=60)]

@@ -289,12 +289,20 @@ static void judge_health(struct mst_group *group)
         group->phase = MST_PHASE_NOT_READY;
 }
 
-/* Whether the spec has changed since the gang started, and nothing shows the loss of a pod. */
-static bool may_be_raised(const struct mst_group *group)
+static bool shows_loss(const struct mst_group *group)
 {
     const uint32_t *in = group->gang.in;
+    return in[MST_STATE_TERMINATING] || in[MST_STATE_LOST] || in[MST_STATE_FAILED];
+}
+
+/*
+ * Whether the spec may have changed since the gang started, and nothing shows the loss of a pod.
+ * Kubernetes v1.38 leaves a PodGroup's generation at 0, so there only the scheduler can tell.
+ */
+static bool may_be_raised(const struct mst_group *group)
+{
     const int64_t generation = group->object->u.meta.generation;
-    if (generation <= 1 || in[MST_STATE_TERMINATING] || in[MST_STATE_LOST] || in[MST_STATE_FAILED])
+    if (generation == 1 || shows_loss(group))
         return false;
     if (group->phase == MST_PHASE_BROKEN)
         return mst_str_contains(group->health_message, MST_SAYS_INTACT);
@@ -310,7 +318,8 @@ static struct mst_cause impairment_of(const struct mst_group *group)
     const bool is_short = group->quorum_bound < mst_group_minimum(group);
     if (is_short && !group->lacks_role && may_be_raised(group)) {
         struct mst_cause raised = counted(group, MST_WHY_RAISED, group->quorum_present);
-        if (phase != MST_PHASE_BROKEN) /* Only the scheduler knows whether it has lost any. */
+        /* Only a changed spec and the scheduler's word together rule out a loss. */
+        if (phase != MST_PHASE_BROKEN || !group->object->u.meta.generation)
             raised.detail = MST_STR("either its minimum was raised, or it has lost pods");
         return raised;
     }
@@ -443,7 +452,9 @@ struct mst_str mst_group_advice(const struct mst_group *group, struct mst_arena 
                        "probes; muster does not release such a gang");
     if (!c->kind || !group->gang.newest)
         return MST_STR_NONE;
-    return mst_arena_printf(arena, "%s so that they restart together, or complete it",
+    const bool is_open = c->kind == MST_WHY_LOST && !shows_loss(group) && start_of(group);
+    return mst_arena_printf(arena, "%s%s so that they restart together, or complete it",
+                            is_open ? "unless you have raised its minimum, " : "",
                             of_job(group->gang.newest)
                                 ? "suspend its job until the pods are gone, and resume it"
                                 : "delete its pods");
