@@ -117,7 +117,7 @@ void mst_job_list_keep_labelled(struct mst_job_list *list, mst_label_query query
 /* Takes places and starts from a forecast. Attempts the diagnosis to find the causes. */
 void mst_job_list_forecast(struct mst_job_list *list, struct mst_starts *starts);
 /* The last step of that: sorts the list, and finds the causes that are missing. */
-void mst_job_list_add_causes(struct mst_job_list *list);
+void mst_job_list_add_causes(struct mst_job_list *list, uint32_t trials_max);
 /* Takes them from the Events of the jobs, for an input that lacks the rest of the cluster. */
 void mst_job_list_read_events(struct mst_job_list *list);
 /* Makes the places of a sorted list unique in each line, although they differ in age. */

@@ -18,6 +18,9 @@
 #include "view/job_print.h"
 #include "view/job_words.h"
 
+/* Further waiting jobs have their scheduler's message, so that the table stays cheap. */
+constexpr uint32_t TRIALS_MAX = 100;
+
 /* ---- shared ---- */
 
 struct mst_str mst_report_name(struct mst_reporting *r, const struct mst_object *object)
@@ -200,7 +203,7 @@ void mst_report_print(struct mst_run *run, const struct mst_report_options *opti
     struct mst_reporting r = { .run = run, .options = options };
     begin(&r);
     mst_job_list_init(&r.list, &r.diagnosis);
-    mst_job_list_add_causes(&r.list);
+    mst_job_list_add_causes(&r.list, TRIALS_MAX);
     mst_report_jobs_collect(&r);
     mst_report_jobs_print(&r, out);
     if (options->wide)

@@ -114,11 +114,11 @@ void mst_web_add_prospects(const struct mst_web_model *m, struct mst_job_list *l
     struct mst_diagnosis *d = list->diagnosis;
     if (m->mode == MST_WEB_SIMULATION) {
         take_team_places(list);
-        mst_job_list_add_causes(list);
+        mst_job_list_add_causes(list, MST_TRIALS_MAX);
     } else if (m->earlier) {
         mst_job_list_add_risks(list);
         carry_over(m, list);
-        mst_job_list_add_causes(list);
+        mst_job_list_add_causes(list, MST_TRIALS_MAX);
     } else {
         if (d->cluster->nodes.count)
             mst_job_list_forecast(list, mst_diagnosis_starts(d));
