@@ -4,6 +4,7 @@
 #include "share/spent.h"
 
 #include "api/gpu_names.h"
+#include "cluster/nominees.h"
 #include "share/bounds.h"
 #include "share/share_internal.h"
 
@@ -63,4 +64,15 @@ void mst_remark_on_spent(struct mst_engine *engine, struct mst_ref job, struct m
 bool mst_resource_spends_hours(struct mst_str name, int64_t amount)
 {
     return mst_str_contains(name, "/") && mst_counts_as_gpu(name, amount, false);
+}
+
+/* Beside an old pod that takes long to stop, a replacement would add to the team's GPUs. */
+bool mst_succeeds_old_pod(const struct mst_share *s, uint32_t pod)
+{
+    const struct mst_cluster *c = &s->engine->cluster;
+    if (!c->pods.v[pod].inherits)
+        return false;
+    const uint32_t old = mst_stand_in_old_pod(c, c->pods.v[pod].stand_in - 1);
+    return old == MST_ROW_NONE || c->pods.v[old].node == MST_ROW_NONE ||
+           mst_node_is_unready(s, c->pods.v[old].node);
 }

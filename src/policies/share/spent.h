@@ -36,4 +36,8 @@ void mst_remark_on_spent(struct mst_engine *engine, struct mst_ref job, struct m
 /* Returns whether a pod with that amount counts as using GPUs, even if no node offers them yet. */
 bool mst_resource_spends_hours(struct mst_str name, int64_t amount);
 
+struct mst_share;
+/* Returns whether the pod has a held place, and the pod before it uses no GPUs any more. */
+bool mst_succeeds_old_pod(const struct mst_share *s, uint32_t pod);
+
 #endif
