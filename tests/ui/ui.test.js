@@ -511,7 +511,7 @@ test("markup in an annotation and a message stays text", async (t) => {
   const input = ["-f", manifest(node("a"), objects), "--config", "tests/ui/one-profile.yaml"];
   for (const url of [report(...input), (await serve(t, ...input)).url]) {
     const page = await open(t, url);
-    await pick(page, "pod/odd-0");
+    await pick(page, "odd");
     assert.deepEqual(await texts(page, "#message p, #annotations dd"), [MARKUP, MARKUP]);
     assert.equal(await count(page, "script, img"), 2);
   }
