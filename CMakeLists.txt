@@ -297,6 +297,8 @@ register_test(sim_units_read_amid_update sim test_engine_sim --with queues --fro
 register_test(sim_later_victim_is_no_choice sim test_engine_sim --with queues --from 16901435 --seeds 1)
 register_test(sim_explanation_wakes_no_heir sim test_engine_sim --only muster --with queues
               --with allocations --from 17520153 --seeds 1)
+register_test(sim_line_begins_in_idle_step sim test_engine_sim --only muster --with queues
+              --with allocations --from 17520755 --seeds 1)
 register_test(sim_without_queues sim test_engine_sim --without queues --seeds 10)
 register_test(sim_without_owners sim test_engine_sim --without owners --without devices --seeds 10)
 

@@ -70,16 +70,20 @@ void mst_small_jobs_load(struct mst_engine *engine)
     s->current = next;
 }
 
+static bool has_line(const struct mst_engine *engine)
+{
+    return mst_backlog_has_waiters(engine) || mst_queue_has_stopped(engine->queue);
+}
+
+/* The line can begin late in a step that does nothing else, so the next step is a later one. */
 static int64_t deadline(const struct mst_engine *engine, int64_t now_ns)
 {
-    if (!mst_backlog_has_waiters(engine) && !mst_queue_has_stopped(engine->queue))
-        return INT64_MAX;
-    return MST_MAX(engine->small_jobs->due_ns, now_ns);
+    return has_line(engine) ? MST_MAX(engine->small_jobs->due_ns, now_ns + 1) : INT64_MAX;
 }
 
 static void poll(struct mst_engine *engine)
 {
-    if (deadline(engine, engine->now_ns) == engine->now_ns)
+    if (has_line(engine) && engine->small_jobs->due_ns <= engine->now_ns)
         mst_small_jobs_load(engine);
 }
 
