@@ -256,7 +256,7 @@ job '' '' 'runtimeClassName: vm, nodeSelector: {vm: b},' >>in.yaml
 sim 2 'spec.template.spec.nodeSelector[vm]: conflicts' 1
 limits() { object v1 LimitRange "name: l, ${2-}" "spec: {limits: [{type: Container, $1}]}"; }
 { job '' && limits 'default: {memory: 9Gi}'; } >in.yaml
-sim 3 'a pod requests 9Gi memory' 1
+sim 3 'a pod requests 9Gi memory' 1 --explain
 { job '' && limits 'default: {memory: 9Gi}, defaultRequest: {memory: 1Gi, cpu: 2}'; } >in.yaml
 sim 0 'pods: 1 bound' 1
 { job '' && limits 'default: {memory: 9Gi}' 'namespace: other'; } >in.yaml
